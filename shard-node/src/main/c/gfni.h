@@ -7,6 +7,25 @@
 #define GFNI_TARGET __attribute__((target("avx512f,avx512bw,avx512vl,avx512vbmi,gfni")))
 #endif
 
+#define OCTETS_AT_ONCE 4
+
+/*
+ * Adds all groups of one column block for some octets. sums[octet * sum_stride] holds the block's sums of each octet.
+ * Meanwhile prefetches ahead_step bytes from ahead on for every two groups.
+ */
+typedef void block_function(const uint8_t *block, int groups, const uint64_t *matrices, uint8_t *sums,
+                            int64_t sum_stride, const uint8_t *ahead, int64_t ahead_step);
+
+/*
+ * How to prefetch. A single pass over a block prefetches near_bytes ahead, for near_octets at most: otherwise processors
+ * prefetch better by themselves.
+ */
+struct prefetching {
+    int64_t near_bytes;
+    int near_octets;
+    block_function *blocks[2][OCTETS_AT_ONCE]; /* half blocks and whole ones, for each number of octets at once */
+};
+
 static int has_gfni(void) {
     return __builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw") &&
            __builtin_cpu_supports("avx512vl") && __builtin_cpu_supports("avx512vbmi") && __builtin_cpu_supports("gfni");
@@ -113,6 +132,48 @@ DEFINE_GFNI_BLOCKS(first_cache, _MM_HINT_T0)
 #define GFNI_BLOCKS(CACHE)                                                                                             \
     {{gfni_half_1_##CACHE, gfni_half_2_##CACHE, gfni_half_3_##CACHE, gfni_half_4_##CACHE},                             \
      {gfni_whole_1_##CACHE, gfni_whole_2_##CACHE, gfni_whole_3_##CACHE, gfni_whole_4_##CACHE}}
+
+static void gfni_tile(const struct tile *tile, const struct batch *batch, const struct prefetching *how) {
+    const int groups = tile->groups, octets = batch->octets;
+    for (int octet = 0; octet < octets; octet++) {
+        make_matrices(batch->bits + octet * OCTET * batch->stride, batch->stride, batch->keys - octet * OCTET, groups,
+                      batch->tables + (int64_t)octet * TILE_GROUPS);
+    }
+    const uint8_t *block = tile->slices;
+    int64_t sum_stride = (int64_t)tile->row_bytes * 8;
+    int passes = (octets + OCTETS_AT_ONCE - 1) / OCTETS_AT_ONCE;
+    for (int column = 0; column < tile->row_bytes; column += BLOCK_ROW_BYTES) {
+        int wide = tile->row_bytes - column >= BLOCK_ROW_BYTES;
+        int64_t block_bytes = (int64_t)groups * GROUP_ROWS * (wide ? BLOCK_ROW_BYTES : BLOCK_ROW_BYTES / 2);
+        for (int pass = 0; pass < passes; pass++) {
+            int first = pass * OCTETS_AT_ONCE;
+            int count = octets - first < OCTETS_AT_ONCE ? octets - first : OCTETS_AT_ONCE;
+            /*
+             * Several passes over a block read it from the first-level cache; meanwhile the next block is prefetched.
+             */
+            int64_t step = block_bytes / (groups / 2) / passes / LINE_BYTES * LINE_BYTES;
+            int64_t distance = passes == 1 ? how->near_bytes : block_bytes + pass * step * (groups / 2);
+            if (distance + step * (groups / 2) > tile->end - block || (passes == 1 && octets > how->near_octets)) {
+                step = 0;
+                distance = 0;
+            }
+            uint8_t *sums = batch->sums + first * sum_stride + column * 8;
+            how->blocks[wide][count - 1](block, groups, batch->tables + (int64_t)first * TILE_GROUPS, sums, sum_stride,
+                                         block + distance, step);
+        }
+        block += block_bytes;
+    }
+}
+
+static void gfni_second_cache(const struct tile *tile, const struct batch *batch) {
+    static const struct prefetching HOW = {2048, 2, GFNI_BLOCKS(second_cache)};
+    gfni_tile(tile, batch, &HOW);
+}
+
+static void gfni_first_cache(const struct tile *tile, const struct batch *batch) {
+    static const struct prefetching HOW = {8192, 4, GFNI_BLOCKS(first_cache)};
+    gfni_tile(tile, batch, &HOW);
+}
 
 /* A word of the sums has eight bit columns of one row byte. Multiplying the unit vectors by that word transposes it. */
 static GFNI_TARGET void gfni_add(const uint8_t *sums, int row_bytes, int keys, uint64_t *rows) {

@@ -26,6 +26,7 @@ class EngineAnswersTest {
     void everyWidth(HostEngine engine) {
         for (int rowBytes : WIDTHS) {
             for (int rows : ROWS) {
+                check(engine, new Case(rowBytes, rows, 1, 128, Fill.RANDOM));
                 check(engine, new Case(rowBytes, rows, 3, 128, Fill.RANDOM));
             }
         }

@@ -25,7 +25,8 @@ final class RunnableEngines {
             engines.add(new OnePlan(engine, ScanPlan.GFNI_FIRST_CACHE));
         }
         if (NativeEngine.find() instanceof EngineAvailability.Available(NativeEngine engine)) {
-            engines.add(new OnePlan(engine, ScanPlan.AVX2));
+            engines.add(new OnePlan(engine, ScanPlan.AVX2_ONE_STREAM));
+            engines.add(new OnePlan(engine, ScanPlan.AVX2_FOUR_STREAMS));
         }
         return engines;
     }

@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which way to prefetch is faster on this machine, by scanning the first large chunk that is loaded with
+ * Finds out which of two plans is faster on this machine, by scanning the first large chunk that is loaded with
  * each. The scans select no rows, so that nothing about a query can influence the choice. Thread-safe.
  */
-final class PrefetchTrial {
+final class PlanTrial {
     /** Size of the rows that are scanned: more than the processor's last cache. */
     static final long BYTES = 128 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(PrefetchTrial.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PlanTrial.class);
     private static final int ROUNDS = 5;
     private static final int ROW_BYTES = 256;
     /** Size of the rows in one call of the inner loop, as in a query's scan. */
@@ -23,22 +23,29 @@ final class PrefetchTrial {
 
     private static final int FEW_KEYS = 1;
     private static final int MANY_KEYS = 64;
-    /** Up to this number of keys, the C code passes only once over each block of rows. */
+    /** Up to this number of keys, the plans with GFNI pass only once over each block of rows. */
     private static final int SINGLE_PASS_KEYS = 32;
 
+    private final ScanPlan usual;
+    private final ScanPlan other;
     private final Function<ScanPlan, ScanKernel> kernels;
     private final LongSupplier nanoTime;
     private boolean done;
-    private volatile ScanPlan forFewKeys = ScanPlan.GFNI_SECOND_CACHE;
-    private volatile ScanPlan forManyKeys = ScanPlan.GFNI_SECOND_CACHE;
+    private volatile ScanPlan forFewKeys;
+    private volatile ScanPlan forManyKeys;
 
     /**
      * Prepares the trial.
      *
+     * @param usual the plan until the trial has run, and afterwards unless the other one is clearly faster
      * @param kernels creates a kernel that follows the given plan
      * @param nanoTime a clock such as {@link System#nanoTime}
      */
-    PrefetchTrial(Function<ScanPlan, ScanKernel> kernels, LongSupplier nanoTime) {
+    PlanTrial(ScanPlan usual, ScanPlan other, Function<ScanPlan, ScanKernel> kernels, LongSupplier nanoTime) {
+        this.usual = usual;
+        this.other = other;
+        this.forFewKeys = usual;
+        this.forManyKeys = usual;
         this.kernels = kernels;
         this.nanoTime = nanoTime;
     }
@@ -61,32 +68,37 @@ final class PrefetchTrial {
         done = true;
         MemorySegment some = tiles.asSlice(0, BYTES);
         forFewKeys = faster(some, FEW_KEYS);
-        forManyKeys = faster(some, MANY_KEYS);
+        // The plans with AVX2 differ for few keys only.
+        if (usual != ScanPlan.AVX2_ONE_STREAM) {
+            forManyKeys = faster(some, MANY_KEYS);
+        }
     }
 
     private ScanPlan faster(MemorySegment tiles, int keys) {
         SelectionBits none = new SelectionBits(keys, CALL_BYTES / ROW_BYTES / Byte.SIZE);
-        ScanKernel second = kernels.apply(ScanPlan.GFNI_SECOND_CACHE);
-        ScanKernel first = kernels.apply(ScanPlan.GFNI_FIRST_CACHE);
-        long secondNanos = Long.MAX_VALUE;
-        long firstNanos = Long.MAX_VALUE;
+        ScanKernel usualKernel = kernels.apply(usual);
+        ScanKernel otherKernel = kernels.apply(other);
+        long usualNanos = Long.MAX_VALUE;
+        long otherNanos = Long.MAX_VALUE;
         for (int round = 0; round < ROUNDS; round++) {
-            secondNanos = Math.min(secondNanos, scanNanos(second, tiles, none));
-            firstNanos = Math.min(firstNanos, scanNanos(first, tiles, none));
+            usualNanos = Math.min(usualNanos, scanNanos(usualKernel, tiles, none));
+            otherNanos = Math.min(otherNanos, scanNanos(otherKernel, tiles, none));
         }
-        ScanPlan faster = faster(secondNanos, firstNanos);
+        ScanPlan faster = faster(usualNanos, otherNanos);
         LOG.info(
-                "Scans with {} keys or about as many prefetch into the {} cache: {} ms with the second-level, {} ms with the first-level",
-                keys,
-                faster == ScanPlan.GFNI_FIRST_CACHE ? "first-level" : "second-level",
-                millis(secondNanos),
-                millis(firstNanos));
+                "Scans with {} keys will be {}: a trial took {} ms {}, {} ms {}",
+                keys == FEW_KEYS ? "few" : "many",
+                faster.text(),
+                millis(usualNanos),
+                usual.text(),
+                millis(otherNanos),
+                other.text());
         return faster;
     }
 
-    /** Returns the second-level cache unless the first-level cache saves at least 5% of the time. */
-    static ScanPlan faster(long secondLevelNanos, long firstLevelNanos) {
-        return firstLevelNanos * 100 <= secondLevelNanos * 95 ? ScanPlan.GFNI_FIRST_CACHE : ScanPlan.GFNI_SECOND_CACHE;
+    /** Returns the usual plan unless the other one saves at least 5% of the time. */
+    ScanPlan faster(long usualNanos, long otherNanos) {
+        return otherNanos * 100 <= usualNanos * 95 ? other : usual;
     }
 
     private long scanNanos(ScanKernel kernel, MemorySegment tiles, SelectionBits none) {

@@ -10,24 +10,24 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the trial with a simulated clock that only the scans advance. */
-class PrefetchTrialTest {
+class PlanTrialTest {
     /** Scans in the order in which they began: the plan and the number of keys. */
     private final List<String> scans = new ArrayList<>();
 
     private long clock;
     private long scannedBytes;
-    private final PrefetchTrial trial = new PrefetchTrial(SimulatedKernel::new, () -> clock);
+    private PlanTrial trial = new PlanTrial(GFNI_SECOND_CACHE, GFNI_FIRST_CACHE, SimulatedKernel::new, () -> clock);
 
     @Test
     void prefersTheFirstLevelCacheOnlyWhereItSavesFivePercent() {
-        assertThat(PrefetchTrial.faster(1000, 1200)).isEqualTo(GFNI_SECOND_CACHE);
-        assertThat(PrefetchTrial.faster(1000, 951)).isEqualTo(GFNI_SECOND_CACHE);
-        assertThat(PrefetchTrial.faster(1000, 950)).isEqualTo(GFNI_FIRST_CACHE);
+        assertThat(trial.faster(1000, 1200)).isEqualTo(GFNI_SECOND_CACHE);
+        assertThat(trial.faster(1000, 951)).isEqualTo(GFNI_SECOND_CACHE);
+        assertThat(trial.faster(1000, 950)).isEqualTo(GFNI_FIRST_CACHE);
     }
 
     @Test
     void choosesForFewAndForManyKeysSeparately() {
-        load(PrefetchTrial.BYTES + 4096);
+        load(PlanTrial.BYTES + 4096);
 
         assertThat(List.of(trial.planFor(1), trial.planFor(32))).containsOnly(GFNI_SECOND_CACHE);
         assertThat(List.of(trial.planFor(33), trial.planFor(500))).containsOnly(GFNI_FIRST_CACHE);
@@ -35,21 +35,32 @@ class PrefetchTrialTest {
 
     @Test
     void scansInTurnsAndOnlyOnce() {
-        load(PrefetchTrial.BYTES);
-        load(PrefetchTrial.BYTES);
+        load(PlanTrial.BYTES);
+        load(PlanTrial.BYTES);
 
         assertThat(scans).hasSize(20).startsWith("GFNI_SECOND_CACHE 1", "GFNI_FIRST_CACHE 1", "GFNI_SECOND_CACHE 1");
         assertThat(scans).endsWith("GFNI_SECOND_CACHE 64", "GFNI_FIRST_CACHE 64");
-        assertThat(scannedBytes).isEqualTo(20 * PrefetchTrial.BYTES);
+        assertThat(scannedBytes).isEqualTo(20 * PlanTrial.BYTES);
+    }
+
+    @Test
+    void triesThePlansWithAvx2ForFewKeysOnly() {
+        trial = new PlanTrial(ScanPlan.AVX2_ONE_STREAM, ScanPlan.AVX2_FOUR_STREAMS, SimulatedKernel::new, () -> clock);
+        assertThat(trial.planFor(1)).isEqualTo(ScanPlan.AVX2_ONE_STREAM);
+
+        load(PlanTrial.BYTES);
+
+        assertThat(trial.planFor(8)).isEqualTo(ScanPlan.AVX2_FOUR_STREAMS);
+        assertThat(scans).containsOnly("AVX2_ONE_STREAM 1", "AVX2_FOUR_STREAMS 1");
     }
 
     @Test
     void waitsForALargeChunk() {
-        load(PrefetchTrial.BYTES - 4096);
+        load(PlanTrial.BYTES - 4096);
 
         assertThat(scans).isEmpty();
         assertThat(trial.planFor(64)).isEqualTo(GFNI_SECOND_CACHE);
-        load(PrefetchTrial.BYTES);
+        load(PlanTrial.BYTES);
         assertThat(trial.planFor(64)).isEqualTo(GFNI_FIRST_CACHE);
     }
 
@@ -60,8 +71,8 @@ class PrefetchTrialTest {
     }
 
     /**
-     * Takes less time with the first-level cache for many keys, and with the second-level cache for one key. The first
-     * scan of each kernel is slow.
+     * Takes less time with the first-level cache for many keys, and with the second-level cache or four streams for
+     * one key. The first scan of each kernel is slow.
      */
     private final class SimulatedKernel implements ScanKernel {
         private final ScanPlan plan;
@@ -75,7 +86,9 @@ class PrefetchTrialTest {
         @Override
         public void begin(int keys, int rowBytes) {
             scans.add(plan + " " + keys);
-            boolean better = plan == GFNI_FIRST_CACHE == keys > 1;
+            boolean better = keys > 1
+                    ? plan == GFNI_FIRST_CACHE
+                    : plan == GFNI_SECOND_CACHE || plan == ScanPlan.AVX2_FOUR_STREAMS;
             nanosPerMebibyte = (better ? 80L : 100L) + (warm ? 0L : 1000L);
             warm = true;
         }
