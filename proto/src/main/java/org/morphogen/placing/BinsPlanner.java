@@ -31,7 +31,8 @@ public final class BinsPlanner {
 
     /** Creates a planner for one table of one generation. */
     public BinsPlanner(TableAddressing addressing, BinsN schema) {
-        this(addressing, schema, CACHE_BYTES / schema.rowBytes());
+        // A cached row is there twice: as its bytes, and as its items.
+        this(addressing, schema, CACHE_BYTES / (2 * schema.rowBytes()));
     }
 
     /**

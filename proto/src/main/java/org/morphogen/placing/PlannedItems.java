@@ -1,6 +1,7 @@
 package org.morphogen.placing;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,18 +113,17 @@ final class PlannedItems implements ItemRows<RowItem> {
 
     private void keep(long position, byte[] row) {
         List<RowItem> items = decode(position, row);
-        unchanged.put(position, new Row(items, items, schema.freeBytes(items)));
+        unchanged.put(position, new Row(row, items, schema.freeBytes(items)));
     }
 
     /** Returns the differences between the rows before the block and now, without rows that are as before. */
     SortedMap<Long, byte[]> differences() {
         SortedMap<Long, byte[]> differences = new TreeMap<>();
         changed.forEach((position, row) -> {
-            if (!row.before.equals(row.now)) {
-                byte[] difference = encode(position, row.before);
-                byte[] now = encode(position, row.now);
-                for (int i = 0; i < now.length; i++) {
-                    difference[i] ^= now[i];
+            byte[] difference = encode(position, row.now);
+            if (!Arrays.equals(row.before, difference)) {
+                for (int i = 0; i < difference.length; i++) {
+                    difference[i] ^= row.before[i];
                 }
                 differences.put(position, difference);
             }
@@ -179,6 +179,7 @@ final class PlannedItems implements ItemRows<RowItem> {
         return row;
     }
 
-    /** The items of a row before the block and now, and how many more bytes of items fit into the row. */
-    private record Row(List<RowItem> before, List<RowItem> now, int freeBytes) {}
+    /** The bytes of a row before the block, its items now, and how many more bytes of items fit into it. */
+    @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
+    private record Row(byte[] before, List<RowItem> now, int freeBytes) {}
 }

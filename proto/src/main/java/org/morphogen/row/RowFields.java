@@ -5,11 +5,15 @@ import java.lang.invoke.VarHandle;
 import java.math.BigInteger;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /** Reads, writes and checks the fields of rows. */
 final class RowFields {
+    /** The names of the schemas whose rows can have any width. */
+    static final Pattern NAME_WITH_WIDTH = Pattern.compile("(bytes|bins)-([1-9][0-9]{1,3})");
+
     private static final VarHandle TAG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);

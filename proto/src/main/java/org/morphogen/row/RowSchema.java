@@ -1,7 +1,6 @@
 package org.morphogen.row;
 
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
@@ -101,7 +100,7 @@ public sealed interface RowSchema permits Account32, BytesN, BinsN {
     }
 
     private static RowSchema parseWithWidth(String name) {
-        Matcher widened = Pattern.compile("(bytes|bins)-([1-9][0-9]{1,3})").matcher(name);
+        Matcher widened = RowFields.NAME_WITH_WIDTH.matcher(name);
         if (!widened.matches()) {
             throw FailureReason.REQUEST_INVALID.because("schema: no such schema; there are account-32, bytes-N and"
                     + " bins-N, N being 32 to 4096 in steps of 16");

@@ -1,6 +1,7 @@
 package org.morphogen.trie;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +39,7 @@ final class KnownPieces {
         if (missing.isEmpty()) {
             return false;
         }
-        Map<PieceKey, List<byte[]>> read = reader.read(Set.copyOf(missing));
+        Map<PieceKey, List<byte[]>> read = reader.read(new HashSet<>(missing));
         missing.forEach(key -> items.put(key, read.getOrDefault(key, List.of())));
         missing.clear();
         return true;

@@ -1,8 +1,10 @@
 package org.morphogen.trie;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
@@ -14,12 +16,16 @@ import org.morphogen.hash.Bytes32;
  * it, once. Several threads may open pieces at once, but not while others are read.
  */
 final class KnownTrie {
+    /** By chance alone, a prefix that has a branch hardly ever weighs so many times the mean of its length. */
+    private static final int UNEVENNESS = 3;
+
     private final TrieKind kind;
     private final TrieId trie;
     private final TrieShape shape;
     private final KnownPieces pieces;
     private final PieceFinder finder;
     private final Map<Place, OpenedPiece> opened = new ConcurrentHashMap<>();
+    private final Set<Bytes32> expected = new HashSet<>();
 
     /** Names a piece by its prefix, and by what its parent holds of it. */
     private record Place(Nibbles prefix, NodeReference top) {}
@@ -70,8 +76,42 @@ final class KnownTrie {
 
     /** Asks for the branches of the prefixes of these keys that branches usually have. */
     void askForBranches(List<Bytes32> keys) {
+        askForBranches(keys, shape.levels());
+    }
+
+    /** Returns those of these keys that {@link #askForLikelyBranches} has not seen. */
+    List<Bytes32> unexpected(List<Bytes32> keys) {
+        return keys.stream().filter(key -> !expected.contains(key)).toList();
+    }
+
+    /** Asks for the branch at the top, which tells what the trie weighs. */
+    void askForTop() {
+        pieces.has(PieceKey.branch(trie, Nibbles.NONE));
+    }
+
+    /**
+     * Asks for the branches that these keys probably meet, once the top is read. Keys are hashes, so each child of a branch
+     * has about a sixteenth of its weight.
+     */
+    void askForLikelyBranches(List<Bytes32> keys) {
+        PieceKey top = PieceKey.branch(trie, Nibbles.NONE);
+        long weight = pieces.items(top).stream()
+                .flatMap(item -> Branch.read(item).stream())
+                .mapToLong(Branch::weight)
+                .max()
+                .orElse(0);
+        int levels = 0;
+        for (; weight > shape.limit() / UNEVENNESS && levels < shape.levels(); weight /= Branch.CHILDREN) {
+            levels++;
+        }
+        askForBranches(keys, levels);
+        expected.addAll(keys);
+    }
+
+    private void askForBranches(List<Bytes32> keys, int levels) {
         for (Bytes32 key : keys) {
-            for (int length = 0; length < shape.levels(); length++) {
+
+            for (int length = 0; length < levels; length++) {
                 pieces.has(PieceKey.branch(trie, Nibbles.prefix(key, length)));
             }
         }

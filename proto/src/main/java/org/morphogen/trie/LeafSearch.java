@@ -3,8 +3,10 @@ package org.morphogen.trie;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -14,6 +16,7 @@ import org.morphogen.hash.Bytes32;
 final class LeafSearch {
     private final KnownTrie trie;
     private final Map<Bytes32, byte[]> found = new ConcurrentHashMap<>();
+    private final Queue<Bytes32> unfinished = new ConcurrentLinkedQueue<>();
     private volatile boolean isComplete = true;
     private volatile boolean isDamaged;
 
@@ -34,6 +37,11 @@ final class LeafSearch {
         return isComplete;
     }
 
+    /** Returns the keys on whose way a piece is not known. */
+    List<Bytes32> unfinished() {
+        return List.copyOf(unfinished);
+    }
+
     /** Returns the stored values of the keys that have a leaf. Fails with SNAPSHOT_INVALID if a piece is missing. */
     Map<Bytes32, byte[]> found() {
         if (isDamaged) {
@@ -44,7 +52,10 @@ final class LeafSearch {
 
     private void find(Nibbles prefix, NodeReference top, List<Bytes32> keys) {
         switch (trie.open(prefix, top)) {
-            case OpenedPiece.Unread unread -> isComplete = false;
+            case OpenedPiece.Unread unread -> {
+                isComplete = false;
+                unfinished.addAll(keys);
+            }
             case OpenedPiece.Missing missing -> isDamaged = true;
             case OpenedPiece.OfGroup(Leaves leaves) ->
                 keys.forEach(key -> leaves.find(key).ifPresent(leaf -> found.put(key, leaves.value(leaf))));

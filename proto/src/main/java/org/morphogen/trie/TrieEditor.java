@@ -13,7 +13,7 @@ import org.morphogen.hash.Bytes32;
  *
  * <p>Reading takes few rounds, whatever the number of tries: first the branches of all prefixes of the changed keys, then
  * the groups below, then what merges with them. A path with more branches than {@link TrieShape#levels} takes one more
- * round for each further one. {@link #expect} does the first two rounds for the tries of accounts and of storage together.
+ * round for each further one. {@link #expect} reads for the tries of accounts and of storage together.
  */
 public final class TrieEditor {
     private final TrieKind kind;
@@ -44,15 +44,32 @@ public final class TrieEditor {
     /**
      * Reads the pieces on the way to these leaves, of all tries together, so that later calls with the same keys read
      * little more. The tries' roots need not be known.
+     *
+     * <p>Takes three rounds: the top branches, the branches that tries of their weight have, the groups. Most tries are
+     * shallow, so the first round saves most of the second. Branches that chosen keys have made take two more.
      */
     public void expect(Map<TrieId, List<Bytes32>> keys) {
-        keys.forEach((trie, some) -> trie(trie).askForBranches(some));
+        keys.keySet().forEach(trie -> trie(trie).askForTop());
+        known.read();
+        keys.forEach((trie, some) -> trie(trie).askForLikelyBranches(some));
+        known.read();
+        keys.forEach(this::search);
         while (known.read()) {
-            keys.forEach((id, some) -> {
-                KnownTrie trie = trie(id);
-                trie.likelyRoot().ifPresent(root -> new LeafSearch(trie).find(root, some));
-            });
+            keys.forEach((trie, some) -> trie(trie).askForBranches(search(trie, some)));
         }
+    }
+
+    /** Follows keys as far as the pieces are known, and returns those that lack one. */
+    private List<Bytes32> search(TrieId id, List<Bytes32> keys) {
+        KnownTrie trie = trie(id);
+        return trie.likelyRoot()
+                .map(root -> new LeafSearch(trie).find(root, keys).unfinished())
+                .orElse(List.of());
+    }
+
+    private void askForBranches(TrieId id, List<Bytes32> keys) {
+        KnownTrie trie = trie(id);
+        trie.askForBranches(trie.unexpected(keys));
     }
 
     /**
@@ -62,7 +79,7 @@ public final class TrieEditor {
      */
     public Map<Bytes32, byte[]> leaves(TrieId trie, Bytes32 root, List<Bytes32> keys) {
         if (!root.equals(AccountLeaf.EMPTY_ROOT)) {
-            trie(trie).askForBranches(keys);
+            askForBranches(trie, keys);
         }
         while (true) {
             known.read();
@@ -80,9 +97,9 @@ public final class TrieEditor {
         }
         changes.stream()
                 .filter(change -> !change.root().equals(AccountLeaf.EMPTY_ROOT))
-                .forEach(change -> trie(change.trie())
-                        .askForBranches(
-                                change.leaves().stream().map(LeafChange::key).toList()));
+                .forEach(change -> askForBranches(
+                        change.trie(),
+                        change.leaves().stream().map(LeafChange::key).toList()));
         Map<TrieId, ChangedTrie> changed = new HashMap<>();
         while (changed.size() < changes.size()) {
             known.read();

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +62,8 @@ class TrieEditorTest {
             TrieEditor editor = new TrieEditor(new MerklePatricia(), limit, LEVELS, pieces);
             if (random.nextBoolean()) {
                 editor.expect(Map.of(trie, keys));
-                assertThat(pieces.takeReads()).as("reads ahead, " + story).isLessThanOrEqualTo(2);
+                // These keys are chosen to share nibbles, so their branches are deeper than weights tell.
+                assertThat(pieces.takeReads()).as("reads ahead, " + story).isLessThanOrEqualTo(5);
                 assertThat(inHex(editor.leaves(trie, root, keys))).as(story).isEqualTo(inHex(keys, before));
                 assertThat(pieces.takeReads()).as("reads of leaves, " + story).isZero();
             }
@@ -78,6 +82,34 @@ class TrieEditorTest {
             }
         }
         removeAll(trie, root, limit, pieces, story);
+    }
+
+    @Test
+    void hashedKeysTakeThreeRoundsAndNoBranchesFarBelowTheirGroups() {
+        List<Bytes32> keys = IntStream.range(0, 5000)
+                .mapToObj(i -> Keccak256.of(new byte[] {(byte) i, (byte) (i >> 8)}))
+                .sorted(Comparator.comparing(Bytes32::hex))
+                .toList();
+        Pieces pieces = new Pieces();
+        TrieBuilder builder = new TrieBuilder(new MerklePatricia(), STORAGE, TrieBuilder.DEFAULT_LIMIT, pieces);
+        keys.forEach(key -> builder.add(key.bytes(), new byte[] {1}));
+        Bytes32 root = builder.finish().root();
+        List<PieceKey> read = new ArrayList<>();
+        TrieEditor editor = new TrieEditor(new MerklePatricia(), TrieBuilder.DEFAULT_LIMIT, LEVELS, wanted -> {
+            read.addAll(wanted);
+            return pieces.read(wanted);
+        });
+
+        editor.expect(Map.of(STORAGE, keys));
+        editor.change(List.of(new TrieChange(
+                STORAGE,
+                root,
+                keys.stream()
+                        .map(key -> new LeafChange(key, Optional.of(new byte[] {2})))
+                        .toList())));
+
+        assertThat(pieces.takeReads()).isEqualTo(3);
+        assertThat(read).allMatch(key -> key.prefix().length() <= 2);
     }
 
     @Test
