@@ -18,11 +18,17 @@ public final class ManyKeccak256 {
     public static final int AT_A_TIME = SPECIES.length();
 
     private static final int LEAST_WORTHWHILE = 4;
+    private static final int IDLE = -1;
 
     /** Lane i of the hash in place p is word i * {@link #AT_A_TIME} + p. */
     private final long[] lanes = new long[Keccak256.LANES * AT_A_TIME];
 
     private final long[] others = new long[lanes.length];
+
+    /** For each place, the part that is hashed there, or {@link #IDLE}. */
+    private final int[] partIn = new int[AT_A_TIME];
+    /** For each place, where the next block of its part starts. */
+    private final int[] blockAt = new int[AT_A_TIME];
 
     /** Returns whether this processor's vectors are wide enough to be faster than one hash after the other. */
     public static boolean isWorthwhile() {
@@ -30,40 +36,63 @@ public final class ManyKeccak256 {
     }
 
     /**
-     * Writes hashes of parts of {@code memory} into the same array.
+     * Writes hashes of parts of {@code memory} into the same array. A place whose part has ended takes the next one, so
+     * short parts do not wait for long ones. No part may contain the hash of another.
      *
      * @param parts where the parts start and end, one after the other
      * @param hashes where the 32 bytes of each hash go
-     * @param count how many parts there are, at most {@link #AT_A_TIME}
+     * @param count how many parts there are
      */
     public void hash(byte[] memory, int[] parts, int[] hashes, int count) {
-        Arrays.fill(lanes, 0);
-        int left = count;
-        for (int block = 0; left > 0; block++) {
-            for (int place = 0; place < count; place++) {
-                absorb(memory, parts[2 * place] + block * Keccak256.RATE_BYTES, parts[2 * place + 1], place);
+        Arrays.fill(partIn, IDLE);
+        int begun = 0;
+        for (int done = 0; done < count; done += writeEnded(memory, parts, hashes)) {
+            for (int place = 0; place < AT_A_TIME; place++) {
+                if (partIn[place] == IDLE && begun < count) {
+                    begin(place, begun, parts[2 * begun]);
+                    begun++;
+                }
+                if (partIn[place] != IDLE) {
+                    absorb(memory, blockAt[place], parts[2 * partIn[place] + 1], place);
+                    blockAt[place] += Keccak256.RATE_BYTES;
+                }
             }
             for (int round = 0; round < Keccak256.ROUND_CONSTANTS.length; round += 2) {
                 round(lanes, others, Keccak256.ROUND_CONSTANTS[round]);
                 round(others, lanes, Keccak256.ROUND_CONSTANTS[round + 1]);
             }
-            for (int place = 0; place < count; place++) {
-                int after = parts[2 * place] + (block + 1) * Keccak256.RATE_BYTES - parts[2 * place + 1];
-                if (after > 0 && after <= Keccak256.RATE_BYTES) {
-                    write(place, memory, hashes[place]);
-                    left--;
-                }
-            }
         }
     }
 
-    /** Adds a block of one part, with the padding if the part ends in it. A part that has ended gets anything. */
+    private void begin(int place, int part, int start) {
+        partIn[place] = part;
+        blockAt[place] = start;
+        for (int i = 0; i < Keccak256.LANES; i++) {
+            lanes[i * AT_A_TIME + place] = 0;
+        }
+    }
+
+    /** Writes the hashes of the parts that have ended, frees their places, and returns how many they are. */
+    private int writeEnded(byte[] memory, int[] parts, int[] hashes) {
+        int ended = 0;
+        for (int place = 0; place < AT_A_TIME; place++) {
+            int part = partIn[place];
+            if (part != IDLE && blockAt[place] > parts[2 * part + 1]) {
+                write(place, memory, hashes[part]);
+                partIn[place] = IDLE;
+                ended++;
+            }
+        }
+        return ended;
+    }
+
+    /** Adds a block of one part, with the padding if the part ends in it. */
     private void absorb(byte[] memory, int from, int end, int place) {
-        int words = Math.clamp((end - from) / Long.BYTES, 0, Keccak256.RATE_BYTES / Long.BYTES);
+        int words = Math.min(end - from, Keccak256.RATE_BYTES) / Long.BYTES;
         for (int i = 0; i < words; i++) {
             lanes[i * AT_A_TIME + place] ^= Keccak256.word(memory, from + i * Long.BYTES);
         }
-        if (from <= end && end - from < Keccak256.RATE_BYTES) {
+        if (end - from < Keccak256.RATE_BYTES) {
             int last = from + words * Long.BYTES;
             lanes[words * AT_A_TIME + place] ^= Keccak256.lastWord(memory, last, end - last);
             lanes[(Keccak256.RATE_BYTES / Long.BYTES - 1) * AT_A_TIME + place] ^= Keccak256.LAST_BIT;

@@ -55,7 +55,11 @@ public record BinsN(int rowBytes) implements RowSchema {
 
     /** Returns how many more bytes of items fit into a row that holds these. */
     public int freeBytes(Collection<? extends TaggedItem> items) {
-        return itemBytes() - items.stream().mapToInt(TaggedItem::bytes).sum();
+        int free = itemBytes();
+        for (TaggedItem item : items) {
+            free -= item.bytes();
+        }
+        return free;
     }
 
     /**
@@ -69,7 +73,9 @@ public record BinsN(int rowBytes) implements RowSchema {
         }
         Arrays.fill(row, offset, offset + itemBytes(), (byte) 0);
         int at = offset;
-        for (RowItem item : items.stream().sorted().toList()) {
+        List<RowItem> ascending = new ArrayList<>(items);
+        ascending.sort(null);
+        for (RowItem item : ascending) {
             TAG.set(row, at, item.tag());
             LENGTH.set(row, at + RowTag.BYTES, (short) (item.bytes() - RowItem.OVERHEAD_BYTES));
             item.writeContent(row, at + RowItem.OVERHEAD_BYTES);
@@ -96,7 +102,7 @@ public record BinsN(int rowBytes) implements RowSchema {
             if (end > itemBytes()) {
                 return Optional.empty();
             }
-            RowItem item = new RowItem(RowTag.read(row, at), Arrays.copyOfRange(row, contentAt, end));
+            RowItem item = new RowItem(RowTag.read(row, at), row, contentAt, end);
             if (!items.isEmpty() && items.getLast().compareTo(item) > 0) {
                 return Optional.empty();
             }

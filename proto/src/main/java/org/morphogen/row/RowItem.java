@@ -1,7 +1,6 @@
 package org.morphogen.row;
 
 import java.util.Arrays;
-import java.util.Comparator;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -15,9 +14,6 @@ public final class RowItem implements TaggedItem, Comparable<RowItem> {
     /** Bytes that an item takes besides its content: 8 for the tag, 2 for the length. */
     public static final int OVERHEAD_BYTES = 10;
 
-    private static final Comparator<RowItem> ORDER = Comparator.comparing(RowItem::tag, Long::compareUnsigned)
-            .thenComparing(item -> item.content, Arrays::compareUnsigned);
-
     private final long tag;
     private final byte[] content;
 
@@ -29,15 +25,20 @@ public final class RowItem implements TaggedItem, Comparable<RowItem> {
      *     {@link #MAX_CONTENT_BYTES}
      */
     public RowItem(long tag, byte[] content) {
+        this(tag, content, 0, content.length);
+    }
+
+    /** Creates an item whose content is a copy of the bytes from {@code from} up to {@code to}. */
+    public RowItem(long tag, byte[] bytes, int from, int to) {
         if (tag == 0) {
             throw FailureReason.REQUEST_INVALID.because("tag: 0 marks the end of a row's items");
         }
-        if (content.length > MAX_CONTENT_BYTES) {
+        if (to - from > MAX_CONTENT_BYTES) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "content: must be at most " + MAX_CONTENT_BYTES + " bytes, not " + content.length);
+                    "content: must be at most " + MAX_CONTENT_BYTES + " bytes, not " + (to - from));
         }
         this.tag = tag;
-        this.content = content.clone();
+        this.content = Arrays.copyOfRange(bytes, from, to);
     }
 
     @Override
@@ -62,7 +63,7 @@ public final class RowItem implements TaggedItem, Comparable<RowItem> {
 
     @Override
     public int compareTo(RowItem other) {
-        return ORDER.compare(this, other);
+        return tag == other.tag ? Arrays.compareUnsigned(content, other.content) : Long.compareUnsigned(tag, other.tag);
     }
 
     @Override

@@ -75,33 +75,54 @@ public final class Leaves implements Subtrie {
         return end;
     }
 
+    /** Returns the first leaf with each nibble that the leaves up to {@code to} have at this depth, and then {@code to}. */
+    int[] starts(int depth, int to) {
+        int[] starts = new int[Branch.CHILDREN + 1];
+        int found = 0;
+        for (; starts[found] < to; found++) {
+            starts[found + 1] = endOf(nibble(starts[found], depth), depth, starts[found], to);
+        }
+        return Arrays.copyOf(starts, found + 1);
+    }
+
     /** Returns the place of the leaf with this key, or empty if there is none. */
     Optional<Integer> find(Bytes32 key) {
+        byte[] sought = key.bytes();
         for (int leaf = 0; leaf < count; leaf++) {
-            if (key(leaf).equals(key)) {
+            if (compare(leaf, sought) == 0) {
                 return Optional.of(leaf);
             }
         }
         return Optional.empty();
     }
 
+    /** Compares a leaf's key with another key, as unsigned bytes. */
+    int compare(int leaf, byte[] key) {
+        return Arrays.compareUnsigned(keys, leaf * KEY_BYTES, (leaf + 1) * KEY_BYTES, key, 0, KEY_BYTES);
+    }
+
     /** Adds a leaf, whose key must be above those that are there. */
     void add(byte[] key, byte[] value) {
-        if (value.length == 0 || value.length > StoredValue.MAX_BYTES) {
+        add(key, 0, value, 0, value.length);
+    }
+
+    /** Adds a leaf whose key and value are parts of these arrays. */
+    void add(byte[] key, int keyAt, byte[] value, int valueAt, int valueBytes) {
+        if (valueBytes == 0 || valueBytes > StoredValue.MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "stored value: must be 1 to " + StoredValue.MAX_BYTES + " bytes, are " + value.length);
+                    "stored value: must be 1 to " + StoredValue.MAX_BYTES + " bytes, are " + valueBytes);
         }
         int start = start(count);
         if (count == ends.length) {
             ends = Arrays.copyOf(ends, 2 * count);
             keys = Arrays.copyOf(keys, 2 * keys.length);
         }
-        if (start + value.length > values.length) {
-            values = Arrays.copyOf(values, 2 * values.length + value.length);
+        if (start + valueBytes > values.length) {
+            values = Arrays.copyOf(values, 2 * values.length + valueBytes);
         }
-        System.arraycopy(key, 0, keys, count * KEY_BYTES, KEY_BYTES);
-        System.arraycopy(value, 0, values, start, value.length);
-        ends[count] = start + value.length;
+        System.arraycopy(key, keyAt, keys, count * KEY_BYTES, KEY_BYTES);
+        System.arraycopy(value, valueAt, values, start, valueBytes);
+        ends[count] = start + valueBytes;
         count++;
     }
 
@@ -151,7 +172,6 @@ public final class Leaves implements Subtrie {
     }
 
     private boolean areBelow(byte[] key) {
-        int last = (count - 1) * KEY_BYTES;
-        return count == 0 || Arrays.compareUnsigned(keys, last, last + KEY_BYTES, key, 0, KEY_BYTES) < 0;
+        return count == 0 || compare(count - 1, key) < 0;
     }
 }

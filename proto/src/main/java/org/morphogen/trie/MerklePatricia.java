@@ -23,8 +23,8 @@ public final class MerklePatricia implements TrieKind {
     }
 
     @Override
-    public NodeReference group(Leaves leaves, int from, int to, int depth) {
-        return WRITER.get().reference(leaves, from, to, depth);
+    public List<NodeReference> groups(Leaves leaves, int[] starts, int depth) {
+        return WRITER.get().references(leaves, starts, depth);
     }
 
     @Override

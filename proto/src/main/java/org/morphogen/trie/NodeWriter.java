@@ -1,6 +1,8 @@
 package org.morphogen.trie;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 
@@ -28,7 +30,6 @@ final class NodeWriter {
     /** The least height that a node above the newest one has: more than that of all hashed nodes below it. */
     private int height;
 
-    private final byte[] path = new byte[1 + Bytes32.LENGTH];
     private final byte[] value = new byte[StoredValue.MAX_BYTES];
 
     /** Returns the top node of these leaves, which share their first {@code depth} nibbles. */
@@ -40,10 +41,20 @@ final class NodeWriter {
         return finished(end);
     }
 
-    /** Returns what the parent of these leaves' top node holds of it. */
-    NodeReference reference(Leaves leaves, int from, int to, int depth) {
+    /** Returns what the parent of some groups holds of their top nodes; see {@link TrieKind#groups}. */
+    List<NodeReference> references(Leaves leaves, int[] starts, int depth) {
         begin();
-        return reference(write(leaves, from, to, depth, 0));
+        int[] ends = new int[starts.length - 1];
+        top = ends.length * FIRST;
+        for (int group = 0; group < ends.length; group++) {
+            ends[group] = write(leaves, starts[group], starts[group + 1], depth, group * FIRST);
+        }
+        pending.write(memory);
+        List<NodeReference> references = new ArrayList<>(ends.length);
+        for (int group = 0; group < ends.length; group++) {
+            references.add(written(group * FIRST, ends[group]));
+        }
+        return references;
     }
 
     /** Returns the node of a branch without the extension that may stand above it. */
@@ -126,6 +137,10 @@ final class NodeWriter {
 
     private int writeLeaf(Leaves leaves, int leaf, int depth, int at) {
         int next = writePath(leaves.keys(), leaf * Bytes32.LENGTH, depth, Nibbles.IN_KEY, true, at);
+        if (!StoredValue.isAccount(leaves.values(), leaves.start(leaf))) {
+            return Rlp.writeString(
+                    leaves.values(), leaves.start(leaf), leaves.start(leaf + 1) - leaves.start(leaf), memory, next);
+        }
         int bytes = StoredValue.writeTrieValue(leaves.values(), leaves.start(leaf), leaves.start(leaf + 1), value, 0);
         return Rlp.writeString(value, 0, bytes, memory, next);
     }
@@ -133,18 +148,23 @@ final class NodeWriter {
     /** Writes nibbles {@code from} up to {@code to} of a key, with the flags that tell leaves and odd numbers. */
     private int writePath(byte[] key, int keyAt, int from, int to, boolean isLeaf, int at) {
         int odd = (to - from) % 2;
-        path[0] = (byte) ((isLeaf ? 0x20 : 0) + (odd == 1 ? 0x10 + Nibbles.at(key, keyAt, from) : 0));
         int first = from + odd;
-        int bytes = 1 + (to - first) / 2;
+        int pairs = (to - first) / 2;
+        int next = at;
+        // The byte with the flags is below 0x80, so alone it is a string without a head.
+        if (pairs > 0) {
+            memory[next++] = (byte) (EMPTY_STRING + 1 + pairs);
+        }
+        memory[next++] = (byte) ((isLeaf ? 0x20 : 0) + (odd == 1 ? 0x10 + Nibbles.at(key, keyAt, from) : 0));
         if (first % 2 == 0) {
-            System.arraycopy(key, keyAt + first / 2, path, 1, bytes - 1);
+            System.arraycopy(key, keyAt + first / 2, memory, next, pairs);
         } else {
-            for (int i = 1; i < bytes; i++) {
-                int nibble = first + 2 * (i - 1);
-                path[i] = (byte) (Nibbles.at(key, keyAt, nibble) << 4 | Nibbles.at(key, keyAt, nibble + 1));
+            for (int i = 0; i < pairs; i++) {
+                int nibble = first + 2 * i;
+                memory[next + i] = (byte) (Nibbles.at(key, keyAt, nibble) << 4 | Nibbles.at(key, keyAt, nibble + 1));
             }
         }
-        return Rlp.writeString(path, 0, bytes, memory, at);
+        return next + pairs;
     }
 
     private int write(NodeReference child, int at) {
@@ -194,7 +214,11 @@ final class NodeWriter {
     /** Returns what the parent of the first node holds of it, which was written in front of it, up to {@code end}. */
     private NodeReference reference(int end) {
         pending.write(memory);
-        boolean isHash = end == 1 + Bytes32.LENGTH;
-        return NodeReference.read(memory, isHash ? 1 : 0, end);
+        return written(0, end);
+    }
+
+    private NodeReference written(int at, int end) {
+        boolean isHash = end - at == 1 + Bytes32.LENGTH;
+        return NodeReference.read(memory, isHash ? at + 1 : at, end);
     }
 }

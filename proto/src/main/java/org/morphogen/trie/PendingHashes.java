@@ -1,6 +1,8 @@
 package org.morphogen.trie;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.hash.ManyKeccak256;
@@ -19,15 +21,13 @@ final class PendingHashes {
             && ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
 
     private final Keccak256 keccak = new Keccak256();
-    private Optional<HashesAtATime> several = Optional.empty();
-    private long written;
+    /** The class of this hasher is loaded only where the JVM has vectors. */
+    private Optional<ManyKeccak256> several = Optional.empty();
 
-    private int[] starts = new int[64];
-    private int[] ends = new int[64];
-    private int[] hashes = new int[64];
-    private int[] heights = new int[64];
-    private int count;
-    private int highest;
+    private long written;
+    private final List<Nodes> byHeight = new ArrayList<>();
+    /** The number of heights that have nodes. */
+    private int heights;
 
     /**
      * Adds a node. Nodes are added after those whose hashes they have.
@@ -38,80 +38,59 @@ final class PendingHashes {
      * @param height more than that of all nodes whose hashes it has
      */
     void add(int start, int end, int hashAt, int height) {
-        if (count == starts.length) {
-            starts = Arrays.copyOf(starts, 2 * count);
-            ends = Arrays.copyOf(ends, 2 * count);
-            hashes = Arrays.copyOf(hashes, 2 * count);
-            heights = Arrays.copyOf(heights, 2 * count);
+        while (byHeight.size() <= height) {
+            byHeight.add(new Nodes());
         }
-        starts[count] = start;
-        ends[count] = end;
-        hashes[count] = hashAt;
-        heights[count] = height;
-        count++;
-        highest = Math.max(highest, height);
+        byHeight.get(height).add(start, end, hashAt);
+        heights = Math.max(heights, height + 1);
     }
 
     /** Writes the hashes of all nodes that were added, and forgets these. */
     void write(byte[] memory) {
-        if (several.isPresent()) {
-            writeByHeight(memory, several.get());
-        } else {
-            for (int node = 0; node < count; node++) {
-                keccak.hash(memory, starts[node], ends[node] - starts[node], memory, hashes[node]);
-            }
+        for (int height = 0; height < heights; height++) {
+            write(byHeight.get(height), memory);
         }
-        written += count;
         clear();
         if (HAS_VECTORS && several.isEmpty() && written >= FEW && ManyKeccak256.isWorthwhile()) {
-            several = Optional.of(new HashesAtATime());
+            several = Optional.of(new ManyKeccak256());
         }
+    }
+
+    private void write(Nodes nodes, byte[] memory) {
+        if (several.isPresent() && nodes.count > 1) {
+            several.get().hash(memory, nodes.parts, nodes.hashes, nodes.count);
+        } else {
+            for (int node = 0; node < nodes.count; node++) {
+                int start = nodes.parts[2 * node];
+                keccak.hash(memory, start, nodes.parts[2 * node + 1] - start, memory, nodes.hashes[node]);
+            }
+        }
+        written += nodes.count;
     }
 
     /** Forgets all nodes that were added. */
     void clear() {
-        count = 0;
-        highest = 0;
-    }
-
-    private void writeByHeight(byte[] memory, HashesAtATime hasher) {
-        for (int height = 0; height <= highest; height++) {
-            for (int node = 0; node < count; node++) {
-                if (heights[node] == height) {
-                    hasher.add(memory, starts[node], ends[node], hashes[node]);
-                }
-            }
-            hasher.finish(memory, keccak);
+        for (int height = 0; height < heights; height++) {
+            byHeight.get(height).count = 0;
         }
+        heights = 0;
     }
 
-    /** The nodes that are hashed next. This class is loaded only where the JVM has vectors. */
-    private static final class HashesAtATime {
-        private final ManyKeccak256 keccak = new ManyKeccak256();
-        private final int[] parts = new int[2 * ManyKeccak256.AT_A_TIME];
-        private final int[] hashes = new int[ManyKeccak256.AT_A_TIME];
+    /** The nodes of one height, in the form that {@link ManyKeccak256#hash} takes. */
+    private static final class Nodes {
+        private int[] hashes = new int[Branch.CHILDREN];
+        private int[] parts = new int[2 * hashes.length];
         private int count;
 
-        void add(byte[] memory, int start, int end, int hashAt) {
+        void add(int start, int end, int hashAt) {
+            if (count == hashes.length) {
+                hashes = Arrays.copyOf(hashes, 2 * count);
+                parts = Arrays.copyOf(parts, 2 * hashes.length);
+            }
             parts[2 * count] = start;
             parts[2 * count + 1] = end;
             hashes[count] = hashAt;
             count++;
-            if (count == ManyKeccak256.AT_A_TIME) {
-                count = 0;
-                keccak.hash(memory, parts, hashes, ManyKeccak256.AT_A_TIME);
-            }
-        }
-
-        /** Hashes what is left; a single node in the way that is faster for one. */
-        void finish(byte[] memory, Keccak256 one) {
-            int left = count;
-            count = 0;
-            if (left == 1) {
-                one.hash(memory, parts[0], parts[1] - parts[0], memory, hashes[0]);
-            } else if (left > 1) {
-                keccak.hash(memory, parts, hashes, left);
-            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.morphogen.trie;
 
+import java.util.List;
+
 /** Settles pieces of one trie: hashes them and passes them on. Not thread-safe. */
 final class PieceWriter {
     private final TrieKind kind;
@@ -15,7 +17,7 @@ final class PieceWriter {
     /** Settles a subtrie below a fork. */
     void settle(Subtrie child, Fork parent) {
         switch (child) {
-            case Leaves leaves -> settle(leaves, 0, leaves.count(), parent);
+            case Leaves leaves -> settle(leaves, leaves.count(), parent);
             case Fork fork -> {
                 int depth = parent.depth() + 1;
                 TrieCounts counts = fork.counts().plus(new TrieCounts(0, 1, 0, depth));
@@ -24,11 +26,18 @@ final class PieceWriter {
         }
     }
 
-    /** Settles some leaves as a group below a fork. */
-    void settle(Leaves leaves, int from, int to, Fork parent) {
+    /** Settles the first {@code count} leaves below a fork, as a group for each child that they belong to. */
+    void settle(Leaves leaves, int count, Fork parent) {
         int depth = parent.depth() + 1;
-        TrieCounts counts = new TrieCounts(to - from, 0, 1, 0);
-        parent.put(leaves.nibble(from, depth - 1), write(leaves, from, to, depth), leaves.weight(from, to), counts);
+        int[] starts = leaves.starts(parent.depth(), count);
+        List<NodeReference> tops = kind.groups(leaves, starts, depth);
+        for (int group = 0; group < tops.size(); group++) {
+            int from = starts[group];
+            int to = starts[group + 1];
+            write(leaves, from, to, depth);
+            TrieCounts counts = new TrieCounts(to - from, 0, 1, 0);
+            parent.put(leaves.nibble(from, depth - 1), tops.get(group), leaves.weight(from, to), counts);
+        }
     }
 
     /** Settles the top piece of the trie, if there are leaves. */
@@ -36,17 +45,19 @@ final class PieceWriter {
         return switch (whole) {
             case Leaves leaves
             when leaves.count() == 0 -> new BuiltTrie(kind.root(NodeReference.NONE), TrieCounts.NONE);
-            case Leaves leaves ->
-                new BuiltTrie(kind.root(write(leaves, 0, leaves.count(), 0)), new TrieCounts(leaves.count(), 0, 1, 0));
+            case Leaves leaves -> {
+                write(leaves, 0, leaves.count(), 0);
+                NodeReference top = kind.group(leaves, 0, leaves.count(), 0);
+                yield new BuiltTrie(kind.root(top), new TrieCounts(leaves.count(), 0, 1, 0));
+            }
             case Fork fork ->
                 new BuiltTrie(kind.root(write(fork, 0)), fork.counts().plus(new TrieCounts(0, 1, 0, 0)));
         };
     }
 
-    private NodeReference write(Leaves leaves, int from, int to, int depth) {
+    private void write(Leaves leaves, int from, int to, int depth) {
         Nibbles prefix = Nibbles.prefix(leaves.key(from), depth);
         sink.accept(PieceKey.group(trie, prefix), leaves.group(from, to, depth));
-        return kind.group(leaves, from, to, depth);
     }
 
     private NodeReference write(Fork fork, int depth) {

@@ -39,16 +39,19 @@ final class StoredValue {
         }
     }
 
+    /** Returns whether the stored value that starts there is an account's. */
+    static boolean isAccount(byte[] from, int start) {
+        return (from[start] & 0xff) >= FIRST_LIST;
+    }
+
     /**
-     * Writes the trie's own value for a stored one, as {@link AccountLeaf#trieValue} has it, and returns where it ends.
+     * Writes the trie's own value for an account, as {@link AccountLeaf#trieValue} has it, and returns where it ends.
      * Allocates nothing, since this happens for every account when a trie is built.
      *
      * @throws RlpException for a list that is no account
      */
     static int writeTrieValue(byte[] from, int start, int end, byte[] into, int at) {
-        if ((from[start] & 0xff) < FIRST_LIST) {
-            return copy(from, start, end, into, at);
-        }
+
         RlpReader account = new RlpReader(from, start, end).list();
         int numbers = account.position();
         account.skip();

@@ -7,7 +7,7 @@ import org.morphogen.hash.Bytes32;
 
 /**
  * Builds the pieces of one trie in one pass over its leaves, in ascending order of their keys. Memory holds the forks
- * above the newest leaf and no more leaves than fit into a group. Not thread-safe.
+ * above the newest leaf and no more leaves than fit into the groups below one fork. Not thread-safe.
  *
  * <p>Several threads can share the work on one trie. Cut it at prefixes, so that each part has all leaves that begin with
  * some prefix. Each thread builds parts with a builder of its own, which ends with {@link #part}. One more builder takes
@@ -23,8 +23,10 @@ public final class TrieBuilder {
     private final int limit;
     /** The forks above the newest leaf, the lowest first. More than the limit lies below each. */
     private final Deque<Fork> forks = new ArrayDeque<>();
-    /** The newest leaves: those below the same child of the lowest fork, while they fit into a group. */
+    /** The newest leaves. Groups below the lowest fork wait here, since many are hashed faster together. */
     private final Leaves newest = new Leaves();
+    /** So many of the newest leaves are whole groups. The others are below one child, and fit into a group so far. */
+    private int grouped;
 
     private final byte[] lastKey = new byte[Bytes32.LENGTH];
     private boolean begun;
@@ -56,11 +58,22 @@ public final class TrieBuilder {
      * @param value the stored value
      */
     public void add(byte[] key, byte[] value) {
-        advance(key);
-        newest.add(key, value);
-        while (newest.weight() > limit) {
-            fork(key);
+        add(key, 0, value, 0, value.length);
+    }
+
+    /** Adds a leaf whose key and value are parts of these arrays. */
+    public void add(byte[] key, int keyAt, byte[] value, int valueAt, int valueBytes) {
+        advance(key, keyAt);
+        newest.add(key, keyAt, value, valueAt, valueBytes);
+        while (newest.weight(grouped, newest.count()) > limit) {
+            fork(lastKey);
         }
+    }
+
+    /** Adds one of these leaves. */
+    void add(Leaves leaves, int leaf) {
+        int start = leaves.start(leaf);
+        add(leaves.keys(), leaf * Bytes32.LENGTH, leaves.values(), start, leaves.start(leaf + 1) - start);
     }
 
     /** Adds a part that another builder has made. Its leaves are above all keys before, and all that have its prefix. */
@@ -68,15 +81,16 @@ public final class TrieBuilder {
         switch (part) {
             case Leaves leaves -> {
                 for (int leaf = 0; leaf < leaves.count(); leaf++) {
-                    add(leaves.key(leaf).bytes(), leaves.value(leaf));
+                    add(leaves, leaf);
                 }
             }
             case Fork fork -> {
                 byte[] key = fork.path().lowestKey();
-                advance(key);
-                while (newest.count() > 0) {
+                advance(key, 0);
+                while (newest.count() > grouped) {
                     fork(key);
                 }
+                settleGroups();
                 forks.push(fork);
                 free = fork.depth();
             }
@@ -89,6 +103,7 @@ public final class TrieBuilder {
             return newest;
         }
         leave(forks.getLast().depth());
+        settleGroups();
         return forks.pop();
     }
 
@@ -98,27 +113,27 @@ public final class TrieBuilder {
     }
 
     /** Settles all that the next key has no part in. */
-    private void advance(byte[] key) {
+    private void advance(byte[] key, int keyAt) {
         if (begun) {
-            int shared = Nibbles.shared(lastKey, 0, key, 0, Nibbles.IN_KEY);
-            if (shared >= free || Nibbles.at(key, 0, shared) < Nibbles.at(lastKey, 0, shared)) {
+            int shared = Nibbles.shared(lastKey, 0, key, keyAt, Nibbles.IN_KEY);
+            if (shared >= free || Nibbles.at(key, keyAt, shared) < Nibbles.at(lastKey, 0, shared)) {
                 throw FailureReason.REQUEST_INVALID.because("The leaves of a trie are not in ascending order of their"
                         + " hashed keys, or parts of it overlap.");
             }
             leave(shared);
         }
-        System.arraycopy(key, 0, lastKey, 0, key.length);
+        System.arraycopy(key, keyAt, lastKey, 0, lastKey.length);
         begun = true;
         free = Nibbles.IN_KEY;
     }
 
     /** Settles all that lies below the first {@code shared} nibbles of the last key. */
     private void leave(int shared) {
-        if (!forks.isEmpty() && newest.count() > 0 && shared <= forks.peek().depth()) {
-            writer.settle(newest, 0, newest.count(), forks.peek());
-            newest.removeFirst(newest.count());
+        if (!forks.isEmpty() && shared <= forks.peek().depth()) {
+            grouped = newest.count();
         }
         while (!forks.isEmpty() && forks.peek().depth() > shared) {
+            settleGroups();
             Fork done = forks.pop();
             if (forks.isEmpty() || forks.peek().depth() < shared) {
                 forks.push(new Fork(done.path().part(0, shared)));
@@ -127,17 +142,21 @@ public final class TrieBuilder {
         }
     }
 
-    /** Adds a fork where the first of the newest leaves turns away from the key, and settles those that turn there. */
+    /** Adds a fork where the first of the newest leaves turns away from the key, and groups those that turn there. */
     private void fork(byte[] key) {
+        settleGroups();
         int depth = Nibbles.shared(newest.keys(), 0, key, 0, Nibbles.IN_KEY);
-        Fork fork = new Fork(Nibbles.first(key, depth));
-        int first = 0;
-        while (first < newest.count() && newest.nibble(first, depth) != Nibbles.at(key, 0, depth)) {
-            int end = newest.endOf(newest.nibble(first, depth), depth, first, newest.count());
-            writer.settle(newest, first, end, fork);
-            first = end;
+        while (grouped < newest.count() && newest.nibble(grouped, depth) != Nibbles.at(key, 0, depth)) {
+            grouped++;
         }
-        newest.removeFirst(first);
-        forks.push(fork);
+        forks.push(new Fork(Nibbles.first(key, depth)));
+    }
+
+    private void settleGroups() {
+        if (grouped > 0) {
+            writer.settle(newest, grouped, forks.element());
+            newest.removeFirst(grouped);
+            grouped = 0;
+        }
     }
 }

@@ -181,7 +181,8 @@ final class TrieEdit {
 
     /** Adds new leaves that do not begin with the nibbles that all others below a branch share. */
     private Part join(long before, Part inner, Nibbles path, List<LeafChange> beside) {
-        NavigableMap<byte[], byte[]> added = merge(new Leaves(), beside);
+        NavigableMap<byte[], byte[]> added = new TreeMap<>(Arrays::compareUnsigned);
+        inOrder(beside).forEach((key, value) -> value.ifPresent(stored -> added.put(key, stored)));
         if (added.isEmpty() || inner.now().isEmpty()) {
             return new Part(before, inner.weight() + weight(added), inner.now());
         }
@@ -200,20 +201,26 @@ final class TrieEdit {
 
     private Subtrie build(Leaves leaves, List<LeafChange> changes) {
         TrieBuilder builder = new TrieBuilder(writer, limit);
-        merge(leaves, changes).forEach(builder::add);
+        int leaf = 0;
+        for (Map.Entry<byte[], Optional<byte[]>> change : inOrder(changes).entrySet()) {
+            while (leaf < leaves.count() && leaves.compare(leaf, change.getKey()) < 0) {
+                builder.add(leaves, leaf++);
+            }
+            if (leaf < leaves.count() && leaves.compare(leaf, change.getKey()) == 0) {
+                leaf++;
+            }
+            change.getValue().ifPresent(value -> builder.add(change.getKey(), value));
+        }
+        while (leaf < leaves.count()) {
+            builder.add(leaves, leaf++);
+        }
         return builder.part();
     }
 
-    /** Returns stored values by key, in ascending order. */
-    private static NavigableMap<byte[], byte[]> merge(Leaves leaves, List<LeafChange> changes) {
-        NavigableMap<byte[], byte[]> merged = new TreeMap<>(Arrays::compareUnsigned);
-        for (int leaf = 0; leaf < leaves.count(); leaf++) {
-            merged.put(leaves.key(leaf).bytes(), leaves.value(leaf));
-        }
-        for (LeafChange change : changes) {
-            byte[] key = change.key().bytes();
-            change.value().ifPresentOrElse(value -> merged.put(key, value), () -> merged.remove(key));
-        }
-        return merged;
+    /** Returns the last value that the changes give each key, in ascending order of keys. */
+    private static NavigableMap<byte[], Optional<byte[]>> inOrder(List<LeafChange> changes) {
+        NavigableMap<byte[], Optional<byte[]>> ordered = new TreeMap<>(Arrays::compareUnsigned);
+        changes.forEach(change -> ordered.put(change.key().bytes(), change.value()));
+        return ordered;
     }
 }

@@ -1,5 +1,6 @@
 package org.morphogen.trie;
 
+import java.util.List;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -20,7 +21,16 @@ public interface TrieKind {
      * @param to the leaf after the group's last one
      * @param depth the number of nibbles of the group's prefix
      */
-    NodeReference group(Leaves leaves, int from, int to, int depth);
+    default NodeReference group(Leaves leaves, int from, int to, int depth) {
+        return groups(leaves, new int[] {from, to}, depth).getFirst();
+    }
+
+    /**
+     * Returns {@link #group} for several groups, which takes less time than one by one.
+     *
+     * @param starts the first leaf of each of up to 16 groups, and then the leaf after the last group
+     */
+    List<NodeReference> groups(Leaves leaves, int[] starts, int depth);
 
     /** Returns what the parent of a branch calls the branch's top node. */
     NodeReference branch(Branch branch);

@@ -46,12 +46,12 @@ class Keccak256Test {
 
     @Test
     void manyAtATimeAreTheSame() {
-        byte[] memory = new byte[2000];
+        byte[] memory = new byte[1600 + 32 * 3 * ManyKeccak256.AT_A_TIME];
         Random random = new Random(20261224);
         random.nextBytes(memory);
         ManyKeccak256 many = new ManyKeccak256();
         for (int round = 0; round < 500; round++) {
-            int count = 1 + round % ManyKeccak256.AT_A_TIME;
+            int count = 1 + round % (3 * ManyKeccak256.AT_A_TIME);
             int[] parts = new int[2 * count];
             int[] hashes = new int[count];
             String[] expected = new String[count];

@@ -39,12 +39,13 @@ class NodeWriterTest {
     void aNodeThatCannotBeFinishedLeavesNothingBehind() {
         NodeWriter writer = new NodeWriter();
         Leaves sound = leaves(0, SLOT, SLOT, SLOT);
-        NodeReference expected = writer.reference(sound, 0, 3, 0);
+        NodeReference expected = writer.references(sound, new int[] {0, 3}, 0).getFirst();
         Leaves unsound = leaves(5, SLOT, SLOT, NO_ACCOUNT);
 
-        assertThatThrownBy(() -> writer.reference(unsound, 0, 3, 0)).isInstanceOf(RlpException.class);
+        assertThatThrownBy(() -> writer.references(unsound, new int[] {0, 3}, 0).getFirst())
+                .isInstanceOf(RlpException.class);
 
-        assertThat(writer.reference(sound, 0, 3, 0)).isEqualTo(expected);
+        assertThat(writer.references(sound, new int[] {0, 3}, 0).getFirst()).isEqualTo(expected);
     }
 
     /** Returns leaves whose keys differ in their first nibble. */

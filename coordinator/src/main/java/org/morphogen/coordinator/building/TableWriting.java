@@ -25,7 +25,8 @@ final class TableWriting implements AutoCloseable {
 
     TableWriting(TableBuilder builder, int threads) {
         this.builder = builder;
-        this.workers = new BuildWorkers(threads);
+        // A thread waits for the disk at the end of each chunk, so one more keeps the processors busy.
+        this.workers = new BuildWorkers(threads == 1 ? 1 : Math.min(threads + 1, BuildWorkers.MAX_THREADS));
         this.writer = Executors.newSingleThreadExecutor(
                 Thread.ofPlatform().name("build-writer").daemon().factory());
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
  */
 public final class NewFile implements Closeable {
     /** So many bytes are written between two syncs. */
-    private static final long BYTES_PER_SYNC = 32L << 20;
+    private static final long BYTES_PER_SYNC = 8L << 20;
 
     private final FileChannel channel;
     private long unsynced;

@@ -24,9 +24,6 @@ final class BatchBuilder {
     private final int limit;
     private final BuiltBatch built;
     private final MerklePatricia kind = new MerklePatricia();
-    private final byte[] key = new byte[Bytes32.LENGTH];
-    /** An array for each length that a value can have, since the trie's builder takes whole arrays and copies them. */
-    private final byte[][] values = new byte[MAX_VALUE_BYTES + 1][];
 
     private BatchBuilder(StateBatch batch, int limit) {
         this.batch = batch;
@@ -73,9 +70,8 @@ final class BatchBuilder {
         TrieId trie = trieOf(first);
         TrieBuilder builder = new TrieBuilder(kind, trie, limit, built.pieces());
         for (int entry = first; entry < end; entry++) {
-            int keyEnd = entries.keyAt(entry + 1);
-            System.arraycopy(entries.keys(), keyEnd - key.length, key, 0, key.length);
-            builder.add(key, value(entry));
+            int keyAt = entries.keyAt(entry + 1) - Bytes32.LENGTH;
+            builder.add(entries.keys(), keyAt, entries.contents(), entries.contentAt(entry), valueBytes(entry));
         }
         Records branches = built.pieces().branches();
         Records groups = built.pieces().groups();
@@ -93,23 +89,19 @@ final class BatchBuilder {
         };
     }
 
-    private byte[] value(int entry) {
+    private int valueBytes(int entry) {
         int bytes = entries.contentBytes(entry);
         if (bytes == 0 || bytes > MAX_VALUE_BYTES) {
             throw invalid(entry, "has a value of " + bytes + " bytes, which none can have");
         }
-        if (values[bytes] == null) {
-            values[bytes] = new byte[bytes];
-        }
-        System.arraycopy(entries.contents(), entries.contentAt(entry), values[bytes], 0, bytes);
-        return values[bytes];
+        return bytes;
     }
 
     private void readAccounts(boolean rows) {
         for (int entry = 0; entry < entries.count(); entry++) {
             AccountLeaf account;
             try {
-                account = AccountLeaf.ofStored(value(entry));
+                account = AccountLeaf.ofStored(entries.content(entry));
             } catch (RlpException e) {
                 throw invalid(entry, "has a value that is none: " + e.getMessage());
             }

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.building.state;
 
 import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.coordinator.building.table.RowContent;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.PieceSink;
 
@@ -19,7 +20,8 @@ record Pieces(Records branches, Records groups) implements PieceSink {
     /** Creates an empty list with room for the pieces that these leaves usually make. */
     static Pieces of(Records leaves) {
         int groups = leaves.count() / LEAVES_IN_GROUP;
-        return new Pieces(new Records(), new Records(groups, groups * KEY_BYTES, (int) leaves.bytes()));
+        int bytes = leaves.count() * Bytes32.LENGTH + leaves.contentAt(leaves.count());
+        return new Pieces(new Records(), new Records(groups, groups * KEY_BYTES, bytes));
     }
 
     @Override

@@ -65,11 +65,18 @@ final class StateBatch {
     /** Returns the entry after the last one, from {@code entry} on, whose key begins with the same nibbles. */
     int endOfPrefix(int entry, int nibbles) {
         int from = entries.keyAt(entry);
-        int end = entry + 1;
-        while (end < entries.count() && sharePrefix(from, entries.keyAt(end), nibbles)) {
-            end++;
+        // Keys ascend, and most contracts have few slots: so the search begins with small steps and doubles them.
+        int last = entry;
+        int step = 1;
+        for (; last + step < entries.count() && sharePrefix(from, entries.keyAt(last + step), nibbles); step *= 2) {
+            last += step;
         }
-        return end;
+        for (step /= 2; step > 0; step /= 2) {
+            if (last + step < entries.count() && sharePrefix(from, entries.keyAt(last + step), nibbles)) {
+                last += step;
+            }
+        }
+        return last + 1;
     }
 
     private boolean sharePrefix(int one, int other, int nibbles) {

@@ -10,7 +10,7 @@ import org.morphogen.coordinator.building.records.Records;
  */
 public interface StateSource extends AutoCloseable {
     /** Number of entries that {@link #read} delivers at a time. */
-    int BATCH_ENTRIES = 1 << 16;
+    int BATCH_ENTRIES = 1 << 14;
     /** Number of bytes of entries after which {@link #read} stops earlier. */
     long BATCH_BYTES = 16 << 20;
 

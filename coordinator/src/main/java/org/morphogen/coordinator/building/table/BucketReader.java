@@ -47,7 +47,7 @@ final class BucketReader {
     List<RowItem> items(int row) {
         List<RowItem> items = new ArrayList<>(4);
         for (int at = last[row]; at != NONE; at = fields.getInt(at)) {
-            items.add(new RowItem(tag(at), Arrays.copyOfRange(bytes, contentAt(at), contentAt(at) + contentBytes(at))));
+            items.add(new RowItem(tag(at), bytes, contentAt(at), contentAt(at) + contentBytes(at)));
         }
         return items;
     }

@@ -45,6 +45,10 @@ final class PieceOrder {
 
     /** Numbers the records of one trie. */
     private void number(int first, int end) {
+        if (end - first == 1) {
+            numbers[first] = first;
+            return;
+        }
         int[] next = new int[MAX_PREFIX + 2];
         for (int record = first; record < end; record++) {
             next[numbers[record] + 1]++;

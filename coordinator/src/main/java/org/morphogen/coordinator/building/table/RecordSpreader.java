@@ -6,6 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.morphogen.addressing.TableAddressing;
@@ -56,11 +59,14 @@ final class RecordSpreader {
         try (NewFile file = new NewFile(into)) {
             RecordSpreader spreader = new RecordSpreader(file, buckets);
             AtomicLong spread = new AtomicLong();
+            // Each block takes megabytes, so its memory is used again for a later one.
+            Queue<Records> unused = new ConcurrentLinkedQueue<>();
             workers.forEach(records.blocks(), block -> {
-                Records read = new Records();
+                Records read = Objects.requireNonNullElseGet(unused.poll(), Records::new);
                 records.read(block, read);
                 spreader.spread(read, records.firstRecord(block), placement);
                 done.accept(spread.addAndGet(read.count()));
+                unused.add(read);
             });
             for (Region region : spreader.regions) {
                 region.flush();
