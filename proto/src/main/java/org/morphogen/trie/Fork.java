@@ -1,7 +1,11 @@
 package org.morphogen.trie;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import org.morphogen.hash.Bytes32;
 
 /** A branch that still gets children, or whose prefix is not settled yet. Not thread-safe. */
 final class Fork implements Subtrie {
@@ -25,6 +29,29 @@ final class Fork implements Subtrie {
         }
         fork.weight = branch.weight();
         return fork;
+    }
+
+    /** Reads what {@link #save} has written. */
+    static Fork restore(DataInput in) throws IOException {
+        byte[] key = new byte[Bytes32.LENGTH];
+        byte[] branch = new byte[Branch.BYTES];
+        in.readFully(key);
+        in.readFully(branch);
+        Fork fork = of(
+                Nibbles.first(key, in.readInt()),
+                Branch.read(branch).orElseThrow(() -> new IOException("a saved branch is damaged")));
+        fork.counts = new TrieCounts(in.readLong(), in.readLong(), in.readLong(), in.readInt());
+        return fork;
+    }
+
+    void save(DataOutput out) throws IOException {
+        out.write(path.lowestKey());
+        out.write(branch(depth()).bytes());
+        out.writeInt(depth());
+        out.writeLong(counts.leaves());
+        out.writeLong(counts.branches());
+        out.writeLong(counts.groups());
+        out.writeInt(counts.longestBranchPrefix());
     }
 
     Nibbles path() {

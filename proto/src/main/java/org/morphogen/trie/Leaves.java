@@ -1,5 +1,8 @@
 package org.morphogen.trie;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 import org.morphogen.hash.Bytes32;
@@ -124,6 +127,26 @@ public final class Leaves implements Subtrie {
         System.arraycopy(value, valueAt, values, start, valueBytes);
         ends[count] = start + valueBytes;
         count++;
+    }
+
+    void save(DataOutput out) throws IOException {
+        out.writeInt(count);
+        for (int leaf = 0; leaf < count; leaf++) {
+            out.write(keys, leaf * KEY_BYTES, KEY_BYTES);
+            out.writeByte(ends[leaf] - start(leaf));
+            out.write(value(leaf));
+        }
+    }
+
+    /** Adds the leaves that {@link #save} has written. */
+    void restore(DataInput in) throws IOException {
+        byte[] key = new byte[KEY_BYTES];
+        for (int left = in.readInt(); left > 0; left--) {
+            in.readFully(key);
+            byte[] value = new byte[in.readUnsignedByte()];
+            in.readFully(value);
+            add(key, value);
+        }
     }
 
     /** Removes the first leaves. */

@@ -1,5 +1,8 @@
 package org.morphogen.trie;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.morphogen.failure.FailureReason;
@@ -110,6 +113,31 @@ public final class TrieBuilder {
     /** Ends the trie: settles its last pieces and returns its root. This builder must not be used any more. */
     public BuiltTrie finish() {
         return writer.settle(part());
+    }
+
+    /** Writes all that this builder still holds, some kilobytes. The builder can be used further. */
+    public void save(DataOutput out) throws IOException {
+        out.writeBoolean(begun);
+        out.write(lastKey);
+        out.writeInt(free);
+        out.writeInt(grouped);
+        out.writeInt(forks.size());
+        for (Fork fork : forks) {
+            fork.save(out);
+        }
+        newest.save(out);
+    }
+
+    /** Makes a new builder go on where one of the same trie and limit was at {@link #save}. */
+    public void restore(DataInput in) throws IOException {
+        begun = in.readBoolean();
+        in.readFully(lastKey);
+        free = in.readInt();
+        grouped = in.readInt();
+        for (int left = in.readInt(); left > 0; left--) {
+            forks.addLast(Fork.restore(in));
+        }
+        newest.restore(in);
     }
 
     /** Settles all that the next key has no part in. */

@@ -3,6 +3,11 @@ package org.morphogen.trie;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -76,6 +81,32 @@ class TrieBuilderTest {
             top.add(part.get());
         }
         return top.finish();
+    }
+
+    @Test
+    void restoredBuilderGoesOnAfterEveryLeaf() throws IOException {
+        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        for (long seed = first; seed < first + 20; seed++) {
+            Random random = new Random(seed);
+            RandomLeaves leaves = new RandomLeaves(random, STORAGE);
+            for (int i = 0; i < 5; i++) {
+                leaves.change(random.nextInt(100));
+            }
+            int limit = 150 + random.nextInt(600);
+            Pieces pieces = new Pieces();
+            TrieBuilder builder = builder(limit, pieces);
+            for (var leaf : leaves.stored().entrySet()) {
+                builder.add(HEX.parseHex(leaf.getKey()), leaf.getValue());
+                ByteArrayOutputStream saved = new ByteArrayOutputStream();
+                builder.save(new DataOutputStream(saved));
+                builder = builder(limit, pieces);
+                builder.restore(new DataInputStream(new ByteArrayInputStream(saved.toByteArray())));
+            }
+
+            Pieces whole = new Pieces();
+            assertThat(builder.finish()).as("-Dmorphogen.seed=" + seed).isEqualTo(leaves.build(limit, whole));
+            assertThat(pieces).as("-Dmorphogen.seed=" + seed).isEqualTo(whole);
+        }
     }
 
     @Test

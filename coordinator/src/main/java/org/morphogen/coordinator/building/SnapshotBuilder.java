@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
@@ -57,7 +58,7 @@ public final class SnapshotBuilder {
         try {
             return new SnapshotBuild(plan, folder, workers, listener).run();
         } catch (MorphogenException e) {
-            if (e.reason() == FailureReason.REQUEST_INVALID) {
+            if (e.reason() == FailureReason.REQUEST_INVALID && !e.facts().containsKey(StateSource.CUT_OFF)) {
                 // The input itself must change, so nothing that was made of it is of use.
                 folder.discard();
             }

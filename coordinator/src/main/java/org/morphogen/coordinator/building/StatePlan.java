@@ -21,10 +21,20 @@ import org.morphogen.trie.TrieBuilder;
  * @param code an export with code, if the state has none
  * @param node an Ethereum node that knows the state's block and code, as far as they are missing
  * @param accounts whether to build the small table of accounts without proofs too
+ * @param bytesPerSave about so much of an export is read again at most if the build stops; the result does not depend on it
  */
-public record StatePlan(StateOrigin state, Optional<TableInput> code, Optional<URI> node, boolean accounts) {
+public record StatePlan(
+        StateOrigin state, Optional<TableInput> code, Optional<URI> node, boolean accounts, long bytesPerSave) {
     /** The most that a group of leaves weighs. */
     static final int LIMIT = TrieBuilder.DEFAULT_LIMIT;
+
+    /** Two processors take a quarter of a minute for so many bytes, and saving waits for the disk only briefly. */
+    private static final long BYTES_PER_SAVE = 1L << 30;
+
+    /** Creates a plan that saves what was read after each gibibyte. */
+    public StatePlan(StateOrigin state, Optional<TableInput> code, Optional<URI> node, boolean accounts) {
+        this(state, code, node, accounts, BYTES_PER_SAVE);
+    }
 
     /** Creates a plan for the state in geth's export or a genesis file. */
     public StatePlan(TableInput state, Optional<TableInput> code, Optional<URI> node, boolean accounts) {

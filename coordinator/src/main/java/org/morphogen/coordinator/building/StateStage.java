@@ -8,7 +8,7 @@ import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.state.BuildFiles;
 import org.morphogen.coordinator.building.state.CodeCollector;
 import org.morphogen.coordinator.building.state.StateInputs;
-import org.morphogen.coordinator.building.state.StateReader;
+import org.morphogen.coordinator.building.state.StateReading;
 import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.state.StateTables;
@@ -29,7 +29,9 @@ record StateStage(
             return before.get();
         }
         try (StateSource source = plan.state().open(files.folder(), workers, listener)) {
-            StateSummary summary = StateReader.read(source, files, StatePlan.LIMIT, plan.accounts(), workers, listener);
+            StateSummary summary = new StateReading(
+                            files, journal, StatePlan.LIMIT, plan.accounts(), plan.bytesPerSave())
+                    .read(source, workers, listener);
             journal.done("state", summary);
             return summary;
         }

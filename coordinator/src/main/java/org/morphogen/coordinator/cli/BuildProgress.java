@@ -103,6 +103,15 @@ final class BuildProgress implements BuildListener, AutoCloseable {
         print("The snapshot is of block " + block.number() + ", " + block.hash() + ", state root " + block.stateRoot());
     }
 
+    @Override
+    public synchronized void readingGoesOn(long entries) {
+        print(
+                entries == 0
+                        ? "The stopped build has read another export, or its files are gone; reading from the start."
+                        : "Going on after entry " + entries
+                                + " of the state, where the stopped build was. A pipe or a packed file is first read up to there.");
+    }
+
     private void print(String line) {
         err.println(line);
         err.flush();

@@ -24,8 +24,23 @@ public final class NewFile implements Closeable {
 
     /** Creates the file, or replaces one that an earlier build has left unfinished. */
     public NewFile(Path file) throws IOException {
-        channel = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        this(file, 0);
+    }
+
+    /** Goes on with a file of an earlier build after so many bytes, and drops the rest. */
+    public NewFile(Path file, long keptBytes) throws IOException {
+        channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            channel.truncate(keptBytes).position(keptBytes);
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /** Returns how long the file is. */
+    public long bytes() throws IOException {
+        return channel.size();
     }
 
     /** Writes a file with this content, in place of one that may exist, and syncs it to disk. */
@@ -71,7 +86,7 @@ public final class NewFile implements Closeable {
         }
     }
 
-    /** Syncs the rest to disk. Call this once, after all is written; without it, the file may be incomplete. */
+    /** Syncs the rest to disk. Call this after all is written; without it, the file may be incomplete. */
     public void finish() throws IOException {
         try {
             // The system tells of a failure only once, so one that the background has met must not be lost.

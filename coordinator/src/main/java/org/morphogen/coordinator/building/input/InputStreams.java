@@ -48,7 +48,14 @@ public final class InputStreams {
                 return read;
             }
 
-            private void count(int bytes) {
+            @Override
+            public long skip(long bytes) throws IOException {
+                long skipped = super.skip(bytes);
+                count(skipped);
+                return skipped;
+            }
+
+            private void count(long bytes) {
                 total += bytes;
                 bytesRead.accept(total);
             }

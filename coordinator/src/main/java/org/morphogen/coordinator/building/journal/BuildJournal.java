@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /**
  * The finished steps of a build, with their results, in a file that survives a crash: a line for each step, with its name,
- * a tab, and its result as JSON. A last line without an end, which a crash has left, does not count. Thread-safe.
+ * a tab, and its result as JSON. A last line without an end, which a crash has left, does not count. Of several lines for
+ * one step the last one counts. Thread-safe.
  */
 public final class BuildJournal implements Closeable {
     private static final JsonMapper JSON =
@@ -57,7 +58,15 @@ public final class BuildJournal implements Closeable {
 
     /** Writes that a step is done. What the step has written must be safe on disk by then. */
     public synchronized void done(String step, Object result) throws IOException {
-        String json = JSON.writeValueAsString(result);
+        write(step, JSON.writeValueAsString(result));
+    }
+
+    /** Writes that a step is not done any more. Call this before its files are replaced. */
+    public synchronized void undo(String step) throws IOException {
+        write(step, "null");
+    }
+
+    private void write(String step, String json) throws IOException {
         ByteBuffer line = ByteBuffer.wrap((step + '\t' + json + '\n').getBytes(StandardCharsets.UTF_8));
         while (line.hasRemaining()) {
             channel.write(line);

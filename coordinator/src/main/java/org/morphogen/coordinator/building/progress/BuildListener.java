@@ -35,6 +35,13 @@ public interface BuildListener {
     /** Reports the block that the whole state which was read belongs to. */
     void blockKnown(BlockInfo block);
 
+    /**
+     * Reports that a stopped build has read a part of the state.
+     *
+     * @param entries so many accounts, slots and codes are passed over; 0 if what was read is of no use
+     */
+    default void readingGoesOn(long entries) {}
+
     /** The stages of building a table, in the order in which they run. */
     enum Stage {
         /** Reads and checks the input. Progress counts bytes. */

@@ -19,9 +19,21 @@ public final class RecordWriter implements Closeable {
     private final Records block = new Records();
     private long written;
 
+    /** How much of a file is safe on disk. */
+    public record Length(long bytes, long records) {
+        /** The length of a new file. */
+        public static final Length ZERO = new Length(0, 0);
+    }
+
     /** Creates the file, or replaces one that an earlier build has left unfinished. */
     public RecordWriter(Path file) throws IOException {
-        out = new NewFile(file);
+        this(file, Length.ZERO);
+    }
+
+    /** Goes on with a file where an earlier build has called {@link #finish}. */
+    public RecordWriter(Path file, Length kept) throws IOException {
+        out = new NewFile(file, kept.bytes());
+        written = kept.records();
     }
 
     /** Adds a record. */
@@ -67,10 +79,11 @@ public final class RecordWriter implements Closeable {
         block.clear();
     }
 
-    /** Writes the last records, and makes sure that the file survives a crash. Without this call it is incomplete. */
-    public void finish() throws IOException {
+    /** Makes sure that all records so far survive a crash; more may follow. Without this call the file is incomplete. */
+    public Length finish() throws IOException {
         flush();
         out.finish();
+        return new Length(out.bytes(), written);
     }
 
     /** Writes the last records. That is enough for a file that no later build reads. */

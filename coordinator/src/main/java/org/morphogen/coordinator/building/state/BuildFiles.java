@@ -9,7 +9,7 @@ public record BuildFiles(Path folder) {
         return folder.resolve(table + ".records");
     }
 
-    /** Returns the file with the hash of each code that some account has, ascending. */
+    /** Returns the file with the hash of each code that some account has. */
     Path codeHashes() {
         return folder.resolve("code-hashes");
     }

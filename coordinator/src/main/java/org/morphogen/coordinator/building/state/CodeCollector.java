@@ -46,7 +46,7 @@ public final class CodeCollector implements AutoCloseable {
         this.files = files;
         this.listener = listener;
         this.found = new RecordSorter(files.folder(), "code", RecordSorter.DEFAULT_BYTES);
-        forEach(files.codeHashes(), record -> missing.add(Bytes32.of(record.key())));
+        missing.addAll(keys(files.codeHashes()));
         this.all = missing.size();
         List<Bytes32> own = keys(files.code());
         if (ascend(own)) {
@@ -58,7 +58,8 @@ public final class CodeCollector implements AutoCloseable {
         }
     }
 
-    private static List<Bytes32> keys(Path file) throws IOException {
+    /** Returns the keys of a file whose records stand under hashes of code. */
+    static List<Bytes32> keys(Path file) throws IOException {
         List<Bytes32> keys = new ArrayList<>();
         try (RecordFile records = new RecordFile(file)) {
             Records read = new Records();

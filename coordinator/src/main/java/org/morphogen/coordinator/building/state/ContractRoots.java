@@ -12,7 +12,11 @@ import org.morphogen.trie.TrieId;
 final class ContractRoots implements TrieAssembler.Tries {
     private final RecordCursor contracts;
     private boolean more;
+    private long compared;
     private long strays;
+
+    /** How many roots were compared, and how many tries belonged to no account. */
+    record Saved(long compared, long strays) {}
 
     /** Creates the comparison; the file has key and storage root of each account with storage, ascending. */
     ContractRoots(RecordFile file) {
@@ -41,7 +45,24 @@ final class ContractRoots implements TrieAssembler.Tries {
                     + ". The input is damaged, or the node went on while it was exported: stop the node, and export the"
                     + " state again.");
         }
+        advance();
+    }
+
+    private void advance() {
+        compared++;
         more = contracts.advance();
+    }
+
+    Saved save() {
+        return new Saved(compared, strays);
+    }
+
+    /** Makes a new comparison go on where another one was. */
+    void restore(Saved saved) {
+        strays = saved.strays();
+        while (compared < saved.compared()) {
+            advance();
+        }
     }
 
     /** Fails if there is an account whose slots did not come. */

@@ -3,11 +3,14 @@ package org.morphogen.coordinator.building.state;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.ZipException;
 import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Sha256;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
 
@@ -30,6 +33,7 @@ final class GethExport implements StateSource {
     private static final int MAX_LENGTH_BYTES = 3;
 
     private final StateInput in;
+    private final Bytes32 beginning;
     private byte[] buffer = new byte[BUFFER_BYTES];
     /** Where the entry that is being read starts in the buffer. */
     private int start;
@@ -52,6 +56,7 @@ final class GethExport implements StateSource {
     GethExport(StateInput in) throws IOException {
         this.in = in;
         readHead();
+        this.beginning = Sha256.of(Arrays.copyOf(buffer, limit));
     }
 
     private void readHead() throws IOException {
@@ -86,6 +91,28 @@ final class GethExport implements StateSource {
             ahead = false;
         }
         return kind;
+    }
+
+    @Override
+    public Optional<Bookmark> bookmark() {
+        return Optional.of(
+                ahead
+                        ? new Bookmark(beginning, passed + start, entries - 1)
+                        : new Bookmark(beginning, passed + next, entries));
+    }
+
+    @Override
+    public void moveTo(Bookmark place) throws IOException {
+        entries = place.entries();
+        next = (int) Math.min(limit, place.bytes());
+        start = next;
+        passed = place.bytes() - next;
+        try {
+            in.skip(passed);
+        } catch (ZipException | EOFException e) {
+            throw cutOff(
+                    "ends or is damaged before the place where the stopped build was. Give the whole export again");
+        }
     }
 
     private EntryKind kind() {
@@ -164,8 +191,7 @@ final class GethExport implements StateSource {
     private void need(int bytes) throws IOException {
         while (limit - next < bytes) {
             if (!fill()) {
-                throw invalid(
-                        "ends within an entry, so it was cut off. Export the state again, or copy the file again");
+                throw cutOff("ends within an entry, so it was cut off. Export the state again, or copy the file again");
             }
         }
     }
@@ -189,8 +215,13 @@ final class GethExport implements StateSource {
             limit += Math.max(0, read);
             return read > 0;
         } catch (ZipException | EOFException e) {
-            throw invalid("cannot be unpacked: " + e.getMessage() + ". Copy the file again");
+            String what = "cannot be unpacked: " + e.getMessage() + ". Copy the file again";
+            throw e instanceof EOFException ? cutOff(what) : invalid(what);
         }
+    }
+
+    private MorphogenException cutOff(String what) {
+        return invalid(what).with(CUT_OFF, "true");
     }
 
     private MorphogenException invalid(String what) {

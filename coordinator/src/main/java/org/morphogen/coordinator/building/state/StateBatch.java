@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.building.state;
 
 import java.util.Arrays;
+import java.util.Optional;
 import org.morphogen.coordinator.building.records.Records;
 
 /**
@@ -13,6 +14,7 @@ final class StateBatch {
     private final long first;
     private final byte[] before;
     private final byte[] after;
+    private final Optional<StateBatches.Place> end;
 
     /**
      * Creates a batch.
@@ -20,13 +22,25 @@ final class StateBatch {
      * @param first number of the first entry among all of the state, counted from 1
      * @param before key of the entry before the first; no bytes if that is of another kind
      * @param after key of the entry after the last; no bytes if that is of another kind
+     * @param end where the next batch begins; empty for the last batch, and if the source has no bookmarks
      */
-    StateBatch(EntryKind kind, Records entries, long first, byte[] before, byte[] after) {
+    StateBatch(
+            EntryKind kind,
+            Records entries,
+            long first,
+            byte[] before,
+            byte[] after,
+            Optional<StateBatches.Place> end) {
         this.kind = kind;
         this.entries = entries;
         this.first = first;
         this.before = before;
         this.after = after;
+        this.end = end;
+    }
+
+    Optional<StateBatches.Place> end() {
+        return end;
     }
 
     EntryKind kind() {

@@ -17,9 +17,26 @@ final class StateBatches {
     private byte[] before = NONE;
     private long first = 1;
 
+    /**
+     * A place between two batches.
+     *
+     * @param entries number of accounts, slots and codes before it
+     * @param lastKey the key before it in hex; no digits if entries of another kind follow
+     */
+    record Place(Bookmark bookmark, long entries, String lastKey) {}
+
     StateBatches(StateSource source) throws IOException {
         this.source = source;
         this.kindAhead = source.read(ahead);
+    }
+
+    /** Returns the batches after a place, of a source that has not been read yet. */
+    static StateBatches after(Place place, StateSource source) throws IOException {
+        source.moveTo(place.bookmark());
+        StateBatches batches = new StateBatches(source);
+        batches.first = place.entries() + 1;
+        batches.before = HexFormat.of().parseHex(place.lastKey());
+        return batches;
     }
 
     /** Returns the next entries, or empty at the end. */
@@ -30,11 +47,16 @@ final class StateBatches {
         EntryKind kind = kindAhead.get();
         Records entries = ahead;
         ahead = entries.emptyLikeThis();
+        Optional<Bookmark> bookmark = source.bookmark();
         kindAhead = source.read(ahead);
         boolean goesOn = kindAhead.equals(Optional.of(kind));
-        StateBatch batch = new StateBatch(kind, entries, first, before, goesOn ? ahead.key(0) : NONE);
+        byte[] last = goesOn ? entries.key(entries.count() - 1) : NONE;
+        Optional<Place> end = bookmark.filter(_ -> kindAhead.isPresent())
+                .map(at -> new Place(
+                        at, first - 1 + entries.count(), HexFormat.of().formatHex(last)));
+        StateBatch batch = new StateBatch(kind, entries, first, before, goesOn ? ahead.key(0) : NONE, end);
         checkOrder(batch);
-        before = goesOn ? entries.key(entries.count() - 1) : NONE;
+        before = last;
         first += entries.count();
         return Optional.of(batch);
     }

@@ -2,16 +2,12 @@ package org.morphogen.coordinator.building.state;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.records.RecordFile;
 import org.morphogen.coordinator.building.records.RecordWriter;
 import org.morphogen.coordinator.building.records.Records;
-import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.BuiltTrie;
@@ -19,19 +15,20 @@ import org.morphogen.trie.TrieCounts;
 import org.morphogen.trie.TrieId;
 
 /**
- * Reads a whole state once, and writes the pieces of all its tries. All threads build at the same time; the files do not
- * depend on their number. Each storage root that comes out must be the one that the contract's account names, and the state
+ * Takes the batches of a whole state in their order, and writes the pieces of all its tries. The files do not depend on
+ * the number of threads. Each storage root that comes out must be the one that the contract's account names, and the state
  * root proves the accounts.
  */
-public final class StateReader implements AutoCloseable {
+final class StateReader implements AutoCloseable {
     private static final byte[] NO_CONTENT = new byte[0];
 
     private final BuildFiles files;
     private final boolean accountRows;
-    private final RecordWriters writers = new RecordWriters();
+    private final RecordWriters writers;
     private final RecordWriter accounts;
     private final RecordWriter contracts;
     private final RecordWriter code;
+    private final RecordWriter wantedCode;
     private final WorldTrie world = new WorldTrie();
     private final TrieAssembler worldTrie;
     private final int limit;
@@ -56,13 +53,15 @@ public final class StateReader implements AutoCloseable {
     /** The storage tries, which can be checked once all accounts are known. */
     private record Storage(RecordFile file, ContractRoots roots, TrieAssembler tries) {}
 
-    private StateReader(BuildFiles files, int limit, boolean accountRows) throws IOException {
+    StateReader(BuildFiles files, RecordWriters writers, int limit, boolean accountRows) throws IOException {
         this.files = files;
+        this.writers = writers;
         this.limit = limit;
         this.accountRows = accountRows;
         this.accounts = writers.open(files.records(StateTables.ACCOUNTS));
         this.contracts = writers.open(files.contracts());
         this.code = writers.open(files.code());
+        this.wantedCode = writers.open(files.codeHashes());
         this.worldTrie = tries(StateTables.ACCOUNT_BRANCHES, StateTables.ACCOUNT_GROUPS, world);
     }
 
@@ -71,38 +70,37 @@ public final class StateReader implements AutoCloseable {
                 limit, writers.open(files.records(branches)), writers.open(files.records(groups)), tries);
     }
 
-    /**
-     * Reads a state to its end.
-     *
-     * @param limit the most that a group of leaves weighs
-     * @param accountRows whether records for the table {@link StateTables#ACCOUNTS} are wanted
-     * @throws org.morphogen.failure.MorphogenException REQUEST_INVALID for a state that contradicts itself
-     */
-    public static StateSummary read(
-            StateSource source,
-            BuildFiles files,
-            int limit,
-            boolean accountRows,
-            BuildWorkers workers,
-            BuildListener listener)
-            throws IOException {
-        try (StateReader reader = new StateReader(files, limit, accountRows)) {
-            StateBatches batches = new StateBatches(source);
-            workers.inOrder(batches::next, batch -> BatchBuilder.build(batch, limit, accountRows), built -> {
-                reader.take(built);
-                listener.progress(built.batch().kind().text() + "s", Stage.READING, source.bytesRead(), source.bytes());
-            });
-            return reader.finish();
+    /** Makes all that was taken survive a crash, and returns what else another reader needs to go on at this place. */
+    SavedReading save(StateBatches.Place place) throws IOException {
+        Optional<SavedReading.Storage> slots = storage.isPresent()
+                ? Optional.of(new SavedReading.Storage(
+                        storage.get().tries().save(), storage.get().roots().save()))
+                : Optional.empty();
+        return new SavedReading(place, writers.finish(), worldTrie.save(), world.built, slots);
+    }
+
+    /** Makes a new reader go on where another one was. Its writers must have the saved lengths. */
+    void restore(SavedReading saved) throws IOException {
+        worldTrie.restore(saved.accounts());
+        world.built = saved.world();
+        codeHashes.addAll(CodeCollector.keys(files.codeHashes()));
+        if (saved.storage().isPresent()) {
+            storage().tries().restore(saved.storage().get().tries());
+            storage().roots().restore(saved.storage().get().roots());
         }
     }
 
-    private void take(BuiltBatch built) throws IOException {
+    void take(BuiltBatch built) throws IOException {
         switch (built.batch().kind()) {
             case ACCOUNT -> {
                 worldTrie.add(built);
                 contracts.addAll(built.contracts(), 0, built.contracts().count());
                 accounts.addAll(built.accounts(), 0, built.accounts().count());
-                codeHashes.addAll(built.codes());
+                for (Bytes32 hash : built.codes()) {
+                    if (codeHashes.add(hash)) {
+                        wantedCode.add(hash.bytes(), NO_CONTENT);
+                    }
+                }
             }
             case SLOT -> storage().tries().add(built);
             case CODE -> {
@@ -129,14 +127,17 @@ public final class StateReader implements AutoCloseable {
         return storage.get();
     }
 
-    private StateSummary finish() throws IOException {
+    StateSummary finish() throws IOException {
         Storage slots = storage();
         TrieCounts slotCounts = slots.tries().finish();
         slots.roots().requireAll();
         BuiltTrie accountTrie = world.built.orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
                 "state: has no account. Export the state of a node that is in sync."));
-        writeCodeHashes();
         writers.finish();
+        Files.delete(files.contracts());
+        if (!accountRows) {
+            Files.delete(files.records(StateTables.ACCOUNTS));
+        }
         return new StateSummary(
                 accountTrie.root(),
                 accountTrie.counts(),
@@ -146,25 +147,11 @@ public final class StateReader implements AutoCloseable {
                 slots.roots().strays());
     }
 
-    private void writeCodeHashes() throws IOException {
-        RecordWriter hashes = writers.open(files.codeHashes());
-        for (byte[] hash : codeHashes.stream()
-                .map(Bytes32::bytes)
-                .sorted(Arrays::compareUnsigned)
-                .toList()) {
-            hashes.add(hash, NO_CONTENT);
-        }
-    }
-
     @Override
     public void close() throws IOException {
-        writers.close();
+
         if (storage.isPresent()) {
             storage.get().file().close();
-        }
-        Files.deleteIfExists(files.contracts());
-        if (!accountRows) {
-            Files.deleteIfExists(files.records(StateTables.ACCOUNTS));
         }
     }
 }

@@ -13,6 +13,8 @@ public interface StateSource extends AutoCloseable {
     int BATCH_ENTRIES = 1 << 14;
     /** Number of bytes of entries after which {@link #read} stops earlier. */
     long BATCH_BYTES = 16 << 20;
+    /** A failure has this fact if the input only ended too early, so that what came before is still of use. */
+    String CUT_OFF = "cutOff";
 
     /**
      * Adds the next entries, all of one kind, to an empty list; returns their kind, or empty at the end.
@@ -20,6 +22,23 @@ public interface StateSource extends AutoCloseable {
      * @throws org.morphogen.failure.MorphogenException REQUEST_INVALID, naming the place, for input that makes no sense
      */
     Optional<EntryKind> read(Records batch) throws IOException;
+
+    /** Returns where the next {@link #read} begins; empty if this source can be read from its start only. */
+    default Optional<Bookmark> bookmark() {
+        return Optional.empty();
+    }
+
+    /** Returns whether a bookmark is one of this very state. */
+    default boolean has(Bookmark place) {
+        return bookmark()
+                .filter(own -> own.beginning().equals(place.beginning()))
+                .isPresent();
+    }
+
+    /** Passes over all entries before a bookmark that this source {@link #has}. Must come before the first read. */
+    default void moveTo(Bookmark place) throws IOException {
+        throw new IllegalArgumentException("place: this source has no bookmarks");
+    }
 
     /** Returns how many bytes of input have been read. */
     long bytesRead();

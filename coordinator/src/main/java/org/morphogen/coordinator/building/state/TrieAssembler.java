@@ -1,6 +1,11 @@
 package org.morphogen.coordinator.building.state;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.Optional;
 import org.morphogen.coordinator.building.records.RecordWriter;
 import org.morphogen.trie.BuiltTrie;
@@ -33,6 +38,12 @@ final class TrieAssembler {
 
     /** A trie of which more parts may come; its upper pieces gather in {@code settled}. */
     private record Unfinished(TrieId trie, boolean wanted, TrieBuilder builder, Pieces settled) {}
+
+    /** What an assembler holds beside its files. */
+    record Saved(TrieCounts counts, Optional<SavedTrie> unfinished) {}
+
+    /** An unfinished trie, with what {@link TrieBuilder#save} writes in Base64. */
+    record SavedTrie(TrieId trie, boolean wanted, String builder) {}
 
     TrieAssembler(int limit, RecordWriter branches, RecordWriter groups, Tries tries) {
         this.limit = limit;
@@ -72,14 +83,40 @@ final class TrieAssembler {
     private boolean add(TriePart.Some part) throws IOException {
         if (unfinished.isEmpty() || !unfinished.get().trie().equals(part.trie())) {
             finish();
-            Pieces settled = new Pieces();
-            TrieBuilder builder = new TrieBuilder(kind, part.trie(), limit, settled);
-            unfinished = Optional.of(new Unfinished(part.trie(), tries.begins(part.trie()), builder, settled));
+            begin(part.trie(), tries.begins(part.trie()));
         }
         Unfinished trie = unfinished.get();
         trie.builder().add(part.top());
         write(trie);
         return trie.wanted();
+    }
+
+    private TrieBuilder begin(TrieId trie, boolean wanted) {
+        Pieces settled = new Pieces();
+        TrieBuilder builder = new TrieBuilder(kind, trie, limit, settled);
+        unfinished = Optional.of(new Unfinished(trie, wanted, builder, settled));
+        return builder;
+    }
+
+    Saved save() throws IOException {
+        if (unfinished.isEmpty()) {
+            return new Saved(counts, Optional.empty());
+        }
+        Unfinished trie = unfinished.get();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        trie.builder().save(new DataOutputStream(bytes));
+        String builder = Base64.getEncoder().encodeToString(bytes.toByteArray());
+        return new Saved(counts, Optional.of(new SavedTrie(trie.trie(), trie.wanted(), builder)));
+    }
+
+    /** Makes a new assembler go on where another one was. */
+    void restore(Saved saved) throws IOException {
+        counts = saved.counts();
+        if (saved.unfinished().isPresent()) {
+            SavedTrie trie = saved.unfinished().get();
+            byte[] builder = Base64.getDecoder().decode(trie.builder());
+            begin(trie.trie(), trie.wanted()).restore(new DataInputStream(new ByteArrayInputStream(builder)));
+        }
     }
 
     private void write(Unfinished trie) throws IOException {

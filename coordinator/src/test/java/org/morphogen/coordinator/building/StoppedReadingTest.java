@@ -1,0 +1,170 @@
+package org.morphogen.coordinator.building;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.coordinator.building.input.TableInput;
+import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.state.MadeState;
+import org.morphogen.coordinator.building.state.StateOrigin;
+import org.morphogen.snapshot.BlockInfo;
+
+/** Stops builds while they read an export; the next build must not begin anew, and must give the same bytes. */
+class StoppedReadingTest {
+    /** Both the world trie and the largest contract take more than one batch. */
+    private static final byte[] EXPORT = MadeState.random(5, 18_000, 35_000).export();
+
+    private static BuildReport whole;
+
+    @TempDir
+    Path folder;
+
+    /** The entries that each build has passed over. */
+    private final List<Long> passedOver = new ArrayList<>();
+
+    @BeforeAll
+    static void buildWithoutStopping(@TempDir Path own) {
+        whole = StateSnapshots.build(EXPORT, own.resolve("whole"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "packed", "pipe"})
+    void buildThatIsStoppedAfterEveryBatchComesToItsEnd(String form) throws IOException {
+        TableInput input = form.equals("pipe")
+                ? pipe(EXPORT)
+                : TableInput.file(
+                        Files.write(folder.resolve("state"), form.equals("file") ? EXPORT : Plans.packed(EXPORT)));
+        // The export has two batches of accounts, four of slots and one of code.
+        for (int batch = 0; batch < 7; batch++) {
+            stop(input, 1);
+            appendHalfWrittenRecords();
+        }
+
+        assertWhole(input);
+        assertThat(passedOver).hasSize(7).isSorted().startsWith(16_384L, 18_000L, 34_384L);
+        assertThat(passedOver.getLast())
+                .isEqualTo(18_000 + whole.state().orElseThrow().slots().leaves());
+    }
+
+    @Test
+    void pipeThatBreaksKeepsWhatWasRead() {
+        for (int bytes : new int[] {EXPORT.length - 10, 2 << 20}) {
+            assertThatThrownBy(() -> build(pipe(Arrays.copyOf(EXPORT, bytes)), Integer.MAX_VALUE))
+                    .hasMessageContaining(": ends ");
+        }
+
+        assertWhole(pipe(EXPORT));
+        assertThat(passedOver).hasSize(2).allMatch(entries -> entries > 18_000);
+    }
+
+    @Test
+    void anotherExportThroughThePipeIsReadFromItsStart() {
+        stop(pipe(MadeState.random(6, 200, 400).export()), 2);
+
+        assertWhole(pipe(EXPORT));
+        assertThat(passedOver).containsExactly(0L);
+    }
+
+    @Test
+    void lostFileMakesTheBuildReadFromTheStart() throws IOException {
+        stop(pipe(EXPORT), 4);
+        Files.delete(work().resolve("account-groups.records"));
+
+        assertWhole(pipe(EXPORT));
+        assertThat(passedOver).containsExactly(0L);
+    }
+
+    private void assertWhole(TableInput input) {
+        BuildReport built = build(input, Integer.MAX_VALUE);
+        assertThat(built.state()).isEqualTo(whole.state());
+        assertThat(built.snapshot().digest()).isEqualTo(whole.snapshot().digest());
+    }
+
+    private void stop(TableInput input, int batches) {
+        assertThatThrownBy(() -> build(input, batches)).hasMessage("stopped");
+    }
+
+    private Path work() {
+        return folder.resolve("snapshot.unfinished/work");
+    }
+
+    private void appendHalfWrittenRecords() throws IOException {
+        for (String name : Plans.names(work())) {
+            Files.write(work().resolve(name), new byte[] {1, 2, 3}, StandardOpenOption.APPEND);
+        }
+    }
+
+    /** Builds, saves after every batch, and stops once so many are read. */
+    private BuildReport build(TableInput input, int batches) {
+        StatePlan plan = new StatePlan(StateOrigin.of(input), Optional.empty(), Optional.empty(), true, 1);
+        return SnapshotBuilder.build(
+                SnapshotPlan.ofState(StateSnapshots.BLOCK, plan), folder.resolve("snapshot"), 2, new Stopping(batches));
+    }
+
+    private final class Stopping implements BuildListener {
+        private int batches;
+
+        Stopping(int batches) {
+            this.batches = batches;
+        }
+
+        @Override
+        public void progress(String table, Stage stage, long done, long total) {
+            if (stage == Stage.READING && --batches == 0) {
+                throw new IllegalStateException("stopped");
+            }
+        }
+
+        @Override
+        public void readingGoesOn(long entries) {
+            passedOver.add(entries);
+        }
+
+        @Override
+        public void placementFailed(String table, int attempt) {}
+
+        @Override
+        public void blockKnown(BlockInfo block) {}
+    }
+
+    /** Returns an input that has no length and cannot skip. */
+    private static TableInput pipe(byte[] content) {
+        return new TableInput() {
+            @Override
+            public String name() {
+                return "pipe";
+            }
+
+            @Override
+            public long bytes() {
+                return 0;
+            }
+
+            @Override
+            public InputStream open() {
+                return new FilterInputStream(new ByteArrayInputStream(content)) {
+                    @Override
+                    public long skip(long bytes) throws IOException {
+                        throw new IOException("Illegal seek");
+                    }
+                };
+            }
+        };
+    }
+}
