@@ -51,6 +51,9 @@ final class BuildProgress implements BuildListener, AutoCloseable {
     private final class Shown {
         private String task = "";
         private long taskStart;
+        /** Slots begin within the export, and so does a build that goes on: what is done by then tells no speed. */
+        private long doneAtStart;
+
         private long lastLine;
         private Optional<ProgressBar> bar = Optional.empty();
 
@@ -60,7 +63,8 @@ final class BuildProgress implements BuildListener, AutoCloseable {
                 task = now;
                 taskStart = nanoTime.getAsLong();
                 lastLine = taskStart;
-                bar = terminal ? Optional.of(draw(now, of)) : Optional.empty();
+                doneAtStart = done;
+                bar = terminal ? Optional.of(draw(now, done, of)) : Optional.empty();
             }
             bar.ifPresent(drawn -> drawn.stepTo(done));
             if (!terminal && nanoTime.getAsLong() - lastLine >= NANOS_PER_LINE) {
@@ -70,7 +74,7 @@ final class BuildProgress implements BuildListener, AutoCloseable {
         }
 
         private String timeLeft(long done, long of) {
-            double perUnit = (double) (lastLine - taskStart) / Math.max(1, done);
+            double perUnit = (double) (lastLine - taskStart) / Math.max(1, done - doneAtStart);
             long minutes = Math.round(perUnit * (of - done) / NANOS_PER_LINE);
             return ", " + (minutes == 0 ? "less than a minute" : minutes + " min") + " left";
         }
@@ -82,10 +86,11 @@ final class BuildProgress implements BuildListener, AutoCloseable {
         }
     }
 
-    private static ProgressBar draw(String task, long of) {
+    private static ProgressBar draw(String task, long done, long of) {
         return new ProgressBarBuilder()
                 .setTaskName(task)
                 .setInitialMax(of == 0 ? UNKNOWN : of)
+                .startsFrom(done, Duration.ZERO)
                 .setUpdateIntervalMillis(UPDATE_MILLIS)
                 .setStyle(ProgressBarStyle.ASCII)
                 .build();

@@ -32,4 +32,19 @@ class BuildProgressTest {
         assertThat(text.toString().lines())
                 .containsExactly("writing slot-groups: 25%, 30 min left", "reading code: 7 so far");
     }
+
+    /** Slots begin within the export, and so does a build that goes on. */
+    @Test
+    void timeLeftDoesNotCountWhatWasDoneBeforeTheStage() {
+        try (BuildProgress progress = new BuildProgress(
+                new PrintWriter(text),
+                false,
+                () -> Duration.ofMinutes(minutes.get()).toNanos())) {
+            progress.progress("storage slots", Stage.READING, 500, 1000);
+            minutes.set(10);
+            progress.progress("storage slots", Stage.READING, 600, 1000);
+        }
+
+        assertThat(text.toString().lines()).containsExactly("reading storage slots: 60%, 40 min left");
+    }
 }
