@@ -97,13 +97,15 @@ final class BatchScanCommand implements Callable<Integer> {
 
     private static Optional<Goal> goal(String engine, int width, int threadCount, int batch) {
         if (threadCount != 1) {
-            return Optional.empty();
+            boolean groups = engine.equals("native") && width == 4096 && batch == 64 && threadCount == 2;
+            return groups ? Optional.of(Goal.atLeast(50)) : Optional.empty();
         }
         return switch (engine + " " + width + " " + batch) {
             case "native 256 8" -> Optional.of(Goal.atLeast(7));
             case "native 256 32" -> Optional.of(Goal.atLeast(20));
-            case "native 256 64" -> Optional.of(Goal.atLeast(30));
+            case "native 256 64" -> Optional.of(Goal.atLeast(35));
             case "native 256 128" -> Optional.of(Goal.atLeast(42));
+            case "native 32 64" -> Optional.of(Goal.atLeast(20));
             case "native 32 128" -> Optional.of(Goal.atLeast(14));
             case "vector 256 8" -> Optional.of(Goal.atLeast(5.5));
             case "vector 256 64" -> Optional.of(Goal.atLeast(13));

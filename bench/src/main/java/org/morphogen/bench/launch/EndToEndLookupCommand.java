@@ -147,7 +147,7 @@ final class EndToEndLookupCommand implements Callable<Integer> {
         }
         double rate = Spread.of(rates).median();
         Optional<Goal> goal = switch (engine.name()) {
-            case "native" -> Optional.of(proofs ? PROOFS_IN_ONE_SCAN : Goal.atLeast(30));
+            case "native" -> Optional.of(proofs ? PROOFS_IN_ONE_SCAN : Goal.atLeast(35));
             case "vector" -> proofs ? Optional.empty() : Optional.of(Goal.atLeast(12));
             default -> Optional.empty();
         };

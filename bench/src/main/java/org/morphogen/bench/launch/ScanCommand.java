@@ -25,12 +25,11 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class ScanCommand implements Callable<Integer> {
     private static final int WAYS = 3;
-    private static final int WIDE_ROW_BYTES = 1024;
+
     /** Many short rounds, since the speed of memory can change from one second to the next. */
     private static final int ROUNDS = 31;
 
     private static final double GOAL = 0.95;
-    private static final double WIDE_GOAL = 0.90;
 
     @Option(names = "--row-bytes", split = ",", defaultValue = "32,64,256,1024,4096", description = "Row widths.")
     private List<Integer> rowBytes = List.of();
@@ -71,7 +70,7 @@ final class ScanCommand implements Callable<Integer> {
                 rounds.baselineMillis().median(),
                 bytes / 1e6 / rounds.baselineMillis().median());
         String name = String.format(Locale.ROOT, "%s, %d B rows, %d threads", engine.name(), width, threadCount);
-        double goal = width < WIDE_ROW_BYTES ? GOAL : WIDE_GOAL;
-        return Result.ratio(name, rounds.ratio(1), Optional.of(Goal.atLeast(goal)), detail);
+
+        return Result.ratio(name, rounds.ratio(1), Optional.of(Goal.atLeast(GOAL)), detail);
     }
 }

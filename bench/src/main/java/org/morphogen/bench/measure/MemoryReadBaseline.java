@@ -14,7 +14,7 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Reads memory as fast as possible, with a plain XOR. The time for this is the lower limit for any scan of the same
+ * Reads memory in its order, with a plain XOR. A scan is faster only where it helps the processor to fetch
  * memory. Threads take pieces one after another, like those of a scan. Not thread-safe.
  */
 public final class MemoryReadBaseline implements AutoCloseable {
