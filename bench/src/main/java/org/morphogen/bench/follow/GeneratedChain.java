@@ -61,8 +61,11 @@ final class GeneratedChain implements AutoCloseable {
     private BlockInfo head;
     private int newAccount;
 
-    /** A block that a node can send: its header and the trace of its transactions. */
-    record Block(BlockInfo info, ObjectNode header, ArrayNode trace) {}
+    /**
+     * A block that a node can send: its header and the trace of its transactions. The trace is text: with trees of JSON
+     * on the heap, the garbage collector would take processor time from the party that is measured.
+     */
+    record Block(BlockInfo info, ObjectNode header, String trace) {}
 
     /** A slot by the numbers that its contract and it have in the state. */
     record Slot(int contract, int number) {}
@@ -121,7 +124,7 @@ final class GeneratedChain implements AutoCloseable {
 
     /** Returns the block whose state the snapshot has. */
     Block first() {
-        return new Block(head, header(head, head.hash(), JSON.createArrayNode()), JSON.createArrayNode());
+        return new Block(head, header(head, head.hash(), JSON.createArrayNode()), "[]");
     }
 
     /**
@@ -141,7 +144,7 @@ final class GeneratedChain implements AutoCloseable {
                 .orElseThrow();
         now.pieces().forEach((key, change) -> changed.put(key, change.after()));
         BlockInfo info = new BlockInfo(unknown.number(), unknown.hash(), now.root());
-        Block block = new Block(info, header(info, head.hash(), changes.transactions), changes.trace);
+        Block block = new Block(info, header(info, head.hash(), changes.transactions), changes.trace.toString());
         head = info;
         return block;
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -86,7 +87,11 @@ final class SimulatedEthereumNode implements AutoCloseable {
             case "eth_getBlockByNumber" ->
                 reply.set("result", numbered(block).<JsonNode>map(Block::header).orElse(JSON.nullNode()));
             case "debug_traceBlockByHash" ->
-                reply.set("result", hashed(block).<JsonNode>map(Block::trace).orElse(JSON.nullNode()));
+                reply.set(
+                        "result",
+                        hashed(block)
+                                .<JsonNode>map(found -> reply.rawValueNode(new RawValue(found.trace())))
+                                .orElse(JSON.nullNode()));
             // The chain has none of the contracts that system calls write to.
             case "eth_getStorageAt" -> reply.put("result", Bytes32.ZERO.toString());
             default -> reply.putObject("error").put("code", -32601).put("message", "unknown method");

@@ -70,7 +70,6 @@ final class ScanCommand implements Callable<Integer> {
                 rounds.baselineMillis().median(),
                 bytes / 1e6 / rounds.baselineMillis().median());
         String name = String.format(Locale.ROOT, "%s, %d B rows, %d threads", engine.name(), width, threadCount);
-
         return Result.ratio(name, rounds.ratio(1), Optional.of(Goal.atLeast(GOAL)), detail);
     }
 }
