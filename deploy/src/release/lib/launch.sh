@@ -103,7 +103,10 @@ launch() {
             archive=$node_archive
             ;;
         # A block's rows and changes come in arrays of a megabyte: with small regions, each would start a collection.
-        coordinator) memory="-Xms32m -Xmx1g -XX:G1HeapRegionSize=4m $unprofiled" ;;
+        # The heap grows to four times what is in use, or every third block would start a search of all of it.
+        coordinator)
+            memory="-Xms32m -Xmx1g -XX:G1HeapRegionSize=4m -XX:MinHeapFreeRatio=75 -XX:MaxHeapFreeRatio=90 $unprofiled"
+            ;;
         zookeeper) memory="-Xms32m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
         snapshot)
             memory="-XX:MaxRAMPercentage=60 -XX:+UseSerialGC $unprofiled"

@@ -2,12 +2,14 @@ package org.morphogen.epoch;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.morphogen.snapshot.ChunkId;
 
 /** Builds the entries of a delta for one chunk from the XOR differences of whole rows. Not thread-safe. */
 public final class DeltaPieceBuilder {
     private final ChunkId chunk;
     private final int rowBytes;
+    private final byte[] unchanged;
     private final ByteArrayOutputStream entries = new ByteArrayOutputStream();
     /**
      * Has room for one entry. None is longer than one with a single run: each further run has a header of 4 bytes, but
@@ -19,6 +21,7 @@ public final class DeltaPieceBuilder {
     public DeltaPieceBuilder(ChunkId chunk, int rowBytes) {
         this.chunk = chunk;
         this.rowBytes = rowBytes;
+        this.unchanged = new byte[rowBytes];
         this.entry = ByteBuffer.allocate(Integer.BYTES + 3 * Short.BYTES + rowBytes);
     }
 
@@ -54,12 +57,9 @@ public final class DeltaPieceBuilder {
         return new DeltaPiece(chunk, rowBytes, entries.toByteArray());
     }
 
-    private static int firstChanged(byte[] difference, int from) {
-        int at = from;
-        while (at < difference.length && difference[at] == 0) {
-            at++;
-        }
-        return at;
+    private int firstChanged(byte[] difference, int from) {
+        int zeros = Arrays.mismatch(difference, from, rowBytes, unchanged, from, rowBytes);
+        return zeros < 0 ? rowBytes : from + zeros;
     }
 
     /** Returns the end of the run that begins at {@code from}: it ends before a gap, or before the last zeros. */

@@ -48,7 +48,8 @@ final class RowReading {
         if (way.getTagsCount() != 0 && way.getTagsCount() != way.getRowsCount()) {
             throw FailureReason.REQUEST_INVALID.because("tags: are not as many as rows.");
         }
-        ByteString.Output rows = ByteString.newOutput(way.getRowsCount() * row.length);
+        // Most rows with a tag are left out, so the answer grows as needed.
+        ByteString.Output rows = ByteString.newOutput(row.length);
         for (int i = 0; i < way.getRowsCount(); i++) {
             long tag = way.getTagsCount() == 0 ? RowTag.NONE : way.getTags(i);
             if (read(way.getWay(), way.getRows(i), tag)) {
