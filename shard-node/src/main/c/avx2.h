@@ -197,6 +197,7 @@ AVX2_INLINE void add_block(struct block block, int streams, const struct batch *
     } else if (batch->octets == 1) {
         add_for_octet(block, streams, tables);
     } else if (batch->octets * LINE_BYTES < block.vectors * VECTOR_BYTES) {
+        /* With so few octets, each one's share of a group is more than a line. */
         add_for_octets(block, batch->octets, 2, tables);
     } else {
         add_for_octets(block, batch->octets, 1, tables);

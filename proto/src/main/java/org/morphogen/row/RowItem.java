@@ -1,6 +1,7 @@
 package org.morphogen.row;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -37,6 +38,7 @@ public final class RowItem implements TaggedItem, Comparable<RowItem> {
             throw FailureReason.REQUEST_INVALID.because(
                     "content: must be at most " + MAX_CONTENT_BYTES + " bytes, not " + (to - from));
         }
+        Objects.checkFromToIndex(from, to, bytes.length);
         this.tag = tag;
         this.content = Arrays.copyOfRange(bytes, from, to);
     }

@@ -16,7 +16,7 @@ import org.morphogen.hash.Bytes32;
  * it, once. Several threads may open pieces at once, but not while others are read.
  */
 final class KnownTrie {
-    /** By chance alone, a prefix that has a branch hardly ever weighs so many times the mean of its length. */
+    /** A prefix hardly ever gets a branch by chance where prefixes of its length weigh this part of the limit. */
     private static final int UNEVENNESS = 3;
 
     private final TrieKind kind;

@@ -51,7 +51,6 @@ final class StoredValue {
      * @throws RlpException for a list that is no account
      */
     static int writeTrieValue(byte[] from, int start, int end, byte[] into, int at) {
-
         RlpReader account = new RlpReader(from, start, end).list();
         int numbers = account.position();
         account.skip();

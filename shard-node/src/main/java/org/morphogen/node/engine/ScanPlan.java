@@ -2,7 +2,7 @@ package org.morphogen.node.engine;
 
 /**
  * The instructions that the C code scans with, and how it gets rows from memory. All plans compute the same
- * sums.
+ * rows.
  */
 enum ScanPlan {
     /** AVX-512 with GFNI; prefetches into the second-level cache. */
