@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
@@ -58,7 +57,10 @@ public final class SnapshotBuilder {
         try {
             return new SnapshotBuild(plan, folder, workers, listener).run();
         } catch (MorphogenException e) {
-            if (e.reason() == FailureReason.REQUEST_INVALID && !e.facts().containsKey(StateSource.CUT_OFF)) {
+            // A pipe may have broken. What it brings next time is compared with what was read.
+            boolean fromPipe =
+                    plan.state().filter(state -> state.state().isPipe()).isPresent();
+            if (e.reason() == FailureReason.REQUEST_INVALID && !fromPipe) {
                 // The input itself must change, so nothing that was made of it is of use.
                 folder.discard();
             }

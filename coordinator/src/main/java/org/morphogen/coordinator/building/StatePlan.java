@@ -21,7 +21,7 @@ import org.morphogen.trie.TrieBuilder;
  * @param code an export with code, if the state has none
  * @param node an Ethereum node that knows the state's block and code, as far as they are missing
  * @param accounts whether to build the small table of accounts without proofs too
- * @param bytesPerSave about so much of an export is read again at most if the build stops; the result does not depend on it
+ * @param bytesPerSave about so much of an export is hashed again if the build stops; the result does not depend on it
  */
 public record StatePlan(
         StateOrigin state, Optional<TableInput> code, Optional<URI> node, boolean accounts, long bytesPerSave) {

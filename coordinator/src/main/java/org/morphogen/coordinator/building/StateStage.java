@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.building;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.building.journal.BuildJournal;
@@ -33,6 +34,7 @@ record StateStage(
                             files, journal, StatePlan.LIMIT, plan.accounts(), plan.bytesPerSave())
                     .read(source, workers, listener);
             journal.done("state", summary);
+            Files.delete(files.contracts());
             return summary;
         }
     }

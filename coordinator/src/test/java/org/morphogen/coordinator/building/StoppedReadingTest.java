@@ -28,7 +28,11 @@ import org.morphogen.snapshot.BlockInfo;
 /** Stops builds while they read an export; the next build must not begin anew, and must give the same bytes. */
 class StoppedReadingTest {
     /** Both the world trie and the largest contract take more than one batch. */
-    private static final byte[] EXPORT = MadeState.random(5, 18_000, 35_000).export();
+    private static final MadeState STATE = MadeState.random(5, 18_000, 35_000);
+
+    private static final byte[] EXPORT = STATE.export();
+    /** Where an export has the last byte of its time. */
+    private static final int TIME_AT = 26;
 
     private static BuildReport whole;
 
@@ -64,21 +68,36 @@ class StoppedReadingTest {
 
     @Test
     void pipeThatBreaksKeepsWhatWasRead() {
-        for (int bytes : new int[] {EXPORT.length - 10, 2 << 20}) {
+        int afterLastEntryOfAccounts = MadeState.export(STATE.accountEntries()).length;
+        for (int bytes : new int[] {afterLastEntryOfAccounts, EXPORT.length - 10, 2 << 20, 1000, 0}) {
             assertThatThrownBy(() -> build(pipe(Arrays.copyOf(EXPORT, bytes)), Integer.MAX_VALUE))
-                    .hasMessageContaining(": ends ");
+                    .hasMessageMatching(".*(cut off|is neither).*");
         }
 
         assertWhole(pipe(EXPORT));
-        assertThat(passedOver).hasSize(2).allMatch(entries -> entries > 18_000);
+        assertThat(passedOver).hasSize(4).isSorted().startsWith(16_384L);
+        assertThat(passedOver.getLast()).isGreaterThan(18_000);
     }
 
     @Test
     void anotherExportThroughThePipeIsReadFromItsStart() {
-        stop(pipe(MadeState.random(6, 200, 400).export()), 2);
+        byte[] later = MadeState.random(6, 200, 400).export();
+        later[TIME_AT]++;
+        stop(pipe(later), 2);
 
         assertWhole(pipe(EXPORT));
         assertThat(passedOver).containsExactly(0L);
+    }
+
+    @Test
+    void whatADamagedCopyHasBroughtIsNotUsedWithASoundOne() {
+        byte[] damaged = EXPORT.clone();
+        damaged[MadeState.export(STATE.accountEntries(), STATE.slotEntries().subList(0, 16_384)).length - 1] ^= 2;
+        stop(pipe(damaged), 3);
+
+        assertThatThrownBy(() -> build(pipe(EXPORT), Integer.MAX_VALUE))
+                .hasMessageContaining("differs from what the stopped build has read");
+        assertWhole(pipe(EXPORT));
     }
 
     @Test

@@ -16,6 +16,11 @@ public interface TableInput {
     /** Returns how many bytes the stream of {@link #open} has, for progress reports; 0 if unknown. */
     long bytes();
 
+    /** Returns whether the input can only be read in order, and may bring other bytes the next time. */
+    default boolean isPipe() {
+        return bytes() == 0;
+    }
+
     /** Opens the input from its start. The stream may be compressed with gzip. */
     InputStream open() throws IOException;
 

@@ -20,7 +20,7 @@ public record BuildFiles(Path folder) {
     }
 
     /** Returns the file with the key and storage root of each account that has storage, ascending. */
-    Path contracts() {
+    public Path contracts() {
         return folder.resolve("contracts");
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipException;
 import org.morphogen.coordinator.building.records.Records;
 import org.morphogen.failure.FailureReason;
@@ -33,7 +34,11 @@ final class GethExport implements StateSource {
     private static final int MAX_LENGTH_BYTES = 3;
 
     private final StateInput in;
-    private final Bytes32 beginning;
+    private final Bytes32 headHash;
+    private final CRC32C checksum = new CRC32C();
+    /** Where the bytes start in the buffer that are not part of the checksum yet. */
+    private int unsummed;
+
     private byte[] buffer = new byte[BUFFER_BYTES];
     /** Where the entry that is being read starts in the buffer. */
     private int start;
@@ -56,7 +61,7 @@ final class GethExport implements StateSource {
     GethExport(StateInput in) throws IOException {
         this.in = in;
         readHead();
-        this.beginning = Sha256.of(Arrays.copyOf(buffer, limit));
+        this.headHash = Sha256.of(Arrays.copyOf(buffer, next));
     }
 
     private void readHead() throws IOException {
@@ -95,24 +100,32 @@ final class GethExport implements StateSource {
 
     @Override
     public Optional<Bookmark> bookmark() {
-        return Optional.of(
-                ahead
-                        ? new Bookmark(beginning, passed + start, entries - 1)
-                        : new Bookmark(beginning, passed + next, entries));
+        int at = ahead ? start : next;
+        sumUpTo(at);
+        return Optional.of(new Bookmark(headHash, passed + at, ahead ? entries - 1 : entries, checksum.getValue()));
     }
 
     @Override
-    public void moveTo(Bookmark place) throws IOException {
+    public boolean moveTo(Bookmark place) throws IOException {
         entries = place.entries();
-        next = (int) Math.min(limit, place.bytes());
-        start = next;
-        passed = place.bytes() - next;
-        try {
-            in.skip(passed);
-        } catch (ZipException | EOFException e) {
-            throw cutOff(
-                    "ends or is damaged before the place where the stopped build was. Give the whole export again");
+        if (!in.isPipe() && place.bytes() > limit) {
+            passed = place.bytes() - limit;
+            in.stream().skipNBytes(passed);
         }
+        while (passed + limit < place.bytes()) {
+            start = limit;
+            next = limit;
+            need(1);
+        }
+        next = (int) (place.bytes() - passed);
+        return bookmark().equals(Optional.of(place));
+    }
+
+    private void sumUpTo(int end) {
+        if (in.isPipe()) {
+            checksum.update(buffer, unsummed, end - unsummed);
+        }
+        unsummed = end;
     }
 
     private EntryKind kind() {
@@ -191,7 +204,8 @@ final class GethExport implements StateSource {
     private void need(int bytes) throws IOException {
         while (limit - next < bytes) {
             if (!fill()) {
-                throw cutOff("ends within an entry, so it was cut off. Export the state again, or copy the file again");
+                throw invalid(
+                        "ends within an entry, so it was cut off. Export the state again, or copy the file again");
             }
         }
     }
@@ -200,6 +214,8 @@ final class GethExport implements StateSource {
     private boolean fill() throws IOException {
         if (limit == buffer.length) {
             int shift = start;
+            sumUpTo(shift);
+            unsummed = 0;
             byte[] from = buffer;
             buffer = shift == 0 ? new byte[2 * buffer.length] : buffer;
             System.arraycopy(from, shift, buffer, 0, limit - shift);
@@ -215,13 +231,8 @@ final class GethExport implements StateSource {
             limit += Math.max(0, read);
             return read > 0;
         } catch (ZipException | EOFException e) {
-            String what = "cannot be unpacked: " + e.getMessage() + ". Copy the file again";
-            throw e instanceof EOFException ? cutOff(what) : invalid(what);
+            throw invalid("cannot be unpacked: " + e.getMessage() + ". Copy the file again");
         }
-    }
-
-    private MorphogenException cutOff(String what) {
-        return invalid(what).with(CUT_OFF, "true");
     }
 
     private MorphogenException invalid(String what) {

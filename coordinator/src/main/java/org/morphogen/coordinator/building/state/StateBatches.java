@@ -30,9 +30,9 @@ final class StateBatches {
         this.kindAhead = source.read(ahead);
     }
 
-    /** Returns the batches after a place, of a source that has not been read yet. */
+    /** Returns the batches after a place, to which the source has been moved. */
     static StateBatches after(Place place, StateSource source) throws IOException {
-        source.moveTo(place.bookmark());
+
         StateBatches batches = new StateBatches(source);
         batches.first = place.entries() + 1;
         batches.before = HexFormat.of().parseHex(place.lastKey());

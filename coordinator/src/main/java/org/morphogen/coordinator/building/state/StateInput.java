@@ -1,7 +1,6 @@
 package org.morphogen.coordinator.building.state;
 
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import org.morphogen.coordinator.building.input.InputStreams;
@@ -9,7 +8,6 @@ import org.morphogen.coordinator.building.input.TableInput;
 
 /** A stream with a state, unpacked, that knows its name and how much of it has been read. Not thread-safe. */
 final class StateInput implements Closeable {
-    private static final int SKIP_BYTES = 1 << 16;
 
     private final TableInput input;
     private final InputStream unpacked;
@@ -31,19 +29,8 @@ final class StateInput implements Closeable {
         return unpacked;
     }
 
-    /** Passes over unpacked bytes; fails with EOFException if there are fewer. A pipe cannot skip, so it is read. */
-    void skip(long bytes) throws IOException {
-        if (input.bytes() > 0) {
-            unpacked.skipNBytes(bytes);
-            return;
-        }
-        byte[] dropped = new byte[SKIP_BYTES];
-        for (long left = bytes; left > 0; left -= dropped.length) {
-            int wanted = (int) Math.min(left, dropped.length);
-            if (unpacked.readNBytes(dropped, 0, wanted) < wanted) {
-                throw new EOFException();
-            }
-        }
+    boolean isPipe() {
+        return input.isPipe();
     }
 
     /** Returns how many bytes have been read, before unpacking. */

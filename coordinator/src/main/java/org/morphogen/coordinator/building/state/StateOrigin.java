@@ -19,6 +19,11 @@ public interface StateOrigin {
     /** Returns a text that changes when the state does, as far as that can be told without reading it. */
     String version();
 
+    /** Returns whether the state comes through a pipe; see {@link TableInput#isPipe}. */
+    default boolean isPipe() {
+        return false;
+    }
+
     /** Returns the state in geth's export or a genesis file; see {@link StateInputs}. */
     static StateOrigin of(TableInput input) {
         return new InputOrigin(input);
@@ -34,6 +39,11 @@ public interface StateOrigin {
         @Override
         public String version() {
             return input.version();
+        }
+
+        @Override
+        public boolean isPipe() {
+            return input.isPipe();
         }
     }
 }

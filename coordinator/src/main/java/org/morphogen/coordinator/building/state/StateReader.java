@@ -1,7 +1,6 @@
 package org.morphogen.coordinator.building.state;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,7 @@ final class StateReader implements AutoCloseable {
     private static final byte[] NO_CONTENT = new byte[0];
 
     private final BuildFiles files;
-    private final boolean accountRows;
+
     private final RecordWriters writers;
     private final RecordWriter accounts;
     private final RecordWriter contracts;
@@ -53,11 +52,11 @@ final class StateReader implements AutoCloseable {
     /** The storage tries, which can be checked once all accounts are known. */
     private record Storage(RecordFile file, ContractRoots roots, TrieAssembler tries) {}
 
-    StateReader(BuildFiles files, RecordWriters writers, int limit, boolean accountRows) throws IOException {
+    StateReader(BuildFiles files, RecordWriters writers, int limit) throws IOException {
         this.files = files;
         this.writers = writers;
         this.limit = limit;
-        this.accountRows = accountRows;
+
         this.accounts = writers.open(files.records(StateTables.ACCOUNTS));
         this.contracts = writers.open(files.contracts());
         this.code = writers.open(files.code());
@@ -134,10 +133,7 @@ final class StateReader implements AutoCloseable {
         BuiltTrie accountTrie = world.built.orElseThrow(() -> FailureReason.REQUEST_INVALID.because(
                 "state: has no account. Export the state of a node that is in sync."));
         writers.finish();
-        Files.delete(files.contracts());
-        if (!accountRows) {
-            Files.delete(files.records(StateTables.ACCOUNTS));
-        }
+
         return new StateSummary(
                 accountTrie.root(),
                 accountTrie.counts(),
@@ -149,7 +145,6 @@ final class StateReader implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-
         if (storage.isPresent()) {
             storage.get().file().close();
         }

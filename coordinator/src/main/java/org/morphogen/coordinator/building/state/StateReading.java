@@ -8,6 +8,7 @@ import org.morphogen.coordinator.building.journal.BuildJournal;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
+import org.morphogen.failure.FailureReason;
 
 /**
  * Leads a state through a {@link StateReader}. Reading mainnet is the longest step of a build, so from time to time the
@@ -18,7 +19,8 @@ import org.morphogen.coordinator.building.workers.BuildWorkers;
  * @param bytesPerSave so many unpacked bytes of input lie between two places from which a build can go on
  */
 public record StateReading(BuildFiles files, BuildJournal journal, int limit, boolean accountRows, long bytesPerSave) {
-    private static final String STEP = "part of the state";
+    /** The number changes when what is saved does, so that another version of Morphogen reads from the start. */
+    private static final String STEP = "part of the state, form 1";
 
     /**
      * Reads a state to its end.
@@ -33,7 +35,7 @@ public record StateReading(BuildFiles files, BuildJournal journal, int limit, bo
                 saved.map(last -> last.place().bookmark().bytes()).orElse(0L));
         try (RecordWriters writers =
                         new RecordWriters(saved.map(SavedReading::files).orElse(Map.of()));
-                StateReader reader = new StateReader(files, writers, limit, accountRows)) {
+                StateReader reader = new StateReader(files, writers, limit)) {
             if (saved.isPresent()) {
                 reader.restore(saved.get());
             }
@@ -50,7 +52,7 @@ public record StateReading(BuildFiles files, BuildJournal journal, int limit, bo
         }
     }
 
-    /** Returns what a stopped build has left of this state. */
+    /** Returns what a stopped build has left of this state, and moves the source there. */
     private Optional<SavedReading> savedFor(StateSource source, BuildListener listener) throws IOException {
         Optional<SavedReading> saved = journal.find(STEP, SavedReading.class);
         if (saved.isPresent() && !saved.get().fits(source, files.folder())) {
@@ -59,6 +61,11 @@ public record StateReading(BuildFiles files, BuildJournal journal, int limit, bo
             return Optional.empty();
         }
         saved.ifPresent(last -> listener.readingGoesOn(last.place().entries()));
+        if (saved.isPresent() && !source.moveTo(saved.get().place().bookmark())) {
+            journal.undo(STEP);
+            throw FailureReason.REQUEST_INVALID.because(
+                    "state: the input differs from what the stopped build has read, so one of both is damaged. Give the same command again; it will read from the start.");
+        }
         return saved;
     }
 }

@@ -13,8 +13,6 @@ public interface StateSource extends AutoCloseable {
     int BATCH_ENTRIES = 1 << 14;
     /** Number of bytes of entries after which {@link #read} stops earlier. */
     long BATCH_BYTES = 16 << 20;
-    /** A failure has this fact if the input only ended too early, so that what came before is still of use. */
-    String CUT_OFF = "cutOff";
 
     /**
      * Adds the next entries, all of one kind, to an empty list; returns their kind, or empty at the end.
@@ -28,16 +26,17 @@ public interface StateSource extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns whether a bookmark is one of this very state. */
+    /** Returns whether a bookmark seems to be one of this very state, before anything is read. */
     default boolean has(Bookmark place) {
-        return bookmark()
-                .filter(own -> own.beginning().equals(place.beginning()))
-                .isPresent();
+        return bookmark().filter(own -> own.head().equals(place.head())).isPresent();
     }
 
-    /** Passes over all entries before a bookmark that this source {@link #has}. Must come before the first read. */
-    default void moveTo(Bookmark place) throws IOException {
-        throw new IllegalArgumentException("place: this source has no bookmarks");
+    /**
+     * Passes over all entries before a bookmark that this source {@link #has}. Must come before the first read. Returns
+     * false if they turn out to be others than those that came before the bookmark.
+     */
+    default boolean moveTo(Bookmark place) throws IOException {
+        return false;
     }
 
     /** Returns how many bytes of input have been read. */
