@@ -106,6 +106,8 @@ launch() {
         # The heap grows to four times what is in use, or every third block would start a search of all of it.
         coordinator)
             memory="-Xms32m -Xmx1g -XX:G1HeapRegionSize=4m -XX:MinHeapFreeRatio=75 -XX:MaxHeapFreeRatio=90 $unprofiled"
+            # Blocks run through much code, none of it for long. With less inlining it is compiled in less time.
+            memory="$memory -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000"
             ;;
         zookeeper) memory="-Xms32m -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
         snapshot)

@@ -1,9 +1,9 @@
 package org.morphogen.trie;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -20,7 +20,7 @@ public final class TrieEditor {
     private final TrieShape world;
     private final TrieShape storage;
     private final KnownPieces known;
-    private final Map<TrieId, KnownTrie> tries = new HashMap<>();
+    private final Map<TrieId, KnownTrie> tries = new ConcurrentHashMap<>();
 
     /**
      * Creates an editor for one block.
@@ -55,7 +55,8 @@ public final class TrieEditor {
         known.read();
         keys.forEach(this::search);
         while (known.read()) {
-            keys.forEach((trie, some) -> trie(trie).askForBranches(search(trie, some)));
+            keys.entrySet().parallelStream()
+                    .forEach(some -> trie(some.getKey()).askForBranches(search(some.getKey(), some.getValue())));
         }
     }
 
@@ -100,16 +101,14 @@ public final class TrieEditor {
                 .forEach(change -> askForBranches(
                         change.trie(),
                         change.leaves().stream().map(LeafChange::key).toList()));
-        Map<TrieId, ChangedTrie> changed = new HashMap<>();
+        Map<TrieId, ChangedTrie> changed = new ConcurrentHashMap<>();
         while (changed.size() < changes.size()) {
             known.read();
-            for (TrieChange change : changes) {
-                if (!changed.containsKey(change.trie())) {
-                    new TrieEdit(kind, trie(change.trie()))
+            changes.parallelStream()
+                    .filter(change -> !changed.containsKey(change.trie()))
+                    .forEach(change -> new TrieEdit(kind, trie(change.trie()))
                             .apply(change)
-                            .ifPresent(trie -> changed.put(trie.trie(), trie));
-                }
-            }
+                            .ifPresent(trie -> changed.put(trie.trie(), trie)));
         }
         return changes.stream().map(change -> changed.get(change.trie())).toList();
     }

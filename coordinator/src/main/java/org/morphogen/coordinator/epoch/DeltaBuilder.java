@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.epoch;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,19 +102,22 @@ record DeltaBuilder(Manifest manifest) {
             Function<TableManifest, RowReader> rows,
             Map<String, TablePlanner> ofState) {
         long number = parent.number() + 1;
-        List<DeltaPiece> pieces = new ArrayList<>();
+        List<DeltaPiece> pieces = Collections.synchronizedList(new ArrayList<>());
         List<OverflowEntry> unplaced = new ArrayList<>();
         Map<String, List<RowChange>> changes = new HashMap<>();
         List<Supplier<DeltaPlan>> planning = new ArrayList<>();
         for (TableManifest table : manifest.tables()) {
             TablePlanner planner =
                     Optional.ofNullable(ofState.get(table.name())).orElseGet(() -> planner(table, block));
-            planning.add(() -> planner.plan(number, before.of(table.name()), rows.apply(table)));
+            planning.add(() -> {
+                DeltaPlan plan = planner.plan(number, before.of(table.name()), rows.apply(table));
+                addPieces(table, plan.changes(), pieces);
+                return plan;
+            });
         }
         List<DeltaPlan> plans = ParallelSteps.run(planning);
         for (int i = 0; i < plans.size(); i++) {
             TableManifest table = manifest.tables().get(i);
-            addPieces(table, plans.get(i).changes(), pieces);
             changes.put(table.name(), plans.get(i).changes());
             unplaced.addAll(plans.get(i).overflow());
         }
