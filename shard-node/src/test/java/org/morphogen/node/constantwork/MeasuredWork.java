@@ -15,6 +15,7 @@ import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.HostEngine;
 import org.morphogen.node.engine.KeyExpander;
+import org.morphogen.node.engine.RunnableEngines;
 import org.morphogen.node.engine.ScanKernel;
 import org.morphogen.node.engine.SelectionBits;
 
@@ -45,6 +46,11 @@ record MeasuredWork(String name, Work work) {
                 for (int keys : choice == EngineChoice.SCALAR ? new int[] {1, 2} : new int[] {1, 8, 13}) {
                     subjects.add(scan(engine, keys));
                 }
+            }
+        }
+        for (HostEngine engine : RunnableEngines.withFourStreams()) {
+            for (int keys : new int[] {1, 8, 33}) {
+                subjects.add(scan(engine, keys));
             }
         }
         return subjects;

@@ -8,7 +8,7 @@ import org.morphogen.node.EngineChoice;
  * The engines that this machine can run, in every variant. Among them is the native one with emulated instructions, if
  * the build found a C compiler.
  */
-final class RunnableEngines {
+public final class RunnableEngines {
     private RunnableEngines() {}
 
     static List<HostEngine> all() {
@@ -26,9 +26,16 @@ final class RunnableEngines {
         }
         if (NativeEngine.find() instanceof EngineAvailability.Available(NativeEngine engine)) {
             engines.add(new OnePlan(engine, ScanPlan.AVX2_ONE_STREAM));
-            engines.add(new OnePlan(engine, ScanPlan.AVX2_FOUR_STREAMS));
         }
+        engines.addAll(withFourStreams());
         return engines;
+    }
+
+    /** Returns the native engine with the plan for AVX2 that only a trial would choose, if it can run. */
+    public static List<HostEngine> withFourStreams() {
+        return NativeEngine.find() instanceof EngineAvailability.Available(NativeEngine engine)
+                ? List.of(new OnePlan(engine, ScanPlan.AVX2_FOUR_STREAMS))
+                : List.of();
     }
 
     /** Returns the C code, compiled with instructions in plain C that run on any processor. */
