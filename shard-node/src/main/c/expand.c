@@ -1,8 +1,8 @@
 /*
  * Expands DPF keys to selection bits with the processor's AES instructions; SubtreeKey.java describes a key's data.
  *
- * A tree node is a block of 16 bytes: its seed, with the control bit as the lowest bit. A node lies in the output where
- * its first leaf will be, and its children replace it. A pair is a vector of two blocks.
+ * A tree node is a block of 16 bytes: its seed, with the control bit as the lowest bit. A pair is a vector of two
+ * blocks.
  *
  * Time and memory accesses depend on sizes alone. The functions carry their own target attributes, so that any
  * processor can load this library.
@@ -69,18 +69,19 @@ INLINE(NARROW) void narrow_encrypt(pair *blocks, int count, const pair *round_ke
 #define FEATURES NARROW
 #define NAMED(name) narrow_##name
 #include "subtree.h"
+#include "subtree512.h"
 
-/* Whether the processor has AES instructions for pairs. Asking it takes microseconds on a virtual machine. */
-static int has_wide_aes;
-
-/* Returns whether morphogen_expand may be called. Call this first. */
-EXPORT int32_t morphogen_expand_supported(void) {
+/* Returns the most blocks that an AES instruction encrypts on this processor: 1, 2 or 4; 0 if keys cannot be expanded. */
+EXPORT int32_t morphogen_aes_blocks(void) {
     __builtin_cpu_init();
-#ifndef MORPHOGEN_EMULATED /* Otherwise the narrow instructions are used, so that tests run both variants. */
-    unsigned a, b, c = 0, d; /* GCC 8 has no name for this feature. */
-    has_wide_aes = __get_cpuid_count(7, 0, &a, &b, &c, &d) && (c >> 9 & 1);
-#endif
-    return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("aes");
+    if (!__builtin_cpu_supports("avx2") || !__builtin_cpu_supports("aes")) {
+        return 0;
+    }
+    unsigned a, b, c, d; /* GCC 8 has no name for the feature VAES. */
+    if (!__get_cpuid_count(7, 0, &a, &b, &c, &d) || !(c >> 9 & 1)) {
+        return 1;
+    }
+    return __builtin_cpu_supports("avx512f") ? 4 : 2;
 }
 
 /* Computes the round keys of two AES-128 keys, one for each block of a pair. */
@@ -102,10 +103,10 @@ static __attribute__((target(NARROW))) void make_round_keys(const uint8_t *first
 
 /*
  * Writes the 2^height leaves below one node of each key, those of key k at out + k * stride. keys: the subtree keys,
- * one after another.
+ * one after another. aes_blocks: 1, 2 or 4, at most morphogen_aes_blocks().
  */
 EXPORT __attribute__((target(NARROW))) void morphogen_expand(const uint8_t *keys, int32_t count, int32_t height,
-                                                             uint8_t *out, int64_t stride) {
+                                                             uint8_t *out, int64_t stride, int32_t aes_blocks) {
     static const uint8_t LEFT[BLOCK_BYTES] = {0xfd, 0xa2, 0xb6, 0xa5, 0xd0, 0x08, 0x5f, 0x93,
                                               0xe5, 0x3d, 0xa0, 0xf6, 0xcc, 0x37, 0xe0, 0x5b};
     static const uint8_t RIGHT[BLOCK_BYTES] = {0x0b, 0x4d, 0x6f, 0xf6, 0xe0, 0x1f, 0xea, 0xe2,
@@ -116,20 +117,16 @@ EXPORT __attribute__((target(NARROW))) void morphogen_expand(const uint8_t *keys
     pair child_keys[AES_ROUNDS + 1], value_keys[AES_ROUNDS + 1];
     make_round_keys(LEFT, RIGHT, child_keys);
     make_round_keys(VALUE, VALUE, value_keys);
+    __auto_type subtree = aes_blocks == 4 ? avx512_subtree : aes_blocks == 2 ? wide_subtree : narrow_subtree;
     for (int32_t key = 0; key < count; key++) {
-        (has_wide_aes ? wide_subtree : narrow_subtree)((const pair *)(keys + key * key_bytes), height, child_keys,
-                                                       value_keys, out + key * stride);
+        subtree((const pair *)(keys + key * key_bytes), height, child_keys, value_keys, out + key * stride);
     }
 }
 
 #else
 
-EXPORT int32_t morphogen_expand_supported(void) {
+EXPORT int32_t morphogen_aes_blocks(void) {
     return 0;
-}
-
-EXPORT void morphogen_expand(const uint8_t *keys, int32_t count, int32_t height, uint8_t *out, int64_t stride) {
-    (void)keys, (void)count, (void)height, (void)out, (void)stride;
 }
 
 #endif

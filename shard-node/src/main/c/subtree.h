@@ -1,6 +1,8 @@
 /*
- * Expands the subtree below one node. expand.c includes this file once for each kind of AES instructions, and defines
- * FEATURES and NAMED for it.
+ * Expands the subtree below one node. expand.c includes this file once for narrow and once for wide AES instructions,
+ * and defines FEATURES and NAMED for it.
+ *
+ * A node lies in the output where its first leaf will be, and its children replace it.
  */
 
 /* Replaces pairs of seeds by AES(sigma(seed)) ^ sigma(seed), corrected where the mask is set. */
@@ -57,25 +59,26 @@ INLINE(FEATURES) void NAMED(leaves)(uint8_t *at, int count, const pair *round_ke
     }
 }
 
-/*
- * Writes the 2^height leaves below the node of a subtree key. That node is handled separately, since all bits of its
- * seed are used.
- */
-static __attribute__((target(FEATURES))) void NAMED(subtree)(const pair *key, int height, const pair *child_keys,
-                                                             const pair *value_keys, uint8_t *out) {
+/* Hashes the node of a subtree key, twice. It differs from the nodes below in that all bits of its seed are used. */
+INLINE(FEATURES) pair NAMED(hash_root)(const pair *key, const pair *round_keys, pair correction) {
     pair root = _mm256_broadcastsi128_si256(_mm_loadu_si128((const __m128i *)key));
     pair control = _mm256_broadcastsi128_si256(_mm_loadu_si128((const __m128i *)key + 1));
     pair mask = _mm256_sub_epi64(_mm256_setzero_si256(), _mm256_shuffle_epi32(control, 0x44));
+    NAMED(hash)(&root, &mask, 1, round_keys, correction);
+    return root;
+}
+
+/* Writes the 2^height leaves below the node of a subtree key. */
+static __attribute__((target(FEATURES))) void NAMED(subtree)(const pair *key, int height, const pair *child_keys,
+                                                             const pair *value_keys, uint8_t *out) {
     const pair *corrections = key + 1;
     pair value_correction = _mm256_broadcastsi128_si256(_mm_loadu_si128((const __m128i *)(corrections + height)));
     if (height == 0) {
-        NAMED(hash)(&root, &mask, 1, value_keys, value_correction);
-        _mm_storeu_si128((__m128i *)out, _mm256_castsi256_si128(root));
+        _mm_storeu_si128((__m128i *)out, _mm256_castsi256_si128(NAMED(hash_root)(key, value_keys, value_correction)));
         return;
     }
     int64_t stride = (int64_t)BLOCK_BYTES << height;
-    NAMED(hash)(&root, &mask, 1, child_keys, _mm256_loadu_si256(corrections));
-    NAMED(store_children)(out, stride, root);
+    NAMED(store_children)(out, stride, NAMED(hash_root)(key, child_keys, _mm256_loadu_si256(corrections)));
     int64_t count = 2;
     for (int level = 1; level < height; level++, count *= 2) {
         stride /= 2;

@@ -24,8 +24,8 @@ public interface KeyExpander {
      * the JDK is as fast only if the processor has AVX-512 as well; otherwise it encrypts one block at a time.
      */
     static KeyExpander create() {
-        return NativeLibrary.HERE
-                .expand()
+        return NativeLibrary.HERE.expansions().stream()
+                .findFirst()
                 .<KeyExpander>map(NativeKeyExpander::new)
                 .orElseGet(KeyExpander::inJava);
     }

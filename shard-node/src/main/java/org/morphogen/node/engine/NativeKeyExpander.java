@@ -10,7 +10,7 @@ import org.morphogen.dpf.SubtreeKey;
 
 /** Expands keys by calling the C code in {@code src/main/c/expand.c}. */
 final class NativeKeyExpander implements KeyExpander {
-    private final MethodHandle expand;
+    private final Code code;
     private ByteBuffer subtrees = ByteBuffer.allocate(0);
     private byte[] bits = new byte[0];
     // These segments give the C code access to the arrays. They are created again only when their array is, so that an
@@ -18,8 +18,15 @@ final class NativeKeyExpander implements KeyExpander {
     private MemorySegment subtreesSegment = MemorySegment.ofArray(subtrees.array());
     private MemorySegment bitsSegment = MemorySegment.ofArray(bits);
 
-    NativeKeyExpander(MethodHandle expand) {
-        this.expand = expand;
+    /**
+     * The C function, and which instructions it shall use.
+     *
+     * @param aesBlocks how many blocks one AES instruction encrypts: 1, 2 or 4
+     */
+    record Code(MethodHandle expand, int aesBlocks) {}
+
+    NativeKeyExpander(Code code) {
+        this.code = code;
     }
 
     @Override
@@ -35,7 +42,8 @@ final class NativeKeyExpander implements KeyExpander {
         }
         writeSubtrees(keys, nodes, node, into.keys(), height);
         try {
-            expand.invokeExact(subtreesSegment, into.keys(), height, bitsSegment, (long) into.strideBytes());
+            long stride = into.strideBytes();
+            code.expand().invokeExact(subtreesSegment, into.keys(), height, bitsSegment, stride, code.aesBlocks());
         } catch (Throwable e) {
             throw new IllegalStateException("the native expansion failed", e);
         }

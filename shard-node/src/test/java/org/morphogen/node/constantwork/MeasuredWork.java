@@ -38,7 +38,7 @@ record MeasuredWork(String name, Work work) {
     static List<MeasuredWork> all() {
         List<MeasuredWork> subjects = new ArrayList<>();
         subjects.add(leaky());
-        subjects.add(expansion("expansion", KeyExpander.create()));
+        RunnableEngines.expandersInC().forEach((name, expander) -> subjects.add(expansion(name, expander)));
         subjects.add(expansion("expansion in Java", KeyExpander.inJava()));
         for (EngineChoice choice : EngineChoice.values()) {
             if (choice != EngineChoice.AUTO

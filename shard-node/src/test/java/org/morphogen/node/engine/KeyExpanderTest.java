@@ -7,7 +7,6 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +26,19 @@ class KeyExpanderTest {
     private final DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
 
     @ParameterizedTest
-    @CsvSource({"0, 0, 3", "1, 0, 1", "1, 1, 2", "2, 0, 5", "3, 1, 8", "4, 0, 9", "9, 4, 33", "12, 1, 2", "17, 3, 1"})
+    @CsvSource({
+        "0, 0, 3",
+        "1, 0, 1",
+        "1, 1, 2",
+        "2, 0, 5",
+        "3, 1, 8",
+        "3, 0, 2",
+        "4, 0, 9",
+        "5, 0, 3",
+        "9, 4, 33",
+        "12, 1, 2",
+        "17, 3, 1"
+    })
     void computesTheSameBits(int depth, int level, int keyCount) {
         Random random = new Random(SEED + depth);
         DpfDomain domain = new DpfDomain((long) DpfDomain.ROWS_PER_LEAF << depth);
@@ -43,7 +54,8 @@ class KeyExpanderTest {
         for (long node = 0; node < 1 << level; node++) {
             SelectionBits expected = untouched(keyCount, strideBytes);
             KeyExpander.inJava().expand(keys, nodes, node, expected);
-            for (Map.Entry<String, KeyExpander> expander : inC().entrySet()) {
+            for (Map.Entry<String, KeyExpander> expander :
+                    RunnableEngines.expandersInC().entrySet()) {
                 SelectionBits found = untouched(keyCount, strideBytes);
                 expander.getValue().expand(keys, nodes, node, found);
                 assertThat(found.bits())
@@ -58,20 +70,12 @@ class KeyExpanderTest {
         DpfKey[] keys = {generator.generate(new DpfDomain(1024), 7).of(0)};
         DpfNodes[] nodes = {new DpfNodes()};
         evaluator.expand(keys[0], 1, 0, 2, nodes[0]);
-        for (KeyExpander expander : inC().values()) {
+        for (KeyExpander expander : RunnableEngines.expandersInC().values()) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> expander.expand(keys, nodes, 0, new SelectionBits(1, 48)));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> expander.expand(keys, nodes, 2, new SelectionBits(1, 64)));
         }
-    }
-
-    /** Returns the expanders that run here, for wide and for narrow AES instructions; none without a C compiler. */
-    private static Map<String, KeyExpander> inC() {
-        Map<String, KeyExpander> expanders = new TreeMap<>();
-        NativeLibrary.HERE.expand().ifPresent(code -> expanders.put("as in a node", new NativeKeyExpander(code)));
-        RunnableEngines.emulated().expand().ifPresent(code -> expanders.put("narrow", new NativeKeyExpander(code)));
-        return expanders;
     }
 
     private static SelectionBits untouched(int keys, int strideBytes) {

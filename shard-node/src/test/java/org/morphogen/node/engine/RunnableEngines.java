@@ -2,6 +2,8 @@ package org.morphogen.node.engine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.morphogen.node.EngineChoice;
 
 /**
@@ -36,6 +38,15 @@ public final class RunnableEngines {
         return NativeEngine.find() instanceof EngineAvailability.Available(NativeEngine engine)
                 ? List.of(new OnePlan(engine, ScanPlan.AVX2_FOUR_STREAMS))
                 : List.of();
+    }
+
+    /** Returns a key expander in C for each width of AES instructions that this processor has, by its name. */
+    public static Map<String, KeyExpander> expandersInC() {
+        Map<String, KeyExpander> expanders = new TreeMap<>();
+        for (NativeKeyExpander.Code code : NativeLibrary.HERE.expansions()) {
+            expanders.put("expansion in C, blocks at once: " + code.aesBlocks(), new NativeKeyExpander(code));
+        }
+        return expanders;
     }
 
     /** Returns the C code, compiled with instructions in plain C that run on any processor. */
