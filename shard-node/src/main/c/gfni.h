@@ -8,13 +8,18 @@
 #endif
 
 #define OCTETS_AT_ONCE 4
+/* The truth table of a ^ (b & c), for VPTERNLOGQ. */
+#define XOR_WITH_AND 0x78
 
 /*
  * Adds all groups of one column block for some octets. sums[octet * sum_stride] holds the block's sums of each octet.
  * Meanwhile prefetches ahead_step bytes from ahead on for every two groups.
  */
 typedef void block_function(const uint8_t *block, int groups, const uint64_t *matrices, uint8_t *sums,
-                            int64_t sum_stride, const uint8_t *ahead, int64_t ahead_step);
+                            int64_t sum_stride, uintptr_t ahead, int64_t ahead_step);
+
+/* Adds all groups of one column block for a single key, whose selection bits these are. */
+typedef void key_function(const uint8_t *block, int groups, const uint8_t *bits, uint8_t *sums, int64_t near_bytes);
 
 /*
  * How to prefetch. A single pass over a block prefetches near_bytes ahead, for near_octets at most: otherwise processors
@@ -23,7 +28,8 @@ typedef void block_function(const uint8_t *block, int groups, const uint64_t *ma
 struct prefetching {
     int64_t near_bytes;
     int near_octets;
-    block_function *blocks[2][OCTETS_AT_ONCE]; /* half blocks and whole ones, for each number of octets at once */
+    key_function *for_key[2];                  /* half blocks and whole ones */
+    block_function *blocks[2][OCTETS_AT_ONCE]; /* the same, for each number of octets at once */
 };
 
 static int has_gfni(void) {
@@ -80,7 +86,7 @@ static GFNI_TARGET void make_matrices(const uint8_t *bits, int64_t stride, int k
 
 #define DEFINE_GFNI_BLOCK(NAME, OCTETS, VECTORS, HINT)                                                                 \
     static GFNI_TARGET void NAME(const uint8_t *block, int groups, const uint64_t *matrices, uint8_t *sums,            \
-                                 int64_t sum_stride, const uint8_t *ahead, int64_t ahead_step) {                       \
+                                 int64_t sum_stride, uintptr_t ahead, int64_t ahead_step) {                            \
         __m512i acc[OCTETS][VECTORS];                                                                                  \
         _Pragma("GCC unroll 4") for (int o = 0; o < OCTETS; o++) {                                                     \
             _Pragma("GCC unroll 4") for (int v = 0; v < VECTORS; v++) {                                                \
@@ -97,7 +103,7 @@ static GFNI_TARGET void make_matrices(const uint8_t *bits, int64_t stride, int k
             }                                                                                                          \
             block += 2 * VECTORS * LINE_BYTES;                                                                         \
             for (int64_t p = 0; p < ahead_step; p += LINE_BYTES) {                                                     \
-                _mm_prefetch((const char *)ahead + p, HINT);                                                           \
+                _mm_prefetch((const char *)(ahead + p), HINT);                                                         \
             }                                                                                                          \
             ahead += ahead_step;                                                                                       \
             _Pragma("GCC unroll 4") for (int o = 0; o < OCTETS; o++) {                                                 \
@@ -116,7 +122,31 @@ static GFNI_TARGET void make_matrices(const uint8_t *bits, int64_t stride, int k
         }                                                                                                              \
     }
 
+/*
+ * A single key needs no matrices, which for narrow rows would take some 4% of the time. Its selection bytes mask the
+ * slices, and the bits of the eight rows are XORed only at the end, by a matrix that selects all of them.
+ */
+#define DEFINE_GFNI_KEY(NAME, VECTORS, HINT)                                                                           \
+    static GFNI_TARGET void NAME(const uint8_t *block, int groups, const uint8_t *bits, uint8_t *sums,                 \
+                                 int64_t near_bytes) {                                                                 \
+        __m512i acc[VECTORS] = {0};                                                                                    \
+        for (int g = 0; g < groups; g++) {                                                                             \
+            __m512i selected = _mm512_set1_epi8((char)bits[g]);                                                        \
+            _Pragma("GCC unroll 4") for (int v = 0; v < VECTORS; v++, block += LINE_BYTES) {                           \
+                acc[v] = _mm512_ternarylogic_epi64(acc[v], _mm512_load_si512(block), selected, XOR_WITH_AND);          \
+                _mm_prefetch((const char *)((uintptr_t)block + near_bytes), HINT);                                     \
+            }                                                                                                          \
+        }                                                                                                              \
+        const __m512i all_rows = _mm512_set1_epi64((int64_t)(0xffULL << 56));                                          \
+        _Pragma("GCC unroll 4") for (int v = 0; v < VECTORS; v++, sums += LINE_BYTES) {                                \
+            __m512i sum = _mm512_gf2p8affine_epi64_epi8(acc[v], all_rows, 0);                                          \
+            _mm512_storeu_si512(sums, _mm512_xor_si512(_mm512_loadu_si512(sums), sum));                                \
+        }                                                                                                              \
+    }
+
 #define DEFINE_GFNI_BLOCKS(CACHE, HINT)                                                                                \
+    DEFINE_GFNI_KEY(gfni_half_key_##CACHE, 2, HINT)                                                                    \
+    DEFINE_GFNI_KEY(gfni_whole_key_##CACHE, 4, HINT)                                                                   \
     DEFINE_GFNI_BLOCK(gfni_half_1_##CACHE, 1, 2, HINT)                                                                 \
     DEFINE_GFNI_BLOCK(gfni_half_2_##CACHE, 2, 2, HINT)                                                                 \
     DEFINE_GFNI_BLOCK(gfni_half_3_##CACHE, 3, 2, HINT)                                                                 \
@@ -130,10 +160,23 @@ DEFINE_GFNI_BLOCKS(second_cache, _MM_HINT_T1)
 DEFINE_GFNI_BLOCKS(first_cache, _MM_HINT_T0)
 
 #define GFNI_BLOCKS(CACHE)                                                                                             \
+    {gfni_half_key_##CACHE, gfni_whole_key_##CACHE},                                                                   \
     {{gfni_half_1_##CACHE, gfni_half_2_##CACHE, gfni_half_3_##CACHE, gfni_half_4_##CACHE},                             \
      {gfni_whole_1_##CACHE, gfni_whole_2_##CACHE, gfni_whole_3_##CACHE, gfni_whole_4_##CACHE}}
 
+static void gfni_tile_for_key(const struct tile *tile, const struct batch *batch, const struct prefetching *how) {
+    for (int64_t column = 0; column < tile->row_bytes; column += BLOCK_ROW_BYTES) {
+        how->for_key[tile->row_bytes - column >= BLOCK_ROW_BYTES](tile->slices + column * GROUP_ROWS * tile->groups,
+                                                                  tile->groups, batch->bits,
+                                                                  batch->sums + column * OCTET, how->near_bytes);
+    }
+}
+
 static void gfni_tile(const struct tile *tile, const struct batch *batch, const struct prefetching *how) {
+    if (batch->keys == 1) {
+        gfni_tile_for_key(tile, batch, how);
+        return;
+    }
     const int groups = tile->groups, octets = batch->octets;
     for (int octet = 0; octet < octets; octet++) {
         make_matrices(batch->bits + octet * OCTET * batch->stride, batch->stride, batch->keys - octet * OCTET, groups,
@@ -150,16 +193,16 @@ static void gfni_tile(const struct tile *tile, const struct batch *batch, const 
             int count = octets - first < OCTETS_AT_ONCE ? octets - first : OCTETS_AT_ONCE;
             /*
              * Several passes over a block read it from the first-level cache; meanwhile the next block is prefetched.
+             * That of the last tile belongs to the next call, or to nobody: prefetching never faults.
              */
             int64_t step = block_bytes / (groups / 2) / passes / LINE_BYTES * LINE_BYTES;
             int64_t distance = passes == 1 ? how->near_bytes : block_bytes + pass * step * (groups / 2);
-            if (distance + step * (groups / 2) > tile->end - block || (passes == 1 && octets > how->near_octets)) {
+            if (passes == 1 && octets > how->near_octets) {
                 step = 0;
-                distance = 0;
             }
             uint8_t *sums = batch->sums + first * sum_stride + column * 8;
             how->blocks[wide][count - 1](block, groups, batch->tables + (int64_t)first * TILE_GROUPS, sums, sum_stride,
-                                         block + distance, step);
+                                         (uintptr_t)block + distance, step);
         }
         block += block_bytes;
     }

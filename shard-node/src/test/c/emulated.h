@@ -55,6 +55,10 @@ EMULATED __m512i _mm512_set1_epi64(int64_t word) {
     return v;
 }
 
+EMULATED __m512i _mm512_set1_epi8(char byte) {
+    return _mm512_set1_epi64((int64_t)(0x0101010101010101ULL * (uint8_t)byte));
+}
+
 EMULATED __m512i _mm512_unpacklo_epi64(__m512i a, __m512i b) {
     return (__m512i){{a.words[0], b.words[0], a.words[2], b.words[2], a.words[4], b.words[4], a.words[6], b.words[6]}};
 }
@@ -83,13 +87,20 @@ EMULATED __m512i _mm512_permutexvar_epi8(__m512i order, __m512i v) {
     return _mm512_loadu_si512(to);
 }
 
-/* XORs three vectors, the only use of this instruction in scan.c. */
+EMULATED __m512i _mm512_xor_si512(__m512i a, __m512i b) {
+    for (int i = 0; i < 8; i++) {
+        a.words[i] ^= b.words[i];
+    }
+    return a;
+}
+
+/* Computes a ^ b ^ c or a ^ (b & c), the only uses of this instruction in scan.c. */
 EMULATED __m512i _mm512_ternarylogic_epi64(__m512i a, __m512i b, __m512i c, int function) {
-    if (function != 0x96) {
+    if (function != 0x96 && function != 0x78) {
         __builtin_trap();
     }
     for (int i = 0; i < 8; i++) {
-        a.words[i] ^= b.words[i] ^ c.words[i];
+        a.words[i] ^= function == 0x96 ? b.words[i] ^ c.words[i] : b.words[i] & c.words[i];
     }
     return a;
 }
