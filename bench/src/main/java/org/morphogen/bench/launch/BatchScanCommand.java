@@ -47,6 +47,7 @@ final class BatchScanCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         List<Result> results = new ArrayList<>();
         for (ScanEngine engine : engines.engines()) {
+            CarouselBench.warmUp(load(rowBytes.getFirst(), PROCESSORS, keys.getFirst()), engine);
             for (int width : rowBytes) {
                 for (int count : threads) {
                     for (int batch : keys) {
@@ -64,16 +65,19 @@ final class BatchScanCommand implements Callable<Integer> {
         return 0;
     }
 
+    private CarouselBench.Load load(int width, int threadCount, int batch) {
+        return new CarouselBench.Load(1, width, batch, ByteSize.parse(memory).bytes(), threadCount, report.rounds());
+    }
+
     private Result measure(ScanEngine engine, int width, int count, int batch) throws Exception {
-        long bytes = ByteSize.parse(memory).bytes();
         int threadCount = count == 0 ? PROCESSORS : count;
-        Rounds rounds =
-                CarouselBench.run(new CarouselBench.Load(1, width, batch, bytes, threadCount, report.rounds()), engine);
+        CarouselBench.Load load = load(width, threadCount, batch);
+        Rounds rounds = CarouselBench.run(load, engine);
         String detail = String.format(
                 Locale.ROOT,
                 "%.1f ms, %.0f GB/s; limit %.1f ms",
                 rounds.subjectMillis().median(),
-                batch * (bytes / 1e6) / rounds.subjectMillis().median(),
+                batch * (load.memoryBytes() / 1e6) / rounds.subjectMillis().median(),
                 rounds.baselineMillis().median());
         String name = String.format(
                 Locale.ROOT, "%s, %d keys, %d B rows, %d threads", engine.name(), batch, width, threadCount);
@@ -82,9 +86,7 @@ final class BatchScanCommand implements Callable<Integer> {
 
     /** Measures how much faster a scan is with one thread for each processor than with a single thread. */
     private Result scaling(ScanEngine engine, int width, int batch) throws Exception {
-        long bytes = ByteSize.parse(memory).bytes();
-        Rounds rounds = CarouselBench.threads(
-                new CarouselBench.Load(1, width, batch, bytes, PROCESSORS, report.rounds()), engine);
+        Rounds rounds = CarouselBench.threads(load(width, PROCESSORS, batch), engine);
         String detail = String.format(
                 Locale.ROOT,
                 "%.1f ms, one thread %.1f ms",

@@ -51,6 +51,7 @@ final class ScanCommand implements Callable<Integer> {
         int threadCount = threads == 0 ? Runtime.getRuntime().availableProcessors() : threads;
         List<Result> results = new ArrayList<>();
         for (ScanEngine engine : engines.engines()) {
+            CarouselBench.warmUp(load(rowBytes.getFirst(), threadCount), engine);
             for (int width : rowBytes) {
                 results.add(measure(engine, width, threadCount));
             }
@@ -59,16 +60,19 @@ final class ScanCommand implements Callable<Integer> {
         return 0;
     }
 
+    private CarouselBench.Load load(int width, int threadCount) {
+        return new CarouselBench.Load(WAYS, width, 1, ByteSize.parse(memory).bytes(), threadCount, report.rounds());
+    }
+
     private Result measure(ScanEngine engine, int width, int threadCount) throws Exception {
-        long bytes = ByteSize.parse(memory).bytes();
-        Rounds rounds =
-                CarouselBench.run(new CarouselBench.Load(WAYS, width, 1, bytes, threadCount, report.rounds()), engine);
+        CarouselBench.Load load = load(width, threadCount);
+        Rounds rounds = CarouselBench.run(load, engine);
         String detail = String.format(
                 Locale.ROOT,
                 "%.1f ms; limit %.1f ms, %.1f GB/s",
                 rounds.subjectMillis().median(),
                 rounds.baselineMillis().median(),
-                bytes / 1e6 / rounds.baselineMillis().median());
+                load.memoryBytes() / 1e6 / rounds.baselineMillis().median());
         String name = String.format(Locale.ROOT, "%s, %d B rows, %d threads", engine.name(), width, threadCount);
         return Result.ratio(name, rounds.ratio(1), Optional.of(Goal.atLeast(GOAL)), detail);
     }

@@ -1,5 +1,6 @@
 package org.morphogen.bench.scan;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +20,10 @@ import org.morphogen.node.engine.ScanEngine;
  */
 public final class CarouselBench {
     private static final int WARM_UPS = 3;
+    /** Scans of a GiB, of 128 segments each, after which the JVM has compiled the code that runs for each segment. */
+    private static final int COMPILING_SCANS = 200;
+
+    private static final Duration MOST_COMPILING = Duration.ofSeconds(8);
 
     private CarouselBench() {}
 
@@ -33,6 +38,20 @@ public final class CarouselBench {
         /** Returns a new matrix of random rows with this size for an engine to scan; the caller closes it. */
         public RandomMatrix matrix(ScanEngine engine) {
             return new RandomMatrix(ways, rowBytes, memoryBytes, engine);
+        }
+    }
+
+    /**
+     * Scans for some seconds, before an engine's first measurement. Otherwise the JVM would compile during that
+     * measurement, on the cores that scan.
+     */
+    public static void warmUp(Load load, ScanEngine engine) throws InterruptedException, ExecutionException {
+        try (RandomMatrix matrix = load.matrix(engine);
+                SingleQueryScans turns = new SingleQueryScans(matrix, load, load.threads(), engine)) {
+            long end = System.nanoTime() + MOST_COMPILING.toNanos();
+            for (int scan = 0; scan < COMPILING_SCANS && System.nanoTime() - end < 0; scan++) {
+                turns.scan();
+            }
         }
     }
 
