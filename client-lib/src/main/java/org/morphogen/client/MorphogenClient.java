@@ -267,9 +267,13 @@ public final class MorphogenClient implements AutoCloseable {
         return new PartyRounds(coordinators(party, of, executor), of.roundToken(), settings.lookupDeadline());
     }
 
-    /** Closes all connections. Running and later lookups fail with UNAVAILABLE. */
+    /**
+     * Closes all connections. Running and later lookups fail with UNAVAILABLE. After questions with proofs it first waits, for
+     * one {@code roundPause} at most, so that the moment does not tell the parties whether the last proof has failed.
+     */
     @Override
     public void close() {
+        state.awaitWholePause();
         views.close();
         streams.forEach(NodeStreams::close);
     }

@@ -16,7 +16,6 @@ import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
-import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.deploy.ethereum.EthereumNodeClient;
@@ -27,6 +26,7 @@ import org.morphogen.deploy.tokens.NamedToken;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 import picocli.CommandLine.Option;
 
@@ -86,52 +86,76 @@ final class StateQuery {
         List<Address> accounts = addresses.stream().map(Address::parse).toList();
         List<Bytes32> words = slots.stream().map(StateQuery::word).toList();
         List<NamedToken> named = tokens.stream().map(NamedToken::parse).toList();
+        // The answers are looked at only once the connections are closed. Otherwise the parties could learn from the
+        // time of closing whether a proof has failed, or how long a code is.
+        Answers answers = connectAndAsk(settings, choice, accounts, words, named);
+        return new StateReport(
+                answers.block().number(),
+                answers.block().hash().toString(),
+                headers == null ? "both parties" : "header",
+                lines(answers, addresses, named));
+    }
+
+    /**
+     * What the questions of one command have brought; each is empty if its answers proved nothing.
+     *
+     * @param found the accounts, and behind them the tokens' contracts
+     * @param codes one for each account, if code was asked for
+     * @param said the balances that the tokens' contracts say, if they were asked
+     */
+    private record Answers(
+            BlockInfo block,
+            Optional<List<ProvenAccount>> found,
+            List<Optional<ProvenCode>> codes,
+            List<List<Optional<BigInteger>>> said) {
+        @Override
+        public String toString() {
+            return "Answers";
+        }
+    }
+
+    private Answers connectAndAsk(
+            ClientSettings settings,
+            BlockChoice choice,
+            List<Address> accounts,
+            List<Bytes32> words,
+            List<NamedToken> named) {
         Optional<NodeHeaders> node = Optional.ofNullable(headers)
                 .map(url -> new NodeHeaders(url, settings.lookupDeadline().dividedBy(2)));
         try (MorphogenClient client = node.map(source -> MorphogenClient.connect(settings, source))
                 .orElseGet(() -> MorphogenClient.connect(settings))) {
-            StateVersion asOf = client.atBlock(choice).asOf();
-            BlockLookups block = client.atBlock(asOf.block().hash());
-            List<AccountLine> lines = ask(block, addresses, accounts, words, named);
-            return new StateReport(
-                    asOf.block().number(),
-                    asOf.block().hash().toString(),
-                    node.isPresent() ? "header" : "both parties",
-                    lines);
+            BlockInfo block = client.atBlock(choice).asOf().block();
+            BlockLookups lookups = client.atBlock(block.hash());
+            List<AccountSlots> wanted = new ArrayList<>();
+            accounts.forEach(account -> wanted.add(new AccountSlots(account, words)));
+            named.forEach(one -> wanted.add(one.token().balancesOf(accounts)));
+            Optional<List<ProvenAccount>> found = proven(() -> lookups.accounts(wanted));
+            List<Optional<ProvenCode>> codes = code
+                    ? accounts.stream()
+                            .map(account -> proven(() -> lookups.code(account)))
+                            .toList()
+                    : List.of();
+            return new Answers(block, found, codes, saidByContracts(lookups, accounts, named));
         } finally {
             node.ifPresent(NodeHeaders::close);
         }
     }
 
-    private List<AccountLine> ask(
-            BlockLookups block,
-            List<String> addresses,
-            List<Address> accounts,
-            List<Bytes32> words,
-            List<NamedToken> named) {
-        List<AccountSlots> wanted = new ArrayList<>();
-        accounts.forEach(account -> wanted.add(new AccountSlots(account, words)));
-        named.forEach(one -> wanted.add(one.token().balancesOf(accounts)));
-        Optional<List<ProvenAccount>> found = proven(() -> block.accounts(wanted));
-        List<Optional<ProvenCode>> codes = code
-                ? accounts.stream()
-                        .map(account -> proven(() -> block.code(account)))
-                        .toList()
-                : List.of();
-        List<List<Optional<BigInteger>>> said = saidByContracts(block, accounts, named);
-        if (found.isEmpty() || codes.stream().anyMatch(Optional::isEmpty)) {
+    private List<AccountLine> lines(Answers answers, List<String> addresses, List<NamedToken> named) {
+        if (answers.found().isEmpty() || answers.codes().stream().anyMatch(Optional::isEmpty)) {
             return addresses.stream().map(AccountLine::unreadable).toList();
         }
-        List<ProvenAccount> contracts = found.get().subList(accounts.size(), wanted.size());
+        List<ProvenAccount> found = answers.found().get();
+        List<ProvenAccount> contracts = found.subList(addresses.size(), found.size());
         if (check != null) {
-            BalanceCheck.requireEqual(said, balances(contracts, accounts.size()));
+            BalanceCheck.requireEqual(answers.said(), balances(contracts, addresses.size()));
         }
         List<AccountLine> lines = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
             lines.add(AccountLine.of(
                     addresses.get(i),
-                    found.get().get(i),
-                    code ? codes.get(i) : Optional.empty(),
+                    found.get(i),
+                    code ? answers.codes().get(i) : Optional.empty(),
                     amounts(named, contracts, i)));
         }
         return lines;

@@ -3,6 +3,7 @@ package org.morphogen.client.internal.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import org.morphogen.client.internal.query.EpochLookups;
@@ -33,6 +34,8 @@ public final class StateReader {
     private final StateReaderSettings settings;
     private final RoundPause pause;
     private final KnownCode knownCode = new KnownCode();
+    /** When the last answer of a question arrived, as {@link System#nanoTime} tells it; empty before the first. */
+    private volatile OptionalLong answeredAt = OptionalLong.empty();
 
     /** Creates a reader, and makes the JVM compile what checks proofs, so that the first question takes no longer. */
     public StateReader(
@@ -55,13 +58,33 @@ public final class StateReader {
     }
 
     /**
+     * Waits until a whole number of pauses has passed since the last answer, for one pause at most. Connections that are
+     * closed then do not tell whether the caller got an answer or a failure, which takes longer to throw and to catch.
+     */
+    public void awaitWholePause() {
+        try {
+            OptionalLong last = answeredAt;
+            if (last.isPresent()) {
+                pause.await(last.getAsLong());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void pauseAfter(long lastAnswerAt) throws InterruptedException {
+        answeredAt = OptionalLong.of(lastAnswerAt);
+        pause.await(lastAnswerAt);
+    }
+
+    /**
      * Returns the accounts a fixed time after the last answer. So what the program does next, which the parties may see, does
      * not tell how long checking the proof has taken.
      */
     private List<ProvenAccount> accounts(EpochLookups at, List<AccountSlots> accounts) throws InterruptedException {
         AccountQuestion question = new AccountQuestion(at, pause, headers, accounts);
         Optional<List<ProvenAccount>> proven = question.ask();
-        pause.await(question.answeredAt());
+        pauseAfter(question.answeredAt());
         return proven.orElseThrow(ProofVerifier::invalid);
     }
 
@@ -70,10 +93,10 @@ public final class StateReader {
         AccountQuestion question =
                 new AccountQuestion(at, pause, headers, List.of(new AccountSlots(address, List.of())));
         Optional<ProvenAccount> account = question.ask().map(List::getFirst);
-        pause.await(question.answeredAt());
+        pauseAfter(question.answeredAt());
         CodePages pages = new CodePages(at, settings.codePages(), knownCode);
         Optional<byte[]> code = pages.ask(account.map(ProvenAccount::codeHash));
-        pause.await(pages.answeredAt());
+        pauseAfter(pages.answeredAt());
         return new ProvenCode(account.orElseThrow(ProofVerifier::invalid), code.orElseThrow(ProofVerifier::invalid));
     }
 
