@@ -121,6 +121,7 @@ class HeliosIT {
                 followReorganisation(chain, wallet, rich, proxy);
                 contractsSayWhyTheyRefuse(gateway.url(), chain, wallet, rich, proxy);
                 queryChecksBalances(folder, cluster, gateway.url(), chain, rich, proxy);
+                queryShowsWhatTheNodeHas(folder, cluster, chain, rich, proxy);
                 callsLookAlike(seen, gateway.url(), wallet, chain, rich, proxy);
                 theLibrarysExampleWorks(folder, cluster, chain, rich);
                 tokensAreFoundAndRead(client, chain, rich, proxy);
@@ -177,6 +178,28 @@ class HeliosIT {
         Launched wrong = Launched.run(folder, Map.of(), "query", settings, check, "--token=" + proxy + ":5", rich);
         assertThat(wrong.code()).isEqualTo(ExitCode.FAILED);
         assertThat(wrong.err()).contains("--check: a token's contract says other balances");
+    }
+
+    /** What {@code query} prints of slots, code and proofs is compared with the node's own answers. */
+    private static void queryShowsWhatTheNodeHas(
+            Path folder, RunningCluster cluster, Anvil chain, String rich, String proxy) throws Exception {
+        String slot = TokenContract.balanceSlot(rich).toString();
+        JsonNode proof = chain.call("eth_getProof", proxy, List.of(slot), "latest");
+        List<String> expected = new ArrayList<>();
+        proof.get("accountProof").forEach(node -> expected.add("node " + node.asText()));
+        expected.add("slot " + slot + ": " + proof.at("/storageProof/0/value").asText());
+        proof.at("/storageProof/0/proof").forEach(node -> expected.add("node " + node.asText()));
+        expected.add("code of " + proxy + ": "
+                + chain.call("eth_getCode", proxy, "latest").asText());
+
+        String settings = "--config=" + cluster.clientSettings();
+        String headers = "--headers=" + chain.url();
+        Launched query = Launched.run(
+                folder, Map.of(), "query", settings, headers, "--slot=" + slot, "--code", "--proof", proxy);
+
+        assertThat(query.code()).as(query.err()).isEqualTo(ExitCode.OK);
+        assertThat(query.out().lines()).containsSequence(expected);
+        assertThat(query.out()).contains("proofs checked against its header");
     }
 
     private static JsonNode send(URI node, Map<String, String> call) throws IOException, InterruptedException {
