@@ -32,7 +32,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
+import org.morphogen.trie.TrieKind;
 import org.morphogen.trie.proof.ProofVerifier;
 
 /** Accounts, slots and code with proofs, and what parties see of such lookups. */
@@ -98,7 +98,7 @@ final class ProofTest {
                 assertThat(found.slots()).extracting(ProvenSlot::slot).isEqualTo(slots);
                 for (ProvenSlot slot : found.slots()) {
                     assertThat(slot.value()).isEqualTo(words.getOrDefault(slot.slot(), Bytes32.ZERO));
-                    Bytes32 key = new MerklePatricia().slotKey(slot.slot());
+                    Bytes32 key = TrieKind.ofEthereum().slotKey(slot.slot());
                     assertThat(ProofVerifier.verify(found.storageRoot(), key, slot.proof())
                                     .isPresent())
                             .isEqualTo(words.containsKey(slot.slot()));

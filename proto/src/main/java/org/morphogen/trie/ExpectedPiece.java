@@ -14,7 +14,7 @@ import org.morphogen.hash.Bytes32;
  * @param node what the parent holds of the piece's top node
  */
 public record ExpectedPiece(TrieId trie, Nibbles prefix, NodeReference node) {
-    private static final TrieKind KIND = new MerklePatricia();
+    private static final TrieKind KIND = TrieKind.ofEthereum();
 
     /** Returns the piece at the top of the trie with this root. */
     public static ExpectedPiece top(TrieId trie, Bytes32 root) {

@@ -9,8 +9,12 @@ import org.morphogen.hash.Keccak256;
  * The trie that Ethereum has had since its beginning (yellow paper, appendix D): 16 children a node, keys and nodes
  * hashed with Keccak-256. Thread-safe.
  */
-public final class MerklePatricia implements TrieKind {
+final class MerklePatricia implements TrieKind {
+    static final TrieKind KIND = new MerklePatricia();
+
     private static final ThreadLocal<NodeWriter> WRITER = ThreadLocal.withInitial(NodeWriter::new);
+
+    private MerklePatricia() {}
 
     @Override
     public Bytes32 accountKey(byte[] address) {
@@ -38,7 +42,8 @@ public final class MerklePatricia implements TrieKind {
     }
 
     /** Returns the nodes that a branch stands for: the extension if it has one, and the node with the children. */
-    List<byte[]> nodes(Branch branch) {
+    @Override
+    public List<byte[]> nodes(Branch branch) {
         byte[] node = WRITER.get().node(branch);
         if (branch.skipped().length() == 0) {
             return List.of(node);
@@ -47,11 +52,8 @@ public final class MerklePatricia implements TrieKind {
         return List.of(WRITER.get().extension(branch.skipped(), below), node);
     }
 
-    /**
-     * Returns the nodes on a key's path below a group's prefix, down to the key's leaf or to where the trie proves that
-     * there is none.
-     */
-    List<byte[]> nodes(Leaves leaves, int prefixLength, Bytes32 key) {
+    @Override
+    public List<byte[]> nodes(Leaves leaves, int prefixLength, Bytes32 key) {
         byte[] path = key.bytes();
         List<byte[]> nodes = new ArrayList<>();
         int from = 0;

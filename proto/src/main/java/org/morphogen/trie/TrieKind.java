@@ -8,6 +8,11 @@ import org.morphogen.hash.Bytes32;
  * above all where a trie is cut, is the same for all kinds. Implementations are thread-safe.
  */
 public interface TrieKind {
+    /** Returns the kind of tree in which Ethereum keeps its state. This is the only place that names a kind. */
+    static TrieKind ofEthereum() {
+        return MerklePatricia.KIND;
+    }
+
     /** Returns the key of an account's leaf in the world trie. */
     Bytes32 accountKey(byte[] address);
 
@@ -37,4 +42,13 @@ public interface TrieKind {
 
     /** Returns the root hash of a trie whose top node this is; {@link NodeReference#NONE} for a trie without leaves. */
     Bytes32 root(NodeReference top);
+
+    /** Returns the nodes that a branch stands for in a proof; the first is all that a key needs which turns away from it. */
+    List<byte[]> nodes(Branch branch);
+
+    /**
+     * Returns the nodes on a key's path below a group's prefix, down to the key's leaf or to where the trie proves that
+     * there is none.
+     */
+    List<byte[]> nodes(Leaves leaves, int prefixLength, Bytes32 key);
 }

@@ -8,12 +8,12 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.proof.ProofVerifier;
 
 /**
- * Puts the proof for a key of a Merkle Patricia trie together from pieces: the branches of all the key's prefixes, and
+ * Puts the proof for a key of a trie together from pieces: the branches of all the key's prefixes, and
  * the group below them. It is used twice, when the branches are there, and when the group is there too. What it returns
  * may come from a party that lies; {@link ProofVerifier} tells. Not thread-safe.
  */
 public final class TrieProver {
-    private final MerklePatricia kind = new MerklePatricia();
+    private final TrieKind kind = TrieKind.ofEthereum();
 
     /**
      * A way from the root towards a key.

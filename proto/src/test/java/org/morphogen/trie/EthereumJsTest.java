@@ -61,7 +61,7 @@ class EthereumJsTest {
         try (EthereumJsTrie other = new EthereumJsTrie()) {
             for (int round = 0; round < rounds; round++) {
                 List<LeafChange> changes = leaves.change(1 + random.nextInt(40));
-                TrieEditor editor = new TrieEditor(new MerklePatricia(), limit, LEVELS, pieces);
+                TrieEditor editor = new TrieEditor(TrieKind.ofEthereum(), limit, LEVELS, pieces);
                 ChangedTrie changed = editor.change(List.of(new TrieChange(trie, root, changes)))
                         .getFirst();
                 pieces.apply(changed);

@@ -42,7 +42,7 @@ final class RandomLeaves {
 
     /** Builds the trie anew. */
     BuiltTrie build(int limit, PieceSink sink) {
-        TrieBuilder builder = new TrieBuilder(new MerklePatricia(), trie, limit, sink);
+        TrieBuilder builder = new TrieBuilder(TrieKind.ofEthereum(), trie, limit, sink);
         stored.forEach((key, value) -> builder.add(HEX.parseHex(key), value));
         return builder.finish();
     }

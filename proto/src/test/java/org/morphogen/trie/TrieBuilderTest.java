@@ -149,7 +149,7 @@ class TrieBuilderTest {
     }
 
     private static TrieBuilder builder(int limit, PieceSink sink) {
-        return new TrieBuilder(new MerklePatricia(), STORAGE, limit, sink);
+        return new TrieBuilder(TrieKind.ofEthereum(), STORAGE, limit, sink);
     }
 
     private static byte[] key(String prefix) {

@@ -59,7 +59,7 @@ class TrieEditorTest {
             SortedMap<String, byte[]> before = new TreeMap<>(leaves.stored());
             List<LeafChange> changes = leaves.change(1 + random.nextInt(40));
             List<Bytes32> keys = changes.stream().map(LeafChange::key).toList();
-            TrieEditor editor = new TrieEditor(new MerklePatricia(), limit, LEVELS, pieces);
+            TrieEditor editor = new TrieEditor(TrieKind.ofEthereum(), limit, LEVELS, pieces);
             if (random.nextBoolean()) {
                 editor.expect(Map.of(trie, keys));
                 // These keys are chosen to share nibbles, so their branches are deeper than weights tell.
@@ -91,11 +91,11 @@ class TrieEditorTest {
                 .sorted(Comparator.comparing(Bytes32::hex))
                 .toList();
         Pieces pieces = new Pieces();
-        TrieBuilder builder = new TrieBuilder(new MerklePatricia(), STORAGE, TrieBuilder.DEFAULT_LIMIT, pieces);
+        TrieBuilder builder = new TrieBuilder(TrieKind.ofEthereum(), STORAGE, TrieBuilder.DEFAULT_LIMIT, pieces);
         keys.forEach(key -> builder.add(key.bytes(), new byte[] {1}));
         Bytes32 root = builder.finish().root();
         List<PieceKey> read = new ArrayList<>();
-        TrieEditor editor = new TrieEditor(new MerklePatricia(), TrieBuilder.DEFAULT_LIMIT, LEVELS, wanted -> {
+        TrieEditor editor = new TrieEditor(TrieKind.ofEthereum(), TrieBuilder.DEFAULT_LIMIT, LEVELS, wanted -> {
             read.addAll(wanted);
             return pieces.read(wanted);
         });
@@ -122,7 +122,7 @@ class TrieEditorTest {
             leaves.change(40 * i);
             changes.add(new TrieChange(trie, leaves.build(500, pieces).root(), leaves.change(10)));
         }
-        TrieEditor editor = new TrieEditor(new MerklePatricia(), 500, LEVELS, pieces);
+        TrieEditor editor = new TrieEditor(TrieKind.ofEthereum(), 500, LEVELS, pieces);
 
         assertThat(editor.change(changes)).hasSize(10);
         assertThat(pieces.takeReads()).isLessThanOrEqualTo(3);
@@ -137,7 +137,7 @@ class TrieEditorTest {
         leaves.change(200);
         Bytes32 root = leaves.build(500, pieces).root();
         pieces.groups().clear();
-        TrieEditor editor = new TrieEditor(new MerklePatricia(), 500, LEVELS, pieces);
+        TrieEditor editor = new TrieEditor(TrieKind.ofEthereum(), 500, LEVELS, pieces);
 
         assertThatThrownBy(() -> editor.change(List.of(new TrieChange(STORAGE, root, leaves.change(50)))))
                 .isInstanceOf(MorphogenException.class)
@@ -150,11 +150,11 @@ class TrieEditorTest {
                 .mapToLong(piece -> piece.length)
                 .sum();
         if (bytes > 0) {
-            assertThat(new TrieEditor(new MerklePatricia(), limit, LEVELS, pieces).remove(trie, root, bytes - 1))
+            assertThat(new TrieEditor(TrieKind.ofEthereum(), limit, LEVELS, pieces).remove(trie, root, bytes - 1))
                     .as(story)
                     .isEmpty();
         }
-        ChangedTrie removed = new TrieEditor(new MerklePatricia(), limit, LEVELS, pieces)
+        ChangedTrie removed = new TrieEditor(TrieKind.ofEthereum(), limit, LEVELS, pieces)
                 .remove(trie, root, bytes)
                 .orElseThrow();
         pieces.apply(removed);

@@ -51,7 +51,7 @@ class TrieVectorsTest {
     @MethodSource("tries")
     void leavesGiveThePiecesAndTheRoot(BuiltVector vector) {
         Pieces pieces = new Pieces();
-        TrieBuilder builder = new TrieBuilder(new MerklePatricia(), vector.trie(), vector.limit(), pieces);
+        TrieBuilder builder = new TrieBuilder(TrieKind.ofEthereum(), vector.trie(), vector.limit(), pieces);
         vector.leaves().forEach((key, value) -> builder.add(HEX.parseHex(key), value));
 
         BuiltTrie built = builder.finish();
@@ -98,7 +98,7 @@ class TrieVectorsTest {
             List<LeafChange> changes = round.changes().entrySet().stream()
                     .map(change -> new LeafChange(Bytes32.parse(change.getKey()), change.getValue()))
                     .toList();
-            ChangedTrie changed = new TrieEditor(new MerklePatricia(), vector.limit(), 8, pieces)
+            ChangedTrie changed = new TrieEditor(TrieKind.ofEthereum(), vector.limit(), 8, pieces)
                     .change(List.of(new TrieChange(vector.trie(), root, changes)))
                     .getFirst();
             pieces.apply(changed);

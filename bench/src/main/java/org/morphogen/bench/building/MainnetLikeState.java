@@ -11,9 +11,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * A made state of any size, in which accounts, slots a contract, values and code are distributed as on Ethereum's mainnet. The
@@ -38,7 +38,7 @@ public final class MainnetLikeState {
     private final long accounts;
     private final Bytes32[] codeHashes;
     private final SlotCounts slots;
-    private final MerklePatricia kind = new MerklePatricia();
+    private final TrieKind kind = TrieKind.ofEthereum();
 
     /** Describes a state with some {@code leaves} accounts and slots together, at least 1000. */
     public MainnetLikeState(long leaves, long seed) {
@@ -74,13 +74,12 @@ public final class MainnetLikeState {
 
     private AccountLeaf account(long account) throws IOException {
         SplittableRandom random = new SplittableRandom(seed ^ SPREAD * (account + 1));
-        long nonce = random.nextInt(3) == 0 ? 0 : 1L << random.nextInt(10);
-        byte[] balance = new byte[random.nextBoolean() ? 0 : random.nextInt(5, 10)];
-        random.nextBytes(balance);
+        long nonce = MainnetValues.nonce(random);
+        BigInteger balance = MainnetValues.balance(random);
         boolean hasCode = contract(account) >= 0 || random.nextDouble() < CODE_SHARE / 2;
         return new AccountLeaf(
                 nonce,
-                new BigInteger(1, balance),
+                balance,
                 storageRoot(account),
                 hasCode ? codeHashes[(int) (account % codeHashes.length)] : AccountLeaf.NO_CODE);
     }
@@ -107,16 +106,8 @@ public final class MainnetLikeState {
         SortedKeys keys = new SortedKeys(count, seed + SPREAD * (contract + 1));
         SplittableRandom random = new SplittableRandom(seed - SPREAD * (contract + 1));
         for (long slot = 0; slot < count; slot++) {
-            byte[] word = new byte[wordBytes(random.nextInt(100))];
-            random.nextBytes(word);
-            word[0] = (byte) Math.max(1, word[0] & 0x7f);
-            action.accept(keys.next(), Rlp.string(word));
+            action.accept(keys.next(), Rlp.string(MainnetValues.word(random)));
         }
-    }
-
-    /** Returns the length of a word: flags, amounts, addresses, hashes and short numbers, 12 bytes on average. */
-    private static int wordBytes(int percent) {
-        return percent < 30 ? 1 : percent < 55 ? 9 : percent < 78 ? 20 : percent < 91 ? 32 : 4;
     }
 
     private byte[] code(long number) {

@@ -1,7 +1,6 @@
 package org.morphogen.bench.follow;
 
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.morphogen.bench.building.ExportWriter;
+import org.morphogen.bench.building.MainnetValues;
 import org.morphogen.bench.building.SlotCounts;
 import org.morphogen.coordinator.feed.AccountValue;
 import org.morphogen.coordinator.feed.Address;
@@ -19,13 +19,14 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * A made state whose addresses are known, so that blocks can change it: accounts numbered from 0, of which the first are
- * contracts with storage. Slots are distributed among them as on mainnet.
+ * contracts with storage. The slots of a contract and the lengths of values are distributed as on mainnet, but all
+ * contracts have the same code.
  *
  * @param accounts number of accounts, contracts included
  * @param counts how many slots each contract has, numbered from 0
@@ -77,9 +78,10 @@ record GeneratedState(int accounts, SlotCounts counts) {
 
     /** Returns the value of an account of the state. */
     AccountValue account(int account) {
+        SplittableRandom random = new SplittableRandom(account);
         return new AccountValue(
-                BigInteger.valueOf(1_000_000_000L + account),
-                1,
+                MainnetValues.balance(random),
+                MainnetValues.nonce(random),
                 account < contracts() ? CODE.hash() : AccountLeaf.NO_CODE);
     }
 
@@ -90,8 +92,9 @@ record GeneratedState(int accounts, SlotCounts counts) {
 
     /** Returns the word of a slot that a contract has. */
     static Bytes32 word(int slot) {
+        byte[] digits = MainnetValues.word(new SplittableRandom(slot));
         return Bytes32.of(ByteBuffer.allocate(Bytes32.LENGTH)
-                .putLong(Bytes32.LENGTH - Long.BYTES, (1L << 40) + slot)
+                .put(Bytes32.LENGTH - digits.length, digits)
                 .array());
     }
 
@@ -143,7 +146,7 @@ record GeneratedState(int accounts, SlotCounts counts) {
 
     private static Bytes32 storageRoot(HashOrder order, int slots) {
         TrieBuilder trie =
-                new TrieBuilder(new MerklePatricia(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (key, piece) -> {});
+                new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (key, piece) -> {});
         for (int i = 0; i < slots; i++) {
             trie.add(order.hash(order.at(i)), value(order.at(i)));
         }

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.hash.Keccak256;
+import org.morphogen.trie.TrieKind;
 
 /** An Ethereum address. Its Keccak-256 hash is the key of the account. */
 public final class Address implements LookupKey {
@@ -50,7 +50,7 @@ public final class Address implements LookupKey {
 
     @Override
     public byte[] secretBytes() {
-        return Keccak256.of(bytes).bytes();
+        return TrieKind.ofEthereum().accountKey(bytes).bytes();
     }
 
     @Override

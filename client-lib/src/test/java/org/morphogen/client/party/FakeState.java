@@ -23,10 +23,10 @@ import org.morphogen.row.RowSchema;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.TrieManifest;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * A small state with tries: accounts without storage, and two contracts with the same code. One contract has few slots, the
@@ -158,7 +158,7 @@ public record FakeState(
 
         private Bytes32 build(TrieId trie, Map<Bytes32, byte[]> leaves, String table) {
             TrieBuilder builder = new TrieBuilder(
-                    new MerklePatricia(),
+                    TrieKind.ofEthereum(),
                     trie,
                     LIMIT,
                     (key, piece) -> add(

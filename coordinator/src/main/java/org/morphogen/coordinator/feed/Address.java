@@ -3,7 +3,7 @@ package org.morphogen.coordinator.feed;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.hash.Keccak256;
+import org.morphogen.trie.TrieKind;
 
 /** The address of an Ethereum account, 20 bytes; ordered as unsigned bytes. Immutable. */
 public final class Address implements Comparable<Address> {
@@ -35,7 +35,7 @@ public final class Address implements Comparable<Address> {
 
     /** Returns the hash of the address, which is the account's key in all tables and tries. */
     public Bytes32 hash() {
-        return Keccak256.of(bytes);
+        return TrieKind.ofEthereum().accountKey(bytes);
     }
 
     @Override

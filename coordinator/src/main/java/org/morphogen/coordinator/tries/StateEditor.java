@@ -18,7 +18,6 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.ChangedTrie;
 import org.morphogen.trie.LeafChange;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceChange;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.PieceReader;
@@ -34,7 +33,7 @@ import org.morphogen.trie.TrieShape;
  * before the block. Used for one block; not thread-safe.
  */
 public final class StateEditor {
-    private final TrieKind kind = new MerklePatricia();
+    private final TrieKind kind = TrieKind.ofEthereum();
     private final TrieEditor tries;
     private final SortedMap<Address, AccountEdit> edits = new TreeMap<>();
     private final Map<TrieId, ChangedTrie> changed = new HashMap<>();

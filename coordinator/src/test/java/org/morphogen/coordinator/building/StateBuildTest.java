@@ -21,10 +21,10 @@ import org.morphogen.row.BasicAccount;
 import org.morphogen.row.BytesValue;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /** Builds snapshots of whole states. */
 class StateBuildTest {
@@ -113,7 +113,7 @@ class StateBuildTest {
 
     private static Bytes32 build(TrieId trie, List<Entry> leaves, int keyAt, List<Map.Entry<PieceKey, byte[]>> pieces) {
         TrieBuilder builder = new TrieBuilder(
-                new MerklePatricia(), trie, StatePlan.LIMIT, (key, piece) -> pieces.add(Map.entry(key, piece)));
+                TrieKind.ofEthereum(), trie, StatePlan.LIMIT, (key, piece) -> pieces.add(Map.entry(key, piece)));
         for (Entry leaf : leaves) {
             builder.add(Arrays.copyOfRange(leaf.key(), keyAt, keyAt + Bytes32.LENGTH), leaf.value());
         }

@@ -17,9 +17,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /** The state of a chain in plain maps. */
 final class PlainState {
@@ -71,7 +71,8 @@ final class PlainState {
     }
 
     private static Bytes32 root(Map<Bytes32, byte[]> leaves) {
-        TrieBuilder trie = new TrieBuilder(new MerklePatricia(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (_, _) -> {});
+        TrieBuilder trie =
+                new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (_, _) -> {});
         leaves.forEach((key, value) -> trie.add(key.bytes(), value));
         return trie.finish().root();
     }

@@ -28,10 +28,10 @@ import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 import org.morphogen.trie.TrieShape;
 
 /** Applies blocks that were recorded from a real node to the tries of mainnet's genesis state. */
@@ -98,8 +98,8 @@ class FollowedGenesisTest {
     }
 
     private static Bytes32 build(TrieId trie, SortedMap<String, byte[]> leaves, Map<PieceKey, String> pieces) {
-        TrieBuilder builder =
-                new TrieBuilder(new MerklePatricia(), trie, SHAPE.limit(), (key, piece) -> pieces.put(key, hex(piece)));
+        TrieBuilder builder = new TrieBuilder(
+                TrieKind.ofEthereum(), trie, SHAPE.limit(), (key, piece) -> pieces.put(key, hex(piece)));
         leaves.forEach((key, value) -> builder.add(HexFormat.of().parseHex(key), value));
         return builder.finish().root();
     }

@@ -19,10 +19,10 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.BuiltTrie;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * Cuts the real accounts of Ethereum's first block into pieces and compares them with the vectors. Use
@@ -43,7 +43,7 @@ class GenesisTrieTest {
             SortedMap<byte[], byte[]> branches = new TreeMap<>(Arrays::compareUnsigned);
             SortedMap<byte[], byte[]> groups = new TreeMap<>(Arrays::compareUnsigned);
             TrieBuilder builder = new TrieBuilder(
-                    new MerklePatricia(),
+                    TrieKind.ofEthereum(),
                     TrieId.WORLD,
                     Integer.parseInt(limit.getKey()),
                     (key, piece) -> (key.shape() == PieceKey.Shape.BRANCH ? branches : groups).put(key.bytes(), piece));
@@ -62,7 +62,7 @@ class GenesisTrieTest {
     }
 
     private static SortedMap<byte[], byte[]> leaves() throws IOException {
-        MerklePatricia kind = new MerklePatricia();
+        TrieKind kind = TrieKind.ofEthereum();
         SortedMap<byte[], byte[]> leaves = new TreeMap<>(Arrays::compareUnsigned);
         Genesis.balances().forEach((address, balance) -> {
             Bytes32 key = kind.accountKey(HEX.parseHex(address.substring(2)));

@@ -16,7 +16,6 @@ import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceItems;
 import org.morphogen.trie.TrieId;
 import org.morphogen.trie.TrieKind;
@@ -34,7 +33,7 @@ final class AccountQuestion {
     /** An account's key, its slots, and the keys of these in its storage trie. */
     private record Wanted(Bytes32 account, List<Bytes32> slots, List<Bytes32> slotKeys) {
         static Wanted of(AccountSlots wanted) {
-            TrieKind kind = new MerklePatricia();
+            TrieKind kind = TrieKind.ofEthereum();
             return new Wanted(
                     Bytes32.of(wanted.account().secretBytes()),
                     wanted.slots(),

@@ -10,10 +10,10 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.BuiltTrie;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 import org.morphogen.trie.TrieProver;
 import org.morphogen.trie.proof.ProofVerifier;
 
@@ -39,7 +39,7 @@ final class ProofWarmUp {
         }
         Map<PieceKey, List<byte[]>> pieces = new HashMap<>();
         TrieBuilder builder = new TrieBuilder(
-                new MerklePatricia(), TrieId.WORLD, GROUP_LIMIT, (key, piece) -> pieces.put(key, List.of(piece)));
+                TrieKind.ofEthereum(), TrieId.WORLD, GROUP_LIMIT, (key, piece) -> pieces.put(key, List.of(piece)));
         byte[] value = new AccountLeaf(1, BigInteger.TEN, AccountLeaf.EMPTY_ROOT, AccountLeaf.NO_CODE).stored();
         keys.forEach(key -> builder.add(key.bytes(), value));
         BuiltTrie trie = builder.finish();

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.morphogen.client.internal.query.FoundItems;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 import org.morphogen.trie.TrieProver;
 import org.morphogen.trie.proof.ProofVerifier;
 
@@ -35,7 +35,7 @@ final class FoundPiecesTest {
     void provesLeavesBelowBranchesThatAreInNoRow() {
         SortedSet<Bytes32> keys = keys();
         Map<PieceKey, byte[]> pieces = new HashMap<>();
-        TrieBuilder builder = new TrieBuilder(new MerklePatricia(), TrieId.WORLD, 256, pieces::put);
+        TrieBuilder builder = new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, 256, pieces::put);
         keys.forEach(key -> builder.add(key.bytes(), VALUE));
         Bytes32 root = builder.finish().root();
 

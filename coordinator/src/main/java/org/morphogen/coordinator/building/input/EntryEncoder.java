@@ -2,13 +2,13 @@ package org.morphogen.coordinator.building.input;
 
 import java.math.BigInteger;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.hash.Keccak256;
 import org.morphogen.row.Account32;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.row.BinsN;
 import org.morphogen.row.BytesN;
 import org.morphogen.row.RowSchema;
 import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.TrieKind;
 
 /** Converts an entry of the input to a key and the bytes of its row. Not thread-safe. */
 final class EntryEncoder {
@@ -35,7 +35,9 @@ final class EntryEncoder {
             case Account32 account -> {
                 BigInteger balance = FieldParser.number(fields, Column.BALANCE);
                 account.encode(ANY_TAG, new BasicAccount(balance, nonce(fields), hasCode(fields)), row, 0);
-                yield Keccak256.of(FieldParser.address(fields)).bytes();
+                yield TrieKind.ofEthereum()
+                        .accountKey(FieldParser.address(fields))
+                        .bytes();
             }
             case BytesN bytes -> {
                 byte[] key = FieldParser.bytes(fields, Column.KEY);

@@ -8,9 +8,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * Builds what one batch holds of tries: whole ones, and of a trie that goes on beyond the batch as large parts as have all
@@ -23,7 +23,7 @@ final class BatchBuilder {
     private final Records entries;
     private final int limit;
     private final BuiltBatch built;
-    private final MerklePatricia kind = new MerklePatricia();
+    private final TrieKind kind = TrieKind.ofEthereum();
 
     private BatchBuilder(StateBatch batch, int limit) {
         this.batch = batch;

@@ -17,15 +17,16 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * The state in a genesis file. Its keys are hashed and sorted, on disk if they are many, and the storage roots are
  * computed, which such a file does not have.
  */
 final class GenesisState implements StateSource {
+    private static final TrieKind KIND = TrieKind.ofEthereum();
     private final StateInput in;
     private final RecordSorter accountSorter;
     private final RecordSorter slotSorter;
@@ -104,7 +105,7 @@ final class GenesisState implements StateSource {
         public void account(byte[] address, BigInteger balance, long nonce, byte[] code) throws IOException {
             Bytes32 codeHash = Keccak256.of(code);
             AccountLeaf leaf = new AccountLeaf(nonce, balance, AccountLeaf.EMPTY_ROOT, codeHash);
-            accountSorter.add(Keccak256.of(address).bytes(), leaf.stored());
+            accountSorter.add(KIND.accountKey(address).bytes(), leaf.stored());
             if (code.length > 0) {
                 codeSorter.add(codeHash.bytes(), code);
             }
@@ -116,15 +117,14 @@ final class GenesisState implements StateSource {
                 // A slot with zero is the same as no slot, and has no leaf.
                 return;
             }
-            byte[] key = Arrays.copyOf(Keccak256.of(address).bytes(), EntryKind.SLOT.keyBytes());
-            Keccak256.of(slot.bytes()).write(key, Bytes32.LENGTH);
+            byte[] key = Arrays.copyOf(KIND.accountKey(address).bytes(), EntryKind.SLOT.keyBytes());
+            KIND.slotKey(slot).write(key, Bytes32.LENGTH);
             slotSorter.add(key, Rlp.number(word.bytes()));
         }
     }
 
     /** Computes the root of one contract's storage after the other, in ascending order. */
     private static final class StorageRoots {
-        private final MerklePatricia kind = new MerklePatricia();
         private final SortedRecords slots;
         private boolean more;
 
@@ -134,7 +134,7 @@ final class GenesisState implements StateSource {
         }
 
         Bytes32 of(byte[] account) {
-            TrieBuilder trie = new TrieBuilder(kind, TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (key, piece) -> {});
+            TrieBuilder trie = new TrieBuilder(KIND, TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (key, piece) -> {});
             while (more && slots.compareKeyStart(account) == 0) {
                 trie.add(Arrays.copyOfRange(slots.key(), Bytes32.LENGTH, 2 * Bytes32.LENGTH), slots.content());
                 more = slots.advance();

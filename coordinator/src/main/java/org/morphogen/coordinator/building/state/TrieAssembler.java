@@ -9,10 +9,10 @@ import java.util.Base64;
 import java.util.Optional;
 import org.morphogen.coordinator.building.records.RecordWriter;
 import org.morphogen.trie.BuiltTrie;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieCounts;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /**
  * Puts parts of tries together in the order of their leaves, and writes all pieces. The files are the same as if one
@@ -23,7 +23,7 @@ final class TrieAssembler {
     private final RecordWriter branches;
     private final RecordWriter groups;
     private final Tries tries;
-    private final MerklePatricia kind = new MerklePatricia();
+    private final TrieKind kind = TrieKind.ofEthereum();
     private Optional<Unfinished> unfinished = Optional.empty();
     private TrieCounts counts = TrieCounts.NONE;
 

@@ -16,9 +16,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 /** A random state with raw addresses, which can be written in every format that builds accept. */
 public final class MadeState {
@@ -167,7 +167,7 @@ public final class MadeState {
     }
 
     private static AccountLeaf leaf(Account account) {
-        TrieBuilder trie = new TrieBuilder(new MerklePatricia(), TrieId.WORLD, 3072, (key, piece) -> {});
+        TrieBuilder trie = new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, 3072, (key, piece) -> {});
         Map<Bytes32, Bytes32> hashed = new TreeMap<>(Comparator.comparing(Bytes32::hex));
         account.slots.forEach((slot, word) -> hashed.put(Keccak256.of(slot.bytes()), word));
         hashed.forEach((key, word) -> trie.add(key.bytes(), value(word)));

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.records.RecordFile;
 import org.morphogen.coordinator.building.records.RecordWriter;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.trie.MerklePatricia;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 
 class PieceOrderTest {
     private static final long SEED = 11;
@@ -33,7 +33,7 @@ class PieceOrderTest {
             byte[] name = new byte[Bytes32.LENGTH];
             name[0] = (byte) contract;
             TrieBuilder trie =
-                    new TrieBuilder(new MerklePatricia(), TrieId.storageOf(Bytes32.of(name)), 3072, (key, piece) -> {
+                    new TrieBuilder(TrieKind.ofEthereum(), TrieId.storageOf(Bytes32.of(name)), 3072, (key, piece) -> {
                         if (key.shape() == PieceKey.Shape.GROUP) {
                             keys.add(key.bytes());
                         }
