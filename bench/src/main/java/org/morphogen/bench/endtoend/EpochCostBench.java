@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.morphogen.bench.measure.ProcessMemory;
 import org.morphogen.bench.measure.Rounds;
 import org.morphogen.cluster.ClusterId;
 import org.morphogen.cluster.ClusterIdHeader;
@@ -125,18 +126,9 @@ public final class EpochCostBench implements AutoCloseable {
     /** Returns the current memory use of both node processes. */
     public Memory memory() throws IOException {
         return new Memory(
-                WAYS * geometry.rowsPerWay() * geometry.rowBytes(), resident(followerPid), resident(baselinePid));
-    }
-
-    /** Returns how much memory a process occupies, in bytes. Counts huge pages too, which Linux reports separately. */
-    private static long resident(long pid) throws IOException {
-        long kilobytes = 0;
-        for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {
-            if (line.startsWith("VmRSS:") || line.startsWith("HugetlbPages:")) {
-                kilobytes += Long.parseLong(line.replaceAll("[^0-9]", ""));
-            }
-        }
-        return kilobytes << 10;
+                WAYS * geometry.rowsPerWay() * geometry.rowBytes(),
+                ProcessMemory.resident(followerPid),
+                ProcessMemory.resident(baselinePid));
     }
 
     /**

@@ -63,6 +63,7 @@ public final class FollowChainBench implements AutoCloseable {
     private final List<LocalParty> parties;
     private final long tableBytes;
     private final String size;
+    private final PartyFootprint footprint;
     private final ManagedChannel view;
     private final BlockingQueue<Long> heads = new LinkedBlockingQueue<>();
     private final SplittableRandom random = new SplittableRandom(2);
@@ -106,6 +107,7 @@ public final class FollowChainBench implements AutoCloseable {
                 (built - begin) / 1e9,
                 (double) tableBytes / leaves,
                 (System.nanoTime() - built) / 1e9);
+        footprint = new PartyFootprint(cluster.party(0), nodes);
         view = GrpcTransport.channel(cluster.party(0).coordinator(), TlsSettings.NONE, Thread::startVirtualThread);
         ClusterViewServiceGrpc.newStub(view).watch(WatchViewRequest.getDefaultInstance(), new Heads());
         awaitHead(1);
@@ -157,6 +159,11 @@ public final class FollowChainBench implements AutoCloseable {
     /** Returns how large the state is, and how long it took to build and publish it. */
     public String size() {
         return size;
+    }
+
+    /** Returns the bytes of a block in {@link #blocksToHead}, and the most memory that the first party's processes took. */
+    public String footprint() throws IOException {
+        return footprint.text();
     }
 
     /**
@@ -236,6 +243,7 @@ public final class FollowChainBench implements AutoCloseable {
                 headNanos.add(head - begin);
                 fetchNanos.add(System.nanoTime() - head);
             }
+            footprint.blockTaken();
         }
         return new Rounds(fetchNanos, headNanos);
     }

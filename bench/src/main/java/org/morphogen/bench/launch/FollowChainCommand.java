@@ -96,7 +96,7 @@ final class FollowChainCommand implements Callable<Integer> {
                                         "%.0f ms, all right",
                                         Spread.of(millis).median()))));
             }
-            size = bench.size();
+            size = bench.size() + System.lineSeparator() + bench.footprint();
             if (renew) {
                 size += System.lineSeparator() + bench.renewal(changed / 3, changed - changed / 3);
             }

@@ -1,0 +1,59 @@
+package org.morphogen.bench.follow;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+import org.morphogen.bench.measure.ProcessMemory;
+import org.morphogen.bench.measure.Spread;
+import org.morphogen.deploy.cluster.ChildProcess;
+import org.morphogen.deploy.cluster.LocalParty;
+
+/** What a party that follows blocks takes: memory for its processes, and bytes for each block. Not thread-safe. */
+final class PartyFootprint {
+    private final LocalParty party;
+    private final int nodes;
+    private final List<Double> deltaBytes = new ArrayList<>();
+    private long logBytes;
+
+    /** Watches a party that has each chunk on one node, and has not followed any block yet. */
+    PartyFootprint(LocalParty party, int nodes) {
+        this.party = party;
+        this.nodes = nodes;
+    }
+
+    /** Notes by how much the nodes' logs of deltas have grown, after a block has become the head. */
+    void blockTaken() throws IOException {
+        long before = logBytes;
+        logBytes = 0;
+        for (int node = 0; node < nodes; node++) {
+            logBytes += logBytes(party.nodeData(node));
+        }
+        deltaBytes.add((double) (logBytes - before));
+    }
+
+    private static long logBytes(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("deltas-"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+
+    /** Returns both as text. The bytes are a median, since logs shrink now and then. */
+    String text() throws IOException {
+        StringJoiner memory = new StringJoiner(", ");
+        for (ChildProcess process : party.processes()) {
+            memory.add(process.name() + " " + (ProcessMemory.peak(process.pid()) >> 20) + " MiB");
+        }
+        return String.format(
+                Locale.ROOT,
+                "a block's delta: %.2f MB; most memory: %s",
+                Spread.of(deltaBytes).median() / 1e6,
+                memory);
+    }
+}
