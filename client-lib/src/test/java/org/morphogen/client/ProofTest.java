@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.morphogen.client.internal.query.ReplicaOrder;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.party.FakeNode;
 import org.morphogen.client.party.FakeSnapshot;
@@ -27,6 +26,7 @@ import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProofRoot;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
+import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -38,8 +38,7 @@ import org.morphogen.trie.proof.ProofVerifier;
 /** Accounts, slots and code with proofs, and what parties see of such lookups. */
 final class ProofTest {
     private static final FakeState STATE = FakeState.of(51);
-    private static final BlockInfo BLOCK = STATE.snapshot().manifest().block();
-    private static final ReplicaOrder AS_LISTED = ready -> ready;
+    private static final BlockInfo BLOCK = STATE.chain().head().epoch().block();
 
     private final long seed = System.nanoTime();
     private final Random random = new Random(seed);
@@ -48,6 +47,7 @@ final class ProofTest {
     @BeforeEach
     void start() {
         parties = TwoParties.start(STATE.snapshot(), new Layout(2, 1, 2));
+        parties.both().forEach(party -> party.serve(STATE.chain()));
     }
 
     @AfterEach
@@ -84,10 +84,10 @@ final class ProofTest {
     }
 
     @Test
-    void provesSlotsOfSmallAndLargeContracts() {
+    void provesSlotsOfSmallLargeAndDeepContracts() {
         Bytes32 unwritten = Bytes32.parse("f".repeat(64));
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
-            for (Address contract : List.of(STATE.smallContract(), STATE.largeContract())) {
+            for (Address contract : contracts()) {
                 Map<Bytes32, Bytes32> words = STATE.words(contract);
                 List<Bytes32> slots =
                         new ArrayList<>(words.keySet().stream().limit(12).toList());
@@ -124,6 +124,7 @@ final class ProofTest {
     void whatIsSentDoesNotDependOnTheAccount() {
         Transcripts first = traffic(client -> client.account(STATE.smallContract()));
         assertThat(first.party0().nodes().getFirst()).isNotEmpty();
+        assertThat(traffic(client -> client.account(STATE.deepContract()))).isEqualTo(first);
         for (Map.Entry<Address, AccountLeaf> account : someAccounts()) {
             assertThat(traffic(client -> client.account(account.getKey())))
                     .as("seed %d", seed)
@@ -136,13 +137,19 @@ final class ProofTest {
 
     @Test
     void whatIsSentDoesNotDependOnTheSlot() {
-        Bytes32 present = STATE.words(STATE.largeContract()).keySet().iterator().next();
-        Transcripts first = traffic(client -> client.storage(STATE.largeContract(), List.of(present)));
+        assertThat(STATE.chain().head().overflow().entries())
+                .extracting(OverflowEntry::table)
+                .contains("account-branches", "slot-branches");
+        Transcripts first =
+                traffic(client -> client.storage(FakeSnapshot.randomAddress(random), List.of(Bytes32.ZERO)));
 
-        assertThat(traffic(client -> client.storage(STATE.smallContract(), List.of(present))))
-                .isEqualTo(first);
-        assertThat(traffic(client -> client.storage(FakeSnapshot.randomAddress(random), List.of(Bytes32.ZERO))))
-                .isEqualTo(first);
+        for (Address contract : contracts()) {
+            for (Bytes32 slot : List.of(STATE.slotOf(contract), Bytes32.ZERO)) {
+                assertThat(traffic(client -> client.storage(contract, List.of(slot))))
+                        .as("seed %d, %d slots", seed, STATE.words(contract).size())
+                        .isEqualTo(first);
+            }
+        }
     }
 
     @Test
@@ -225,6 +232,10 @@ final class ProofTest {
                 .isEqualTo(reason);
     }
 
+    private static List<Address> contracts() {
+        return List.of(STATE.oneSlotContract(), STATE.smallContract(), STATE.largeContract(), STATE.deepContract());
+    }
+
     private List<Map.Entry<Address, AccountLeaf>> someAccounts() {
         List<Map.Entry<Address, AccountLeaf>> all =
                 new ArrayList<>(STATE.accounts().entrySet());
@@ -236,10 +247,6 @@ final class ProofTest {
     }
 
     private Transcripts traffic(Consumer<MorphogenClient> lookup) {
-        return Transcripts.during(parties, () -> {
-            try (MorphogenClient client = MorphogenClient.connect(parties.settings(), AS_LISTED)) {
-                lookup.accept(client);
-            }
-        });
+        return Transcripts.ofNewClient(parties, lookup);
     }
 }

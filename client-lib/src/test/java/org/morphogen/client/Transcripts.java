@@ -3,7 +3,9 @@ package org.morphogen.client;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.morphogen.client.internal.query.ReplicaOrder;
 import org.morphogen.client.party.FakeCoordinator;
 import org.morphogen.client.party.FakeNode;
 import org.morphogen.client.party.FakeNode.Received;
@@ -36,6 +38,15 @@ record Transcripts(Transcript party0, Transcript party1) {
                 new Transcript(
                         nodes.subList(nodesOfParty0, nodes.size()),
                         coordinators.subList(coordinatorsOfParty0, coordinators.size())));
+    }
+
+    /** Records what the servers receive from a new client, which asks the replicas in the order of their list. */
+    static Transcripts ofNewClient(TwoParties parties, Consumer<MorphogenClient> lookups) {
+        return during(parties, () -> {
+            try (MorphogenClient client = MorphogenClient.connect(parties.settings(), (ReplicaOrder) ready -> ready)) {
+                lookups.accept(client);
+            }
+        });
     }
 
     /** Returns the message sizes by node: all that an observer of the encrypted connections sees. */

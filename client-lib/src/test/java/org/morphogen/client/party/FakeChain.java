@@ -61,9 +61,19 @@ public record FakeChain(List<FakeEpoch> states) {
         return next(Overflow.of(unplaced).orElseThrow(), new Random(seed));
     }
 
+    /** Returns the chain with one more epoch, which has this overflow and the same state root. */
+    FakeChain withOverflow(Overflow overflow, long seed) {
+        Random random = new Random(seed);
+        return next(overflow, random32(random), head().epoch().block().stateRoot(), random);
+    }
+
     private FakeChain next(Overflow overflow, Random random) {
+        return next(overflow, random32(random), random32(random), random);
+    }
+
+    private FakeChain next(Overflow overflow, Bytes32 hash, Bytes32 stateRoot, Random random) {
         Epoch parent = head().epoch();
-        BlockInfo block = new BlockInfo(parent.block().number() + 1, random32(random), random32(random));
+        BlockInfo block = new BlockInfo(parent.block().number() + 1, hash, stateRoot);
         List<FakeEpoch> grown = new ArrayList<>(states);
         grown.add(new FakeEpoch(
                 new Epoch(parent.number() + 1, random32(random), block, overflow.digest()),

@@ -3,16 +3,18 @@ package org.morphogen.client.party;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import org.morphogen.addressing.TableAddressing;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BytesKey;
 import org.morphogen.client.party.FakeTable.Entry;
+import org.morphogen.epoch.Overflow;
+import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
@@ -29,14 +31,15 @@ import org.morphogen.trie.TrieId;
 import org.morphogen.trie.TrieKind;
 
 /**
- * A small state with tries: accounts without storage, and two contracts with the same code. One contract has few slots, the
- * other many.
+ * A small state with tries: accounts without storage, and contracts with the same code. These have one slot, few or many; and
+ * a stranger has crowded the keys of one contract and of its slots, so that branches above them stand in the overflow.
  *
+ * @param chain the snapshot's epoch, and one with the same state root and with the overflow, which proofs need
  * @param accounts all accounts by address
  * @param slots the slots of each contract, by the contract's address
  */
 public record FakeState(
-        FakeSnapshot snapshot,
+        FakeChain chain,
         Map<Address, AccountLeaf> accounts,
         Map<Address, Map<Bytes32, Bytes32>> slots,
         BytesValue code) {
@@ -44,6 +47,9 @@ public record FakeState(
     private static final int LIMIT = 512;
     private static final int LEVELS = 8;
     private static final int PAGE_BYTES = 2028;
+    private static final int DEEP_SLOTS = 2;
+    private static final int FEW_SLOTS = 3;
+    private static final int MANY_SLOTS = 300;
 
     /** Returns a state that depends only on the seed. */
     public static FakeState of(long seed) {
@@ -55,20 +61,40 @@ public record FakeState(
         return Objects.requireNonNull(slots.get(contract));
     }
 
+    /** Returns the tables. */
+    public FakeSnapshot snapshot() {
+        return chain.head().snapshot();
+    }
+
+    /** Returns the contract whose trie is a single leaf. */
+    public Address oneSlotContract() {
+        return contractWith(1);
+    }
+
     /** Returns the contract with few slots. */
     public Address smallContract() {
-        return contract(Comparator.comparingInt(Map::size));
+        return contractWith(FEW_SLOTS);
     }
 
     /** Returns the contract with many slots. */
     public Address largeContract() {
-        return contract(
-                Comparator.comparingInt((Map<Bytes32, Bytes32> of) -> of.size()).reversed());
+        return contractWith(MANY_SLOTS);
     }
 
-    private Address contract(Comparator<Map<Bytes32, Bytes32>> order) {
+    /** Returns the contract that lies below branches in the overflow, as all its slots do. */
+    public Address deepContract() {
+        return contractWith(DEEP_SLOTS);
+    }
+
+    /** Returns a slot of a contract that is not empty. */
+    public Bytes32 slotOf(Address contract) {
+        return words(contract).keySet().iterator().next();
+    }
+
+    private Address contractWith(int slotCount) {
         return slots.entrySet().stream()
-                .min(Map.Entry.comparingByValue(order))
+                .filter(contract -> contract.getValue().size() == slotCount)
+                .findFirst()
                 .orElseThrow()
                 .getKey();
     }
@@ -79,6 +105,7 @@ public record FakeState(
         private final Map<Address, AccountLeaf> accounts = new LinkedHashMap<>();
         private final Map<Address, Map<Bytes32, Bytes32>> slots = new LinkedHashMap<>();
         private final Map<String, List<Entry>> entries = new TreeMap<>();
+        private final Map<PieceKey, byte[]> deepBranches = new LinkedHashMap<>();
         private final byte[] code;
 
         Builder(Random random, long seed) {
@@ -93,12 +120,16 @@ public record FakeState(
                         FakeSnapshot.randomAddress(random),
                         new AccountLeaf(i, new BigInteger(80, random), AccountLeaf.EMPTY_ROOT, AccountLeaf.NO_CODE));
             }
-            addContract(3);
-            addContract(300);
+            List.of(1, DEEP_SLOTS, FEW_SLOTS, MANY_SLOTS).forEach(this::addContract);
             addCode();
             Map<Bytes32, byte[]> leaves = byKey();
             accounts.forEach((address, leaf) -> leaves.put(Bytes32.of(address.secretBytes()), leaf.stored()));
-            Bytes32 root = build(TrieId.WORLD, leaves, "account");
+            slots.forEach((address, words) -> {
+                if (words.size() == DEEP_SLOTS) {
+                    crowd(Bytes32.of(address.secretBytes()), leaves);
+                }
+            });
+            Bytes32 root = build(TrieId.WORLD, leaves);
             BlockInfo block = new BlockInfo(20_000_000, Keccak256.of(root.bytes()), root);
             List<FakeTable> tables = new ArrayList<>();
             for (String leavesOf : List.of("account", "slot")) {
@@ -106,11 +137,38 @@ public record FakeState(
                 tables.add(table(leavesOf + "-groups", new BinsN(1024)));
             }
             tables.add(table("code", new BytesN(2048)));
+            FakeSnapshot snapshot =
+                    FakeSnapshot.of(block, tables, List.of(trie("accounts", "account"), trie("slots", "slot")));
             return new FakeState(
-                    FakeSnapshot.of(block, tables, List.of(trie("accounts", "account"), trie("slots", "slot"))),
+                    FakeChain.of(snapshot).withOverflow(overflow(snapshot), seed),
                     accounts,
                     slots,
                     new BytesValue(code));
+        }
+
+        private Overflow overflow(FakeSnapshot snapshot) {
+            List<OverflowEntry> deep = new ArrayList<>();
+            deepBranches.forEach((key, piece) -> {
+                TableAddressing addressing = snapshot.table(tableOf(key)).addressing();
+                deep.add(new OverflowEntry(
+                        tableOf(key), addressing.row(0, key.bytes()), addressing.tag(key.bytes()), piece));
+            });
+            return Overflow.of(deep).orElseThrow();
+        }
+
+        /**
+         * Adds leaves that part from a leaf's key at each nibble around the last level, more than a group holds. Nobody
+         * asks for them, so they need no addresses.
+         */
+        private static void crowd(Bytes32 key, Map<Bytes32, byte[]> leaves) {
+            byte[] value = Objects.requireNonNull(leaves.get(key));
+            BigInteger bits = new BigInteger(1, key.bytes());
+            for (int nibble = LEVELS - 1; nibble <= LEVELS + 1; nibble++) {
+                for (int other = 1; other < 16; other++) {
+                    BigInteger change = BigInteger.valueOf(other).shiftLeft(4 * (63 - nibble));
+                    leaves.put(Bytes32.parse("%064x".formatted(bits.xor(change))), value);
+                }
+            }
         }
 
         private static Map<Bytes32, byte[]> byKey() {
@@ -135,7 +193,10 @@ public record FakeState(
                 words.put(slot, Bytes32.parse("%064x".formatted(word)));
                 leaves.put(Keccak256.of(slot.bytes()), Rlp.string(significant(word)));
             }
-            Bytes32 root = build(TrieId.storageOf(Bytes32.of(address.secretBytes())), leaves, "slot");
+            if (slotCount == DEEP_SLOTS) {
+                List.copyOf(leaves.keySet()).forEach(key -> crowd(key, leaves));
+            }
+            Bytes32 root = build(TrieId.storageOf(Bytes32.of(address.secretBytes())), leaves);
             slots.put(address, words);
             accounts.put(address, new AccountLeaf(1, BigInteger.ZERO, root, Keccak256.of(code)));
         }
@@ -156,17 +217,23 @@ public record FakeState(
             }
         }
 
-        private Bytes32 build(TrieId trie, Map<Bytes32, byte[]> leaves, String table) {
-            TrieBuilder builder = new TrieBuilder(
-                    TrieKind.ofEthereum(),
-                    trie,
-                    LIMIT,
-                    (key, piece) -> add(
-                            table + (key.shape() == PieceKey.Shape.BRANCH ? "-branches" : "-groups"),
-                            key.bytes(),
-                            piece));
+        private Bytes32 build(TrieId trie, Map<Bytes32, byte[]> leaves) {
+            TrieBuilder builder = new TrieBuilder(TrieKind.ofEthereum(), trie, LIMIT, this::addPiece);
             leaves.forEach((key, value) -> builder.add(key.bytes(), value));
             return builder.finish().root();
+        }
+
+        private void addPiece(PieceKey key, byte[] piece) {
+            if (key.shape() == PieceKey.Shape.BRANCH && key.prefix().length() >= LEVELS) {
+                deepBranches.put(key, piece);
+            } else {
+                add(tableOf(key), key.bytes(), piece);
+            }
+        }
+
+        private static String tableOf(PieceKey key) {
+            return (key.trie().equals(TrieId.WORLD) ? "account" : "slot")
+                    + (key.shape() == PieceKey.Shape.BRANCH ? "-branches" : "-groups");
         }
 
         private void add(String table, byte[] key, byte[] value) {

@@ -51,11 +51,15 @@ public record Matrix(int party, FakeSnapshot snapshot) {
         new DpfEvaluator()
                 .leaves(key, firstRow / DpfDomain.ROWS_PER_LEAF, rows / DpfDomain.ROWS_PER_LEAF, selection, 0);
         for (int row = 0; row < rows; row++) {
-            int selected = -(selection[row >> 3] >> (row & 7) & 1);
-            int at = (int) (firstRow + row) * sum.length;
-            for (int i = 0; i < sum.length; i++) {
-                sum[i] ^= (byte) (table.rows().get(way)[at + i] & selected);
+            if ((selection[row >> 3] >> (row & 7) & 1) == 1) {
+                add(table.rows().get(way), (int) (firstRow + row) * sum.length, sum);
             }
+        }
+    }
+
+    private static void add(byte[] rows, int at, byte[] sum) {
+        for (int i = 0; i < sum.length; i++) {
+            sum[i] ^= rows[at + i];
         }
     }
 }
