@@ -15,8 +15,12 @@ record RoundPause(Duration pause) {
      * @param answeredAt when the last answer arrived, as {@link System#nanoTime} tells it
      */
     void await(long answeredAt) throws InterruptedException {
-        long passed = System.nanoTime() - answeredAt;
-        long pauses = passed / pause.toNanos() + 1;
-        TimeUnit.NANOSECONDS.sleep(pauses * pause.toNanos() - passed);
+        TimeUnit.NANOSECONDS.sleep(
+                remainingAfter(Duration.ofNanos(System.nanoTime() - answeredAt)).toNanos());
+    }
+
+    /** Returns how long a round still waits if so much time has passed since the last answer. */
+    Duration remainingAfter(Duration passed) {
+        return pause.minusNanos(passed.toNanos() % pause.toNanos());
     }
 }
