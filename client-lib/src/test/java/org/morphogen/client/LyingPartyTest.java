@@ -1,6 +1,7 @@
 package org.morphogen.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.morphogen.client.party.FakeTable.Entry;
 import org.morphogen.client.party.Layout;
 import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.row.Account32;
 import org.morphogen.row.RowTag;
@@ -78,6 +80,46 @@ final class LyingPartyTest {
             lie(changeOfNonce(guess));
             assertSameTraffic(List.of(guess), Found.class, List.of(absentElsewhere(guess)), Unreadable.class);
         }
+    }
+
+    @Test
+    void theFourthLieOfADayMeetsSilence() {
+        lie(_ -> new byte[] {1});
+        try (MorphogenClient client = MorphogenClient.connect(settings())) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(client.lookupAll("accounts", many(this::present))).hasOnlyElementsOfType(Unreadable.class);
+            }
+            int before = parties.queries();
+
+            assertThatThrownBy(() -> client.lookup("accounts", present()))
+                    .isInstanceOfSatisfying(
+                            MorphogenException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(FailureReason.PARTY_MISBEHAVES));
+            assertThat(parties.queries()).isEqualTo(before);
+
+            lie(_ -> new byte[1]);
+            client.resume();
+            assertThat(client.lookup("accounts", present())).isInstanceOf(Found.class);
+        }
+    }
+
+    /** The party spoils every other place of a message. Chance hits the same 64 of 128 keys twice once in 10^37 runs. */
+    @Test
+    void aLiarCannotKnowWhichKeyHasWhichPlace() {
+        byte[] twoRows = new byte[2 * Account32.ROW_BYTES];
+        twoRows[0] = 1;
+        lie(_ -> twoRows);
+        List<LookupKey> keys = Stream.generate(this::present).limit(128).toList();
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            List<Boolean> first = spoilt(client.lookupAll("accounts", keys));
+            List<Boolean> second = spoilt(client.lookupAll("accounts", keys));
+
+            assertThat(first).contains(true, false).isNotEqualTo(second);
+        }
+    }
+
+    private static List<Boolean> spoilt(List<LookupOutcome> outcomes) {
+        return outcomes.stream().map(Unreadable.class::isInstance).toList();
     }
 
     /**

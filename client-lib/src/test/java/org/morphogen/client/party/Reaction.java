@@ -86,6 +86,11 @@ public interface Reaction {
     /** Reacts to a query. {@code answers} may be called from any thread. */
     void to(QueryRequest query, Matrix matrix, StreamObserver<QueryAnswer> answers);
 
+    /** Returns a reaction that is this one for queries of a table, and sends the right answer to all others. */
+    default Reaction onlyIn(String table) {
+        return (query, matrix, answers) -> (query.getTable().equals(table) ? this : ANSWER).to(query, matrix, answers);
+    }
+
     /** Returns a reaction that sends a failure with this reason. */
     static Reaction failing(FailureReason reason) {
         return (query, matrix, answers) -> answers.onNext(QueryAnswer.newBuilder()
