@@ -9,18 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.building.BlockChoice;
-import org.morphogen.coordinator.building.SnapshotBuilder;
-import org.morphogen.coordinator.building.SnapshotPlan;
-import org.morphogen.coordinator.building.StatePlan;
-import org.morphogen.coordinator.building.cuckoo.LoadFactor;
-import org.morphogen.coordinator.building.input.TableInput;
-import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.coordinator.feed.AccountChange;
 import org.morphogen.coordinator.feed.AccountValue;
 import org.morphogen.coordinator.feed.BlockChanges;
@@ -32,13 +23,10 @@ import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.snapshot.BlockInfo;
-import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Applies blocks to the tables of a whole state. */
 class FollowedStateTest {
-    private static final int CHUNK_ROWS = 128;
-
     @TempDir
     private Path folder;
 
@@ -100,21 +88,12 @@ class FollowedStateTest {
     private SnapshotDirectory build(RandomChain chain, String name) throws IOException {
         Path genesis =
                 Files.writeString(folder.resolve(name + ".json"), chain.state().genesis());
-        SnapshotPlan plan = new SnapshotPlan(
-                new BlockChoice.Given(chain.head()),
-                Optional.of(new StatePlan(TableInput.file(genesis), Optional.empty(), Optional.empty(), true)),
-                List.of(),
-                Optional.of(new MasterSeed("5a".repeat(32))),
-                LoadFactor.DEFAULT,
-                OptionalInt.of(CHUNK_ROWS),
-                Manifest.DEFAULT_RENEW_BLOCKS);
-        return SnapshotBuilder.build(plan, folder.resolve(name), BuildListener.SILENT)
-                .snapshot();
+        return FollowedTables.snapshot(chain.head(), genesis, folder.resolve(name));
     }
 
-    /** No block can change more than one that rewrites slots, which costs 5000 gas each: here 120 million gas. */
+    /** So many writes take 120 million gas. {@link FullestBlockTest} shows what they change in larger tables. */
     @Test
-    void theFullestBlockIsOneDelta() throws IOException {
+    void aBlockMayRewriteEveryRowManyTimes() throws IOException {
         RandomChain chain = new RandomChain(1, 10, 100_000);
         SnapshotDirectory snapshot = build(chain, "snapshot");
         Epoch base = Epoch.base(0, snapshot.digest(), chain.head());

@@ -70,9 +70,9 @@ final class PlainState {
         return root(leaves);
     }
 
-    private static Bytes32 root(Map<Bytes32, byte[]> leaves) {
-        TrieBuilder trie =
-                new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (_, _) -> {});
+    /** Returns the root of a trie with these stored values, which must ascend by their keys. */
+    static Bytes32 root(Map<Bytes32, byte[]> leaves) {
+        TrieBuilder trie = new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (_, _) -> {});
         leaves.forEach((key, value) -> trie.add(key.bytes(), value));
         return trie.finish().root();
     }

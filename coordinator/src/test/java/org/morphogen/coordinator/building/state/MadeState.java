@@ -157,7 +157,8 @@ public final class MadeState {
                 .toList();
     }
 
-    private static byte[] key(char kind, Bytes32... hashes) {
+    /** Returns the key of an entry of this kind. */
+    public static byte[] key(char kind, Bytes32... hashes) {
         byte[] key = new byte[1 + hashes.length * Bytes32.LENGTH];
         key[0] = (byte) kind;
         for (int i = 0; i < hashes.length; i++) {

@@ -1,0 +1,114 @@
+package org.morphogen.coordinator.epoch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBuilder;
+import org.morphogen.coordinator.building.SnapshotPlan;
+import org.morphogen.coordinator.building.StatePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
+import org.morphogen.coordinator.building.input.TableInput;
+import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.table.MasterSeed;
+import org.morphogen.coordinator.feed.Address;
+import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.tries.StateTries;
+import org.morphogen.coordinator.tries.TablePieces;
+import org.morphogen.epoch.Epoch;
+import org.morphogen.epoch.Overflow;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.PieceItems;
+import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieProver;
+import org.morphogen.trie.proof.ProofVerifier;
+
+/** The rows and the overflow of a whole state, which follow blocks and give proofs. */
+final class FollowedTables {
+    private static final int CHUNK_ROWS = 128;
+
+    private final Manifest manifest;
+    private final MemoryTables rows;
+    private Epoch epoch;
+    private Overflow overflow = Overflow.EMPTY;
+
+    /** Builds the tables of the chain's newest state in a new folder. */
+    FollowedTables(ScriptedChain chain, Path folder) throws IOException {
+        Path export = Files.write(Files.createDirectory(folder).resolve("export"), chain.export());
+        SnapshotDirectory snapshot = snapshot(chain.head(), export, folder.resolve("snapshot"));
+        manifest = snapshot.manifest();
+        rows = new MemoryTables(snapshot);
+        epoch = Epoch.base(0, snapshot.digest(), manifest.block());
+    }
+
+    /** Builds a snapshot of the state in a file, always with the same seeds. */
+    static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out) {
+        SnapshotPlan plan = new SnapshotPlan(
+                new BlockChoice.Given(block),
+                Optional.of(new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), true)),
+                List.of(),
+                Optional.of(new MasterSeed("5a".repeat(32))),
+                LoadFactor.DEFAULT,
+                OptionalInt.of(CHUNK_ROWS),
+                Manifest.DEFAULT_RENEW_BLOCKS);
+        return SnapshotBuilder.build(plan, out, BuildListener.SILENT).snapshot();
+    }
+
+    /** Builds the delta of a block without applying it. */
+    BuiltDelta build(BlockChanges block) {
+        return new DeltaBuilder(manifest).build(epoch, overflow, block, rows::reader);
+    }
+
+    /** Applies a block, which must lead to its state root and fit into a delta. */
+    BuiltDelta.Whole follow(BlockChanges block) {
+        BuiltDelta built = build(block);
+        assertThat(built).as("block %d", block.block().number()).isInstanceOf(BuiltDelta.Whole.class);
+        BuiltDelta.Whole whole = (BuiltDelta.Whole) built;
+        rows.apply(whole.changes());
+        epoch = whole.delta().header().epoch();
+        overflow = whole.overflow();
+        return whole;
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    Overflow overflow() {
+        return overflow;
+    }
+
+    /** Returns what each table holds, in rows or in the overflow. */
+    SortedMap<String, List<String>> contents() {
+        return rows.contents(overflow);
+    }
+
+    /** Returns an account as its proof against the state root shows it. */
+    Optional<AccountLeaf> provenAccount(Address address) {
+        return proven(TrieId.WORLD, epoch.block().stateRoot(), address.hash()).map(AccountLeaf::ofTrieValue);
+    }
+
+    /** Returns the value in a slot of an account that exists, as their proofs show it. */
+    Optional<byte[]> provenSlot(Address address, Bytes32 slot) {
+        Bytes32 root = provenAccount(address).orElseThrow().storageRoot();
+        return proven(TrieId.storageOf(address.hash()), root, Keccak256.of(slot.bytes()));
+    }
+
+    private Optional<byte[]> proven(TrieId trie, Bytes32 root, Bytes32 key) {
+        TablePieces pieces = new TablePieces(StateTries.of(manifest).orElseThrow(), overflow, rows::reader);
+        PieceItems items = piece -> pieces.read(Set.of(piece)).getOrDefault(piece, List.of());
+        return ProofVerifier.verify(root, key, new TrieProver().proof(trie, root, key, items));
+    }
+}
