@@ -1,14 +1,18 @@
 /** Time from the last answer of a round of lookups to the next round. Longer than a phone needs to check a proof. */
 const PAUSE_MILLIS = 50;
+/** A question with more accounts and slots takes longer to check, so it pauses once for each so many. */
+const LEAVES_PER_PAUSE = 16;
 
 /**
  * Waits until the next round may be sent. If thinking once takes longer than the pause, the round waits for a further
- * whole pause, so the time does not tell how long the client has thought.
+ * whole pause, so the time tells only that, and not how long the client has thought.
  *
  * @param answeredAt when the last answer arrived, as `performance.now()` tells it
+ * @param leaves the question's accounts and slots, with the random ones that fill its batches up
  */
-export function pauseAfter(answeredAt: number): Promise<void> {
+export function pauseAfter(answeredAt: number, leaves = 1): Promise<void> {
+  const pause = PAUSE_MILLIS * Math.max(1, Math.ceil(leaves / LEAVES_PER_PAUSE));
   const passed = performance.now() - answeredAt;
-  const pauses = Math.floor(passed / PAUSE_MILLIS) + 1;
-  return new Promise((resolve) => setTimeout(resolve, pauses * PAUSE_MILLIS - passed));
+  const pauses = Math.floor(passed / pause) + 1;
+  return new Promise((resolve) => setTimeout(resolve, pauses * pause - passed));
 }

@@ -39,7 +39,7 @@ export async function askForAccounts(
     require(found.isIntact, 'a row has a wrong seal');
     return wanted.map((one) => prove(at, headers, one, found));
   });
-  await pauseAfter(found.answeredAt);
+  await pauseAfter(found.answeredAt, found.leaves);
   return proven;
 }
 

@@ -20,6 +20,8 @@ export interface FoundPieces {
   readonly isIntact: boolean;
   /** When the last answer arrived, as `performance.now()` tells it. */
   readonly answeredAt: number;
+  /** How many accounts and slots were asked for, with the random ones. */
+  readonly leaves: number;
 }
 
 /** Returns a key that no table has. */
@@ -61,7 +63,8 @@ export async function askForPieces(
   const branches = itemsOf(branchKeys, first);
 
   const groupKeys = tries.map(({ leaves, root }) => leaves.map(({ trie, key }) => groupOf(trie, root, key, branches)));
-  await pauseAfter(first[0].answeredAt);
+  const leaves = tries.reduce((sum, trie) => sum + trie.leaves.length, 0);
+  await pauseAfter(first[0].answeredAt, leaves);
   const second = await at.ask(
     tries.map(({ tables }, i) => ({
       table: tables.groups,
@@ -74,6 +77,7 @@ export async function askForPieces(
     groups: itemsOf(groupKeys, second),
     isIntact: all.every(({ isIntact }) => isIntact),
     answeredAt: second[0].answeredAt,
+    leaves,
   };
 }
 

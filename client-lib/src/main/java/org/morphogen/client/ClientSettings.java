@@ -18,7 +18,8 @@ import org.morphogen.settings.Setting;
  * @param maxKeysPerMessage maximum number of lookups in one message, 1 to 256; the client sends fewer if the message
  *     would be too long
  * @param roundPause time from the last answer of a round of lookups to the next round. It must be longer than the client
- *     ever thinks about the answers, so that it reveals nothing about them
+ *     ever thinks about the answers, so that it reveals nothing about them. It is taken once for each 16 accounts and
+ *     slots of a question
  * @param maxCodeBytes length of the longest code that the chain allows. The client always fetches that much, so that
  *     nobody can tell one code from another by its length
  */
@@ -39,7 +40,8 @@ public record ClientSettings(
         int maxKeysPerMessage,
 
         @Setting(
-                value = "Time from the last answer of a round of lookups to the next round, whatever was found.",
+                value = "Time from the last answer of a round of lookups to the next round, whatever was found;"
+                        + " once for each 16 accounts and slots of a question.",
                 byDefault = "20ms")
         Duration roundPause,
 

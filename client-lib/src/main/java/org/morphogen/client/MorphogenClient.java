@@ -60,7 +60,8 @@ import org.morphogen.row.RowSchema;
  *
  * <p>Failures are {@link MorphogenException}s and never reveal what was looked up. If a lookup fails because a party
  * has moved on, start a new one, which uses the new state. The client does not retry by itself with new DPF keys: a
- * party that can tell that two requests look up the same key learns more than from one request.
+ * party that can tell that two requests look up the same key learns more than from one request. Only a
+ * question with proofs about the newest block begins anew, twice at most, if its block is gone between its rounds.
  */
 public final class MorphogenClient implements AutoCloseable {
     private static final int SECRET_BYTES = 32;
@@ -270,6 +271,7 @@ public final class MorphogenClient implements AutoCloseable {
     /**
      * Closes all connections. Running and later lookups fail with UNAVAILABLE. After questions with proofs it first waits, for
      * one {@code roundPause} at most, so that the moment does not tell the parties whether the last proof has failed.
+     * An interrupted thread does not wait.
      */
     @Override
     public void close() {

@@ -72,20 +72,16 @@ public final class StateReader {
         }
     }
 
-    private void pauseAfter(long lastAnswerAt) throws InterruptedException {
-        answeredAt = OptionalLong.of(lastAnswerAt);
-        pause.await(lastAnswerAt);
-    }
-
     /**
      * Returns the accounts a fixed time after the last answer. So what the program does next, which the parties may see, does
      * not tell how long checking the proof has taken.
      */
     private List<ProvenAccount> accounts(EpochLookups at, List<AccountSlots> accounts) throws InterruptedException {
-        AccountQuestion question = new AccountQuestion(at, pause, headers, accounts);
-        Optional<List<ProvenAccount>> proven = question.ask();
-        pauseAfter(question.answeredAt());
-        return proven.orElseThrow(ProofVerifier::invalid);
+        RoundPause own = pause.forQuestion(
+                accounts.size(),
+                accounts.stream().mapToInt(one -> one.slots().size()).sum());
+        AccountQuestion question = new AccountQuestion(at, own, headers, accounts);
+        return afterPause(own, question.ask(), question.answeredAt());
     }
 
     /** Asks for the code's pages after the account, whatever the account's proof says. */
@@ -93,16 +89,27 @@ public final class StateReader {
         AccountQuestion question =
                 new AccountQuestion(at, pause, headers, List.of(new AccountSlots(address, List.of())));
         Optional<ProvenAccount> account = question.ask().map(List::getFirst);
-        pauseAfter(question.answeredAt());
+        pause.await(question.answeredAt());
         CodePages pages = new CodePages(at, settings.codePages(), knownCode);
         Optional<byte[]> code = pages.ask(account.map(ProvenAccount::codeHash));
-        pauseAfter(pages.answeredAt());
-        return new ProvenCode(account.orElseThrow(ProofVerifier::invalid), code.orElseThrow(ProofVerifier::invalid));
+        return afterPause(
+                pause, account.flatMap(found -> code.map(bytes -> new ProvenCode(found, bytes))), pages.answeredAt());
+    }
+
+    /** Returns what was proved, or fails, when the pause ends. The failure is made before in any case, since that takes time. */
+    private <T> T afterPause(RoundPause own, Optional<T> proven, long lastAnswerAt) throws InterruptedException {
+        MorphogenException invalid = ProofVerifier.invalid();
+        answeredAt = OptionalLong.of(lastAnswerAt);
+        own.await(lastAnswerAt);
+        if (proven.isEmpty()) {
+            throw invalid;
+        }
+        return proven.get();
     }
 
     /**
-     * Asks a question, and asks it anew with other keys if the parties have moved on between its rounds. That depends on the
-     * chain alone.
+     * Asks a question, and asks it anew with other keys if the parties have moved on between its rounds. A party can claim
+     * that at will, but it never depends on what rows held.
      */
     private <T> T ask(BlockChoice block, Question<T> question) throws InterruptedException {
         List<MorphogenException> earlier = new ArrayList<>();

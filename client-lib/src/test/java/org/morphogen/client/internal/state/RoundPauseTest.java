@@ -16,4 +16,12 @@ final class RoundPauseTest {
 
         assertThat(thought.plus(waited)).isEqualTo(Duration.ofMillis(sentMillis));
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 20", "8, 8, 20", "1, 9, 60", "1, 32, 60", "1, 33, 180", "1, 128, 180", "128, 0, 160"})
+    void thePauseGrowsWithTheBatchesAndTellsNoMoreThanThese(int accounts, int slots, long millis) {
+        RoundPause pause = new RoundPause(Duration.ofMillis(20)).forQuestion(accounts, slots);
+
+        assertThat(pause.pause()).isEqualTo(Duration.ofMillis(millis));
+    }
 }
