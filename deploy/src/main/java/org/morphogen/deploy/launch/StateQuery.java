@@ -129,10 +129,10 @@ final class StateQuery {
             List<AccountSlots> wanted = new ArrayList<>();
             accounts.forEach(account -> wanted.add(new AccountSlots(account, words)));
             named.forEach(one -> wanted.add(one.token().balancesOf(accounts)));
-            Optional<List<ProvenAccount>> found = proven(() -> lookups.accounts(wanted));
+            Optional<List<ProvenAccount>> found = proven(client, () -> lookups.accounts(wanted));
             List<Optional<ProvenCode>> codes = code
                     ? accounts.stream()
-                            .map(account -> proven(() -> lookups.code(account)))
+                            .map(account -> proven(client, () -> lookups.code(account)))
                             .toList()
                     : List.of();
             return new Answers(block, found, codes, saidByContracts(lookups, accounts, named));
@@ -198,8 +198,11 @@ final class StateQuery {
         return amounts;
     }
 
-    /** Returns the answer, or empty if it proves nothing. */
-    private static <T> Optional<T> proven(Supplier<T> question) {
+    /**
+     * Returns the answer, or empty if it proves nothing. The client must not fall silent in the middle of a command: a party
+     * could spoil two questions, and then see whether it has guessed the third. The exit code tells the user instead.
+     */
+    private static <T> Optional<T> proven(MorphogenClient client, Supplier<T> question) {
         try {
             return Optional.of(question.get());
         } catch (MorphogenException e) {
@@ -207,6 +210,8 @@ final class StateQuery {
                 return Optional.empty();
             }
             throw e;
+        } finally {
+            client.resume();
         }
     }
 

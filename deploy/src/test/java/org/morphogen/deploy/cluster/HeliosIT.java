@@ -33,6 +33,7 @@ import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
 import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.deploy.demo.Liar;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.EthereumNodeClient;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
@@ -122,6 +123,7 @@ class HeliosIT {
                 contractsSayWhyTheyRefuse(gateway.url(), chain, wallet, rich, proxy);
                 queryChecksBalances(folder, cluster, gateway.url(), chain, rich, proxy);
                 queryShowsWhatTheNodeHas(folder, cluster, chain, rich, proxy);
+                queryGoesToItsEndBesideALiar(folder, cluster, rich, proxy);
                 callsLookAlike(seen, gateway.url(), wallet, chain, rich, proxy);
                 theLibrarysExampleWorks(folder, cluster, chain, rich);
                 tokensAreFoundAndRead(client, chain, rich, proxy);
@@ -200,6 +202,18 @@ class HeliosIT {
         assertThat(query.code()).as(query.err()).isEqualTo(ExitCode.OK);
         assertThat(query.out().lines()).containsSequence(expected);
         assertThat(query.out()).contains("proofs checked against its header");
+    }
+
+    /** These are four questions. A command that fell silent after the third would tell the liar that three had failed. */
+    private static void queryGoesToItsEndBesideALiar(Path folder, RunningCluster cluster, String rich, String proxy)
+            throws Exception {
+        try (Liar liar = new Liar(cluster.party(1).coordinator(), cluster::freeEndpoint)) {
+            String honest = "--party0=" + cluster.party(0).coordinator();
+            String lying = "--party1=" + liar.coordinator();
+            Launched query = Launched.run(folder, Map.of(), "query", honest, lying, "--code", rich, proxy, ABSENT);
+
+            assertThat(query.code()).as(query.err()).isEqualTo(ExitCode.UNREADABLE);
+        }
     }
 
     private static JsonNode send(URI node, Map<String, String> call) throws IOException, InterruptedException {
