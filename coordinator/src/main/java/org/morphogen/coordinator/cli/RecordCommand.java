@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Records what each new block of an Ethereum node changes, until Ctrl-C.",
-            "Start it when you export the state from another node. A party that starts from the finished snapshot then",
-            "takes the blocks since the export from the file: name it as 'blockFile' beside 'ethereumNode'.",
+            "Start it half an hour before you export the state from another node. A party that starts from the snapshot",
+            "then takes the blocks since the export from the file: name it as 'blockFile' beside 'ethereumNode'.",
             "With a file that exists, the recording goes on after its last block."
         })
 public final class RecordCommand implements Callable<Integer> {
