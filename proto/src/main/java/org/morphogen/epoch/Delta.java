@@ -18,8 +18,11 @@ import org.morphogen.snapshot.TableManifest;
  * @param pieces changes of each chunk, by chunk
  */
 public record Delta(DeltaHeader header, OverflowChange overflow, Map<ChunkId, DeltaPiece> pieces) {
-    /** Maximum bytes of all entries of a delta together: at least 1.5 million changed rows of 32 bytes. */
-    public static final int MAX_BYTES = 64 << 20;
+    /**
+     * Maximum bytes of all entries of a delta together. A block of 120 million gas that was prepared to change as many rows
+     * as it can stays below it. Processes need more than their usual heap for such a delta.
+     */
+    public static final int MAX_BYTES = 1 << 30;
 
     public Delta {
         pieces = Map.copyOf(pieces);

@@ -32,9 +32,17 @@ final class BlockPlacing {
         unplaced.addAll(overflow);
         place(Overflow.due(epoch, overflow));
         List<LooseItem<RowItem>> others = returnToRows(takeOut(inOrder(edits)));
-        readAhead(others);
-        others.forEach(item -> placer.place(item, unplaced::add));
+        for (int from = 0; from < others.size(); from += keysAtOnce()) {
+            List<LooseItem<RowItem>> some = others.subList(from, Math.min(others.size(), from + keysAtOnce()));
+            readAhead(some);
+            some.forEach(item -> placer.place(item, unplaced::add));
+        }
         return new BinsPlan(rows.differences(), unplaced);
+    }
+
+    /** Returns how many keys fit into the cache with all their candidate rows, and as many rows again for searches. */
+    private int keysAtOnce() {
+        return Math.max(1, rows.cacheableRows() / addressing.ways() / 2);
     }
 
     /** Places items that have no row, as far as no row must be cleared for them. */
@@ -65,9 +73,8 @@ final class BlockPlacing {
     /** Takes the items of all changed keys out of the table, and returns those that stay, with their new content. */
     private List<StayingItem> takeOut(List<ItemEdit> edits) {
         List<StayingItem> staying = new ArrayList<>();
-        int keysAtOnce = Math.max(1, rows.cacheableRows() / addressing.ways());
-        for (int from = 0; from < edits.size(); from += keysAtOnce) {
-            List<ItemEdit> some = edits.subList(from, Math.min(edits.size(), from + keysAtOnce));
+        for (int from = 0; from < edits.size(); from += keysAtOnce()) {
+            List<ItemEdit> some = edits.subList(from, Math.min(edits.size(), from + keysAtOnce()));
             rows.find(some.stream()
                     .flatMap(edit -> edit.before(addressing).stream())
                     .toList());

@@ -33,6 +33,7 @@ import org.morphogen.epoch.Overflow;
 import org.morphogen.epoch.OverflowChange;
 import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.TableManifest;
@@ -43,10 +44,16 @@ import org.morphogen.snapshot.TrieManifest;
  * and the overflow of the epoch before, so both parties build the same delta. Immutable and thread-safe.
  *
  * @param manifest describes the snapshot from which the generation started
+ * @param heapBytes the most heap that this process may take; it decides whether a delta is built, never its bytes
  */
-record DeltaBuilder(Manifest manifest) {
+record DeltaBuilder(Manifest manifest, long heapBytes) {
     /** Most bytes of memory for the rows of one table that a block needs; if it needs more, some are read again. */
     private static final long MAX_ROW_BYTES = 32L << 20;
+
+    /** Creates a builder that may use the heap of this process. */
+    DeltaBuilder(Manifest manifest) {
+        this(manifest, Runtime.getRuntime().maxMemory());
+    }
 
     /**
      * Returns which changes of a block the tables need: those of accounts, and those of storage slots only if there is a
@@ -91,6 +98,10 @@ record DeltaBuilder(Manifest manifest) {
         }
         if (!state.get().root().equals(block.block().stateRoot())) {
             return wrongState(block, state.get().root());
+        }
+        long neededBytes = PlanningHeap.bytesFor(tries.get(), state.get());
+        if (neededBytes > heapBytes) {
+            return heapLacking(block, neededBytes);
         }
         return build(parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block));
     }
@@ -155,11 +166,21 @@ record DeltaBuilder(Manifest manifest) {
                         + " traces are complete; if it stays so, follow a node of another make."));
     }
 
+    private BuiltDelta heapLacking(BlockChanges block, long neededBytes) {
+        return new BuiltDelta.Impossible(new Stall(
+                StallReason.HEAP_LACKING,
+                "Block " + block.block().number() + " changes too many rows for this coordinator's heap of "
+                        + new ByteSize(heapBytes).display() + ". Start the coordinators with MORPHOGEN_JAVA_OPTS=-Xmx"
+                        + Math.ceilDiv(neededBytes, 1L << 30)
+                        + "g or more. The party then goes on by itself; until then"
+                        + " it serves the block before."));
+    }
+
     private static BuiltDelta tooLarge(BlockChanges block) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.TOO_LARGE,
-                "Block " + block.block().number() + " changes more than the " + Delta.MAX_BYTES
-                        + " bytes that a delta holds. Build a snapshot of this block or a later one, and publish it; until"
+                "Block " + block.block().number() + " changes more than"
+                        + " a delta holds. Build a snapshot of this block or a later one, and publish it; until"
                         + " then the party serves the block before."));
     }
 

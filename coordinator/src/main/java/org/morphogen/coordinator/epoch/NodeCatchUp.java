@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.epoch;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -25,6 +26,9 @@ import org.morphogen.snapshot.ChunkId;
  * goes on applying deltas meanwhile, so that it can use the copied rows. Thread-safe.
  */
 record NodeCatchUp(NodeCalls calls, ProblemLog problems, RowRecovery recoveries) {
+    /** A large delta gets more time than other calls: as much as it takes to send and to write it at this speed. */
+    private static final long LEAST_BYTES_PER_SECOND = 8 << 20;
+
     /** Supplies the deltas that a node needs to reach the head. */
     @FunctionalInterface
     interface DeltaSource {
@@ -123,9 +127,10 @@ record NodeCatchUp(NodeCalls calls, ProblemLog problems, RowRecovery recoveries)
                 .setGeneration(followed.generation())
                 .setHeader(DeltaCodec.write(delta.header()))
                 .build();
-        return link.apply(start, delta.only(chunks), calls.deadline())
+        Duration deadline = calls.deadline().plusSeconds(delta.entryBytes() / LEAST_BYTES_PER_SECOND);
+        return link.apply(start, delta.only(chunks), deadline)
                 .exceptionallyCompose(failed -> isRefusal(failed)
-                        ? link.apply(start, delta, calls.deadline())
+                        ? link.apply(start, delta, deadline)
                         : CompletableFuture.failedFuture(failed));
     }
 

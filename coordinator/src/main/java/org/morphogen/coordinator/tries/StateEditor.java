@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.SlotChange;
-import org.morphogen.epoch.Delta;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
@@ -33,6 +32,9 @@ import org.morphogen.trie.TrieShape;
  * before the block. Used for one block; not thread-safe.
  */
 public final class StateEditor {
+    /** Most bytes of pieces that are read into the heap to remove the storage of one deleted account. */
+    private static final int MAX_REMOVED_BYTES = 64 << 20;
+
     private final TrieKind kind = TrieKind.ofEthereum();
     private final TrieEditor tries;
     private final SortedMap<Address, AccountEdit> edits = new TreeMap<>();
@@ -113,7 +115,7 @@ public final class StateEditor {
         for (AccountEdit edit : edits.values()) {
             AccountLeaf old = before.get(edit.key());
             if (edit.losesStorage() && old != null && !old.storageRoot().equals(AccountLeaf.EMPTY_ROOT)) {
-                Optional<ChangedTrie> removed = tries.remove(edit.storage(), old.storageRoot(), Delta.MAX_BYTES);
+                Optional<ChangedTrie> removed = tries.remove(edit.storage(), old.storageRoot(), MAX_REMOVED_BYTES);
                 if (removed.isEmpty()) {
                     return false;
                 }

@@ -19,7 +19,6 @@ import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.BlockSources;
 import org.morphogen.coordinator.feed.CatchUpFeed;
 import org.morphogen.coordinator.feed.ForgetfulNode;
-import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.snapshot.BlockInfo;
@@ -102,7 +101,7 @@ class FollowedStateTest {
         BuiltDelta built = new DeltaBuilder(snapshot.manifest())
                 .build(base, Overflow.EMPTY, chain.rewrite(24_000), tables::reader);
 
-        assertThat(whole(built, "fullest block").delta().entryBytes()).isLessThan(Delta.MAX_BYTES / 2);
+        assertThat(whole(built, "fullest block").delta().entryBytes()).isLessThan(32 << 20);
     }
 
     @Test

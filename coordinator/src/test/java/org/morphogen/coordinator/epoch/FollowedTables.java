@@ -66,14 +66,14 @@ final class FollowedTables {
         return SnapshotBuilder.build(plan, out, BuildListener.SILENT).snapshot();
     }
 
-    /** Builds the delta of a block without applying it. */
-    BuiltDelta build(BlockChanges block) {
-        return new DeltaBuilder(manifest).build(epoch, overflow, block, rows::reader);
+    /** Builds the delta of a block without applying it, as a coordinator with so much heap would. */
+    BuiltDelta build(BlockChanges block, long heapBytes) {
+        return new DeltaBuilder(manifest, heapBytes).build(epoch, overflow, block, rows::reader);
     }
 
     /** Applies a block, which must lead to its state root and fit into a delta. */
     BuiltDelta.Whole follow(BlockChanges block) {
-        BuiltDelta built = build(block);
+        BuiltDelta built = build(block, Long.MAX_VALUE);
         assertThat(built).as("block %d", block.block().number()).isInstanceOf(BuiltDelta.Whole.class);
         BuiltDelta.Whole whole = (BuiltDelta.Whole) built;
         rows.apply(whole.changes());

@@ -34,6 +34,9 @@ class FullestBlockTest {
     /** One short word and 47 long ones need a branch, but are one group as soon as a second word is short. */
     private static final int PREPARED_SLOTS = 48;
 
+    /** What a node takes with its usual heap. */
+    private static final long USUAL_DELTA_BYTES = 64 << 20;
+
     private static final int SHORT = 1;
     private static final int LONG = Bytes32.LENGTH;
     private static final Address LARGE = address(0);
@@ -46,55 +49,82 @@ class FullestBlockTest {
 
     /** Few writes in many rows show what a write takes when it shares its row with no other. */
     @Test
-    void writesOfAnyLengthLeaveRoomForTheFullestBlock() throws IOException {
-        int writes = 60;
+    void writesOfAnyLengthFitIntoADeltaThatEveryNodeTakes() throws IOException {
         FollowedTables tables = tables(50_000);
+        long room = USUAL_DELTA_BYTES / MOST_WRITES - BYTES_OF_DEEPER_BRANCHES;
 
-        for (Optional<Integer> length : List.of(Optional.of(LONG), Optional.of(SHORT), Optional.<Integer>empty())) {
-            BuiltDelta.Whole built =
-                    tables.follow(block(writes, i -> new SlotChange(LARGE, number(i), length.map(this::word))));
+        long sameLength = bytesPerWrite(tables, Optional.of(LONG));
+        long otherLength = bytesPerWrite(tables, Optional.of(SHORT));
+        long cleared = bytesPerWrite(tables, Optional.empty());
 
-            assertThat(built.changes().get("slot-groups")).hasSizeGreaterThan(writes * 9 / 10);
-            long bytesPerWrite = built.delta().entryBytes() / writes + BYTES_OF_DEEPER_BRANCHES;
-            assertThat(bytesPerWrite * MOST_WRITES)
-                    .as("seed %d, words of %s bytes", SEED, length)
-                    .isLessThan(Delta.MAX_BYTES);
-        }
+        assertThat(sameLength).as("seed %d", SEED).isLessThan(200);
+        assertThat(otherLength).as("seed %d", SEED).isLessThan(room);
+        assertThat(cleared).as("seed %d", SEED).isLessThan(room);
     }
 
-    /** The table of groups is larger than a delta here, so its size does not limit what the block changes. */
+    /** Gives a few slots words of this length, or clears them. Returns the bytes of the delta for each. */
+    private long bytesPerWrite(FollowedTables tables, Optional<Integer> length) {
+        int writes = 60;
+        BuiltDelta.Whole built =
+                tables.follow(block(writes, i -> new SlotChange(LARGE, number(i), length.map(this::word))));
+        assertThat(built.changes().get("slot-groups")).hasSizeGreaterThan(writes * 9 / 10);
+        return built.delta().entryBytes() / writes;
+    }
+
+    /** The table of groups is larger than that delta here, so its size does not limit what the block changes. */
     @Test
     @Tag("long")
-    void theFullestBlockIsOneDelta() throws IOException {
+    void theFullestUnpreparedBlockIsADeltaThatEveryNodeTakes() throws IOException {
         FollowedTables tables = tables(1_500_000);
-        assertThat(tables.manifest().matrixBytes()).isGreaterThan(Delta.MAX_BYTES);
+        assertThat(tables.manifest().matrixBytes()).isGreaterThan(USUAL_DELTA_BYTES);
 
         BuiltDelta.Whole built =
                 tables.follow(block(MOST_WRITES, i -> new SlotChange(LARGE, number(i), Optional.of(word(SHORT)))));
 
-        assertThat(built.delta().entryBytes()).as("seed %d", SEED).isLessThan(Delta.MAX_BYTES);
+        assertThat(built.delta().entryBytes()).as("seed %d", SEED).isLessThan(USUAL_DELTA_BYTES);
     }
 
-    /**
-     * This is the limit that the security model names: a write that joins 16 groups changes 17 rows, and a block of less than
-     * 60 million gas has enough of them to exceed a delta.
-     */
+    /** The worst write joins 16 groups or splits one, and so changes 17 rows. */
     @Test
-    @Tag("long")
-    void aBlockThatJoinsThousandsOfPreparedGroupsIsTooLarge() throws IOException {
-        for (int contract = 0; contract < 32_000; contract++) {
+    void writesThatJoinOrSplitGroupsLeaveRoomForTheFullestBlock() throws IOException {
+        int writes = 5;
+        prepare(writes);
+        FollowedTables tables = tables(50_000);
+
+        for (int length : new int[] {SHORT, LONG}) {
+            BuiltDelta.Whole built = tables.follow(writesToPrepared(writes, length));
+
+            assertThat(built.changes().get("slot-groups")).hasSizeGreaterThan(writes * 13);
+            long bytesPerWrite = built.delta().entryBytes() / writes + BYTES_OF_DEEPER_BRANCHES;
+            assertThat(bytesPerWrite * MOST_WRITES).as("seed %d", SEED).isLessThan(Delta.MAX_BYTES);
+        }
+    }
+
+    @Test
+    void aCoordinatorWithTooLittleHeapSaysSoAndBuildsTheSameDeltaWithMore() throws IOException {
+        int writes = 100;
+        prepare(writes);
+        FollowedTables tables = tables(10_000);
+        BlockChanges block = writesToPrepared(writes, SHORT);
+
+        assertThat(tables.build(block, 257L << 20)).isInstanceOfSatisfying(BuiltDelta.Impossible.class, impossible -> {
+            assertThat(impossible.why().reason()).isEqualTo(StallReason.HEAP_LACKING);
+            assertThat(impossible.why().explanation()).contains("MORPHOGEN_JAVA_OPTS=-Xmx1g");
+        });
+        BuiltDelta.Whole asAdvised = (BuiltDelta.Whole) tables.build(block, 1L << 30);
+        assertThat(asAdvised.delta().header())
+                .isEqualTo(tables.follow(block).delta().header());
+    }
+
+    /** Adds contracts, from number 1 on, whose groups are joined if their second word becomes short. */
+    private void prepare(int contracts) {
+        for (int contract = 1; contract <= contracts; contract++) {
             putContract(address(contract), PREPARED_SLOTS, 1);
         }
-        FollowedTables tables = new FollowedTables(chain, folder.resolve("first"));
+    }
 
-        BuiltDelta built =
-                tables.build(block(5000, i -> new SlotChange(address(i), number(1), Optional.of(word(SHORT)))));
-
-        assertThat(built)
-                .as("seed %d", SEED)
-                .isInstanceOfSatisfying(
-                        BuiltDelta.Impossible.class,
-                        impossible -> assertThat(impossible.why().reason()).isEqualTo(StallReason.TOO_LARGE));
+    private BlockChanges writesToPrepared(int contracts, int length) {
+        return block(contracts, i -> new SlotChange(address(1 + i), number(1), Optional.of(word(length))));
     }
 
     /** Returns tables with one contract of so many long words. */

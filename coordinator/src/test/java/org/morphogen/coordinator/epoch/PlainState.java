@@ -72,7 +72,8 @@ final class PlainState {
 
     /** Returns the root of a trie with these stored values, which must ascend by their keys. */
     static Bytes32 root(Map<Bytes32, byte[]> leaves) {
-        TrieBuilder trie = new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (_, _) -> {});
+        TrieBuilder trie =
+                new TrieBuilder(TrieKind.ofEthereum(), TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (_, _) -> {});
         leaves.forEach((key, value) -> trie.add(key.bytes(), value));
         return trie.finish().root();
     }

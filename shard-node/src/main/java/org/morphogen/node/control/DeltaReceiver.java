@@ -16,12 +16,21 @@ import org.morphogen.protocol.v1.ApplyStart;
 import org.morphogen.protocol.v1.ChunkRef;
 import org.morphogen.protocol.v1.DeltaPieceMessage;
 import org.morphogen.protocol.v1.OverflowChangeMessage;
+import org.morphogen.settings.ByteSize;
 
 /**
  * Receives one delta, which the leader sends in several messages, and passes it on once it is complete. Accepts at most
- * {@link Delta#MAX_BYTES} of entries, those of the overflow included.
+ * {@link Delta#MAX_BYTES} of entries, those of the overflow included, and no more than the heap has room for.
  */
 final class DeltaReceiver implements StreamObserver<ApplyPart> {
+    /** Every node accepts a delta of this size; ordinary blocks take a fiftieth of it. */
+    private static final long USUAL_BYTES = 64L << 20;
+    /** Heap for queries and for the deltas of the window. */
+    private static final long OTHER_HEAP_BYTES = 512L << 20;
+    /** A delta is there as messages, as pieces and twice as a record of the log, and the collector needs as much again. */
+    private static final int HEAP_PER_BYTE = 8;
+
+    private final long heapBytes;
     private final StreamObserver<ApplyResponse> caller;
     private final Consumer<ApplyStart> allowed;
     private final Function<Received, ApplyResponse> whole;
@@ -40,14 +49,17 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
     /**
      * Receives the delta of one gRPC call.
      *
+     * @param heapBytes the most heap that this process may take
      * @param allowed called with the first message; throws if the caller may not send a delta
      * @param whole called with the complete delta; returns the answer
      */
     DeltaReceiver(
             StreamObserver<ApplyResponse> caller,
+            long heapBytes,
             Consumer<ApplyStart> allowed,
             Function<Received, ApplyResponse> whole) {
         this.caller = caller;
+        this.heapBytes = heapBytes;
         this.allowed = allowed;
         this.whole = whole;
     }
@@ -95,6 +107,10 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
             refuse("start: it must come first");
         } else if (bytes > Delta.MAX_BYTES) {
             refuse("pieces: more than " + Delta.MAX_BYTES + " bytes");
+        } else if (bytes > Math.max(USUAL_BYTES, (heapBytes - OTHER_HEAP_BYTES) / HEAP_PER_BYTE)) {
+            refuse(FailureReason.CAPACITY_LACKING.because("The block changes too many rows for this node's heap of "
+                    + new ByteSize(heapBytes).display() + ". Start the node with MORPHOGEN_JAVA_OPTS=-Xmx9g, which is"
+                    + " enough for any block; the party then goes on by itself."));
         }
         return !ended;
     }

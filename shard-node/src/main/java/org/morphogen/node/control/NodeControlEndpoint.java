@@ -124,7 +124,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
 
     @Override
     public StreamObserver<ApplyPart> apply(StreamObserver<ApplyResponse> caller) {
-        return new DeltaReceiver(caller, epochs::requireLeader, epochs::apply);
+        return new DeltaReceiver(caller, Runtime.getRuntime().maxMemory(), epochs::requireLeader, epochs::apply);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.morphogen.epoch.Delta;
 
 /**
  * One file of the delta log: eight bytes that identify the format, then records, each
@@ -21,11 +22,14 @@ import java.util.zip.CRC32C;
  */
 final class DeltaLogFile implements AutoCloseable {
     /** Maximum size of a record's body: a delta of the largest size, its header and the message format's own bytes. */
-    static final int MAX_BODY_BYTES = 72 << 20;
+    static final int MAX_BODY_BYTES = Delta.MAX_BYTES + (8 << 20);
 
     private static final long MAGIC = 0x6d_6f_72_70_68_6c_67_32L; // "morphlg2"
     private static final int MAGIC_BYTES = Long.BYTES;
     private static final int FRAME_BYTES = 2 * Integer.BYTES;
+
+    /** Java passes what is read or written at once through a buffer outside the heap, and such memory is scarce. */
+    private static final int MAX_CALL_BYTES = 4 << 20;
 
     /** The Protobuf wire type of fields with a length. */
     private static final int LENGTH_DELIMITED = 2;
@@ -206,19 +210,26 @@ final class DeltaLogFile implements AutoCloseable {
     private void writeFully(ByteBuffer bytes, long at) throws IOException {
         long to = at;
         while (bytes.hasRemaining()) {
-            to += channel.write(bytes, to);
+            int count = channel.write(nextPart(bytes), to);
+            bytes.position(bytes.position() + count);
+            to += count;
         }
     }
 
     private void readFully(ByteBuffer into, long at) throws IOException {
         long from = at;
         while (into.hasRemaining()) {
-            int count = channel.read(into, from);
+            int count = channel.read(nextPart(into), from);
             if (count < 0) {
                 throw new IOException("it became shorter while it was read");
             }
+            into.position(into.position() + count);
             from += count;
         }
+    }
+
+    private static ByteBuffer nextPart(ByteBuffer bytes) {
+        return bytes.slice(bytes.position(), Math.min(bytes.remaining(), MAX_CALL_BYTES));
     }
 
     @Override

@@ -22,6 +22,7 @@ public final class DeltaCalls {
             StreamObserver<ApplyResponse> caller, Manifest manifest, Function<Delta, Epoch> apply) {
         DeltaReceiver receiver = new DeltaReceiver(
                 caller,
+                Runtime.getRuntime().maxMemory(),
                 _ -> {},
                 received -> ApplyResponse.newBuilder()
                         .setHead(DeltaCodec.write(apply.apply(whole(received, manifest))))

@@ -8,6 +8,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.epoch.Delta;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.ApplyPart;
@@ -24,17 +26,7 @@ class DeltaReceiverTest {
 
     private final Caller caller = new Caller();
     private final List<DeltaReceiver.Received> whole = new ArrayList<>();
-    private final DeltaReceiver receiver = new DeltaReceiver(
-            caller,
-            start -> {
-                if (start.getTerm() == STALE) {
-                    throw FailureReason.STALE_TERM.because("An older leader.");
-                }
-            },
-            received -> {
-                whole.add(received);
-                return ApplyResponse.getDefaultInstance();
-            });
+    private DeltaReceiver receiver = receiver(1L << 30);
 
     @Test
     void putsPiecesTogether() {
@@ -89,14 +81,26 @@ class DeltaReceiverTest {
 
     @Test
     void moreBytesThanADeltaHasAreRefused() {
-        receiver.onNext(start(4, 1));
-        ByteString part = ByteString.copyFrom(new byte[1 << 20]);
-        for (int bytes = 0; bytes <= Delta.MAX_BYTES; bytes += part.size()) {
-            receiver.onNext(ApplyPart.newBuilder()
-                    .setPiece(DeltaPieceMessage.newBuilder().setEntries(part))
-                    .build());
-        }
-        assertRefused("bytes");
+        receiver = receiver(64L << 30);
+        send((Delta.MAX_BYTES >> 20) + 1);
+        assertRefused("more than " + Delta.MAX_BYTES + " bytes");
+    }
+
+    @Test
+    void moreBytesThanTheHeapHasRoomForAreRefused() {
+        send(65);
+        assertRefused("MORPHOGEN_JAVA_OPTS=-Xmx9g");
+    }
+
+    /** Java keeps a thirtieth of what -Xmx says for itself. */
+    @ParameterizedTest
+    @CsvSource({"990, 64", "8900, 1024"})
+    void theUsualHeapTakesUsualDeltasAndTheAdvisedOneAll(long heapMebibytes, int deltaMebibytes) {
+        receiver = receiver(heapMebibytes << 20);
+        send(deltaMebibytes);
+        receiver.onCompleted();
+        assertThat(caller.failures).isEmpty();
+        assertThat(whole).hasSize(1);
     }
 
     @Test
@@ -115,6 +119,32 @@ class DeltaReceiverTest {
         receiver.onCompleted();
         assertThat(whole).isEmpty();
         assertThat(caller.responses).isZero();
+    }
+
+    private DeltaReceiver receiver(long heapBytes) {
+        return new DeltaReceiver(
+                caller,
+                heapBytes,
+                start -> {
+                    if (start.getTerm() == STALE) {
+                        throw FailureReason.STALE_TERM.because("An older leader.");
+                    }
+                },
+                received -> {
+                    whole.add(received);
+                    return ApplyResponse.getDefaultInstance();
+                });
+    }
+
+    /** Sends a delta of this size. All parts share one array, so the test itself needs no such heap. */
+    private void send(int mebibytes) {
+        receiver.onNext(start(4, 1));
+        ByteString part = ByteString.copyFrom(new byte[1 << 20]);
+        for (int sent = 0; sent < mebibytes; sent++) {
+            receiver.onNext(ApplyPart.newBuilder()
+                    .setPiece(DeltaPieceMessage.newBuilder().setEntries(part))
+                    .build());
+        }
     }
 
     /** Expects exactly one failure, whatever parts follow. */
