@@ -17,9 +17,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.bench.measure.Rounds;
 import org.morphogen.client.ClientSettings;
@@ -51,7 +53,7 @@ import org.morphogen.transport.TlsSettings;
  */
 public final class FollowChainBench implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
-    private static final long HEAD_SECONDS = 60;
+    private static final long HEAD_SECONDS = 300;
     private static final int MOST_PAUSE_MILLIS = 1000;
     private static final String SNAPSHOT = "made";
     /** More than the tables take for an account or a slot. */
@@ -75,13 +77,15 @@ public final class FollowChainBench implements AutoCloseable {
      * @param folder must be new
      * @param accounts number of accounts
      * @param slots number of storage slots, distributed among contracts as on mainnet
+     * @param prepared number of further contracts for {@link #preparedBlocks}
      * @param nodes number of shard nodes of each party
      * @param questions whether to start both parties, so that a client can ask them
      */
-    public FollowChainBench(Path folder, int accounts, int slots, int nodes, boolean questions)
+    public FollowChainBench(Path folder, int accounts, int slots, int prepared, int nodes, boolean questions)
             throws IOException, InterruptedException {
-        GeneratedState state = GeneratedState.of(accounts, slots);
-        long leaves = accounts + (long) slots;
+        GeneratedState state = GeneratedState.of(accounts, slots, prepared);
+        long leaves = accounts
+                + IntStream.range(0, state.contracts()).mapToLong(state::slots).sum();
         ByteSize memory = new ByteSize((256L << 20) + BYTES_PER_LEAF * leaves / nodes);
         cluster = new LocalCluster(new ClusterPlan(ClusterPlan.ownLauncher(), folder, nodes, 1, memory));
         parties = questions ? List.of(cluster.party(0), cluster.party(1)) : List.of(cluster.party(0));
@@ -246,6 +250,23 @@ public final class FollowChainBench implements AutoCloseable {
             footprint.blockTaken();
         }
         return new Rounds(fetchNanos, headNanos);
+    }
+
+    /** Adds a block that joins the groups of all prepared contracts, and one that splits them. Returns what they took. */
+    public String preparedBlocks() throws IOException, InterruptedException {
+        StringJoiner text = new StringJoiner("; ");
+        for (boolean split : new boolean[] {false, true}) {
+            GeneratedChain.Block block = chain.nextOfPrepared(split);
+            long begin = System.nanoTime();
+            awaitHead(ethereum.publish(block));
+            text.add(String.format(
+                    Locale.ROOT,
+                    "%s the prepared groups: %.1f s, %.0f MB",
+                    split ? "splitting" : "joining",
+                    (System.nanoTime() - begin) / 1e9,
+                    footprint.blockTaken() / 1e6));
+        }
+        return text.toString();
     }
 
     private void fetch() throws IOException, InterruptedException {

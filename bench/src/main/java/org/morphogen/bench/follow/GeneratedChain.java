@@ -1,5 +1,7 @@
 package org.morphogen.bench.follow;
 
+import static java.util.function.Predicate.not;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -78,7 +80,7 @@ final class GeneratedChain implements AutoCloseable {
         this.head = snapshot.manifest().block();
         this.newAccount = state.accounts();
         int[] busy = IntStream.range(0, state.contracts())
-                .filter(contract -> state.slots(contract) >= MANY_SLOTS)
+                .filter(contract -> state.slots(contract) >= MANY_SLOTS && !state.isPrepared(contract))
                 .toArray();
         this.busyContracts =
                 busy.length > 0 ? busy : IntStream.range(0, state.contracts()).toArray();
@@ -137,6 +139,23 @@ final class GeneratedChain implements AutoCloseable {
         Changes changes = new Changes();
         changes.changeAccounts(changedAccounts);
         changes.changeSlots(changedSlots);
+        return next(changes);
+    }
+
+    /**
+     * Makes a block that changes as many rows as its writes can: without its last slot, the 16 groups of each prepared
+     * contract are joined, and that slot splits them again.
+     */
+    Block nextOfPrepared(boolean split) {
+        Changes changes = new Changes();
+        IntStream.range(0, state.contracts()).filter(state::isPrepared).forEach(contract -> {
+            Slot last = new Slot(contract, state.slots(contract) - 1);
+            changes.write(contract, Map.of(last, split ? GeneratedState.word(last.number()) : Bytes32.ZERO));
+        });
+        return next(changes);
+    }
+
+    private Block next(Changes changes) {
         BlockInfo unknown = new BlockInfo(head.number() + 1, hash(head.number() + 1), Bytes32.ZERO);
         ChangedState now = new StateEditor(
                         tries.accounts().shape(), tries.slots().shape(), this::read)
@@ -233,28 +252,35 @@ final class GeneratedChain implements AutoCloseable {
         void changeSlots(int count) {
             for (int from = 0; from < count; from += CHANGES_PER_TRANSACTION) {
                 int contract = anyContract();
-                Address address = GeneratedState.address(contract);
-                AccountValue value = state.account(contract);
-                ObjectNode diff = transaction();
-                ObjectNode pre = diff.withObject("/pre").putObject(address.toString());
-                put(pre, value);
-                pre.put(
-                        "code",
-                        "0x" + HexFormat.of().formatHex(GeneratedState.code().bytes()));
-                ObjectNode post =
-                        diff.withObject("/post").putObject(address.toString()).putObject("storage");
-                after.put(address, new AccountChange(address, Optional.of(value)));
+                Map<Slot, Bytes32> written = new HashMap<>();
                 for (int i = from; i < Math.min(count, from + CHANGES_PER_TRANSACTION); i++) {
-                    Slot some = anySlot(contract);
-                    Bytes32 slot = GeneratedState.slot(some.number());
-                    Bytes32 word = GeneratedState.slot(1 + random.nextInt(Integer.MAX_VALUE - 1));
-                    post.put(slot.toString(), word.toString());
-                    words.put(some, word);
-                    wordsAfter
-                            .computeIfAbsent(address, _ -> new TreeMap<>(Comparator.comparing(Bytes32::hex)))
-                            .put(slot, word);
+                    written.put(anySlot(contract), GeneratedState.slot(1 + random.nextInt(Integer.MAX_VALUE - 1)));
                 }
+                write(contract, written);
             }
+        }
+
+        /** Adds a transaction that writes slots of one contract. */
+        void write(int contract, Map<Slot, Bytes32> written) {
+            Address address = GeneratedState.address(contract);
+            AccountValue value = state.account(contract);
+            ObjectNode diff = transaction();
+            ObjectNode pre = diff.withObject("/pre").putObject(address.toString());
+            put(pre, value);
+            pre.put(
+                    "code",
+                    "0x" + HexFormat.of().formatHex(GeneratedState.code().bytes()));
+            ObjectNode post =
+                    diff.withObject("/post").putObject(address.toString()).putObject("storage");
+            after.put(address, new AccountChange(address, Optional.of(value)));
+            written.forEach((some, word) -> {
+                Bytes32 slot = GeneratedState.slot(some.number());
+                post.put(slot.toString(), word.toString());
+                words.put(some, word);
+                wordsAfter
+                        .computeIfAbsent(address, _ -> new TreeMap<>(Comparator.comparing(Bytes32::hex)))
+                        .put(slot, word);
+            });
         }
 
         private ObjectNode transaction() {
@@ -273,8 +299,8 @@ final class GeneratedChain implements AutoCloseable {
 
         BlockChanges block(BlockInfo info) {
             List<SlotChange> slots = new ArrayList<>();
-            wordsAfter.forEach((address, changes) ->
-                    changes.forEach((slot, word) -> slots.add(new SlotChange(address, slot, Optional.of(word)))));
+            wordsAfter.forEach((address, changes) -> changes.forEach((slot, word) ->
+                    slots.add(new SlotChange(address, slot, Optional.of(word).filter(not(Bytes32.ZERO::equals))))));
             return new BlockChanges(info, head.hash(), List.copyOf(after.values()), slots, List.of());
         }
     }

@@ -30,8 +30,9 @@ import org.morphogen.trie.TrieKind;
  *
  * @param accounts number of accounts, contracts included
  * @param counts how many slots each contract has, numbered from 0
+ * @param prepared number of further contracts, the last ones, whose storage has one slot too many for a single group
  */
-record GeneratedState(int accounts, SlotCounts counts) {
+record GeneratedState(int accounts, SlotCounts counts, int prepared) {
     private static final int CODE_BYTES = 4000;
     /**
      * What contracts do: they return the balance of the holder that is the first argument, from the mapping at slot 0, and the
@@ -43,20 +44,35 @@ record GeneratedState(int accounts, SlotCounts counts) {
     private static final ContractCode CODE =
             ContractCode.of(Arrays.copyOf(HexFormat.of().parseHex(BALANCE_AND_BLOCK), CODE_BYTES));
     private static final byte[] NOTHING = new byte[0];
+    private static final int SLOTS_OF_A_FULL_GROUP = slotsOfAFullGroup();
 
-    /** Returns a state with so many accounts, and some {@code slots} slots. */
-    static GeneratedState of(int accounts, int slots) {
-        return new GeneratedState(accounts, SlotCounts.of(Math.max(1, slots)));
+    /** Returns a state with so many accounts, and some {@code slots} slots beside those of the prepared contracts. */
+    static GeneratedState of(int accounts, int slots, int prepared) {
+        return new GeneratedState(accounts, SlotCounts.of(Math.max(1, slots)), prepared);
+    }
+
+    private static int slotsOfAFullGroup() {
+        int slots = 0;
+        int weight = Bytes32.LENGTH + value(0).length;
+        while (weight <= TrieBuilder.DEFAULT_LIMIT) {
+            slots++;
+            weight += Bytes32.LENGTH + value(slots).length;
+        }
+        return slots;
     }
 
     /** Returns the number of contracts with storage. */
     int contracts() {
-        return (int) Math.min(accounts, counts.contracts());
+        return (int) Math.min(accounts, counts.contracts() + prepared);
     }
 
     /** Returns how many slots a contract has, numbered from 0. */
     int slots(int contract) {
-        return (int) counts.slots(contract);
+        return isPrepared(contract) ? SLOTS_OF_A_FULL_GROUP + 1 : (int) counts.slots(contract);
+    }
+
+    boolean isPrepared(int contract) {
+        return contract >= counts.contracts();
     }
 
     /** Returns the address of the account with this number, whether the state has the account or not. */

@@ -26,14 +26,15 @@ final class PartyFootprint {
         this.nodes = nodes;
     }
 
-    /** Notes by how much the nodes' logs of deltas have grown, after a block has become the head. */
-    void blockTaken() throws IOException {
+    /** Notes and returns by how many bytes the nodes' logs of deltas have grown, after a block has become the head. */
+    long blockTaken() throws IOException {
         long before = logBytes;
         logBytes = 0;
         for (int node = 0; node < nodes; node++) {
             logBytes += logBytes(party.nodeData(node));
         }
         deltaBytes.add((double) (logBytes - before));
+        return logBytes - before;
     }
 
     private static long logBytes(Path folder) throws IOException {

@@ -44,7 +44,7 @@ final class BrowserCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Path folder = Files.createTempDirectory("morphogen-bench-");
         List<PageQuestions.Visit> visits = new ArrayList<>();
-        try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, 1, true)) {
+        try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, 0, 1, true)) {
             PageQuestions questions = bench.pageQuestions();
             for (int round = -WARM_UPS; round < report.rounds(); round++) {
                 PageQuestions.Visit visit = questions.visit();

@@ -60,6 +60,15 @@ final class FollowChainCommand implements Callable<Integer> {
             description = "At the end, have the party build its next generation from its own tables, and serve it.")
     private boolean renew;
 
+    @Option(
+            names = "--prepared",
+            paramLabel = "CONTRACTS",
+            description = {
+                "Then add the worst blocks: in each of so many contracts one write joins 16 groups, and one splits them.",
+                "12000 writes take 60 million gas. The processes need MORPHOGEN_JAVA_OPTS=-Xmx6g for them."
+            })
+    private int prepared;
+
     @Mixin
     private ReportOptions report = new ReportOptions();
 
@@ -67,8 +76,8 @@ final class FollowChainCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Path folder = Files.createTempDirectory("morphogen-bench-");
         List<Result> results = new ArrayList<>();
-        String size;
-        try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, nodes, questions > 0)) {
+        List<String> text = new ArrayList<>();
+        try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, prepared, nodes, questions > 0)) {
             Rounds rounds = bench.blocksToHead(changed / 3, changed - changed / 3, WARM_UPS, report.rounds());
             double fetch = rounds.baselineMillis().median();
             results.add(Result.ratio(
@@ -83,6 +92,10 @@ final class FollowChainCommand implements Callable<Integer> {
                             rounds.subjectMillis().most(),
                             fetch,
                             GOAL_MILLIS)));
+            text.add(bench.size());
+            if (prepared > 0) {
+                text.add(bench.preparedBlocks());
+            }
             if (questions > 0) {
                 bench.questions(changed / 3, changed - changed / 3, questions)
                         .forEach((kind, millis) -> results.add(Result.ratio(
@@ -96,14 +109,14 @@ final class FollowChainCommand implements Callable<Integer> {
                                         "%.0f ms, all right",
                                         Spread.of(millis).median()))));
             }
-            size = bench.size() + System.lineSeparator() + bench.footprint();
             if (renew) {
-                size += System.lineSeparator() + bench.renewal(changed / 3, changed - changed / 3);
+                text.add(bench.renewal(changed / 3, changed - changed / 3));
             }
+            text.add(bench.footprint());
         } finally {
             TemporaryFolders.delete(folder);
         }
-        System.out.println(size);
+        text.forEach(System.out::println);
         report.show("fetching the same block's answers from the Ethereum node", results);
         return 0;
     }

@@ -49,7 +49,7 @@ final class WalletCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory("morphogen-bench-");
         List<Long> scans = new ArrayList<>();
         List<TokenBalances.Times> times = new ArrayList<>();
-        try (FollowChainBench bench = new FollowChainBench(folder.resolve("cluster"), accounts, slots, 1, true);
+        try (FollowChainBench bench = new FollowChainBench(folder.resolve("cluster"), accounts, slots, 0, 1, true);
                 TokenBalances balances = bench.tokenBalances(folder.resolve("gateway"))) {
             measure(bench.scannedBytes(), balances, scans, times);
         } finally {
