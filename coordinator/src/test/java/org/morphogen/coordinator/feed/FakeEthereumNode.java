@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A node that serves an artificial chain over JSON-RPC, and can simulate faults. */
@@ -41,6 +43,7 @@ public final class FakeEthereumNode implements AutoCloseable {
     private volatile LongPredicate untraceable = number -> false;
     private final Map<String, String> storage = new ConcurrentHashMap<>();
     private final Map<String, Account> accounts = new ConcurrentHashMap<>();
+    private final Map<String, String> database = new ConcurrentHashMap<>();
     private final AtomicInteger requests = new AtomicInteger();
     private volatile long oldestState;
     private volatile int tracesInABatch = Integer.MAX_VALUE;
@@ -79,7 +82,7 @@ public final class FakeEthereumNode implements AutoCloseable {
         faults.addAll(List.of(next));
     }
 
-    void doesNotKnow(String... methods) {
+    public void doesNotKnow(String... methods) {
         unknownMethods.addAll(List.of(methods));
     }
 
@@ -108,15 +111,20 @@ public final class FakeEthereumNode implements AutoCloseable {
         accounts.put(block.hash() + address, new Account(balance, nonce, code));
     }
 
+    /** Puts code into the node's database, where geth has it under the letter c and the hash. */
+    public void hasCode(Bytes32 hash, byte[] code) {
+        database.put("0x63" + hash.hex(), "0x" + HexFormat.of().formatHex(code));
+    }
+
     /** Refuses storage and accounts at earlier blocks, like a node that keeps only the newest states. */
     void keepsStateFrom(long number) {
         oldestState = number;
     }
 
-    /** Runs an action once, before a request with that method is answered. */
-    void justBefore(String method, Runnable action) {
+    /** Runs an action once, before a request with that text, such as a method's name, is answered. */
+    public void justBefore(String text, Runnable action) {
         beforeAnswer = body -> {
-            if (body.contains(method)) {
+            if (body.contains(text)) {
                 beforeAnswer = later -> {};
                 action.run();
             }
@@ -133,7 +141,7 @@ public final class FakeEthereumNode implements AutoCloseable {
         return requests.get();
     }
 
-    long callsOf(String method) {
+    public long callsOf(String method) {
         return calls.stream().filter(method::equals).count();
     }
 
@@ -214,9 +222,16 @@ public final class FakeEthereumNode implements AutoCloseable {
                         at(params.get(1).get("blockHash").asText())
                                 .map(block -> account(block.info(), param, method))
                                 .orElse("\"error\":{\"code\":-32001,\"message\":\"Resource not found\"}");
+                    case "debug_dbGet" -> stored(param);
                     default -> throw new AssertionError(method);
                 };
         return "{\"jsonrpc\":\"2.0\"," + answer + ",\"id\":" + call.get("id") + "}";
+    }
+
+    private String stored(String key) {
+        return database.containsKey(key)
+                ? "\"result\":\"" + database.get(key) + "\""
+                : "\"error\":{\"code\":-32000,\"message\":\"pebble: not found\"}";
     }
 
     private String traced(Chains.Block block) {
