@@ -12,6 +12,7 @@ import org.morphogen.coordinator.feed.BlockRecorder;
 import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.JsonRpcFeed;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.BlockInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,16 +62,15 @@ public final class RecordCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    /** What was last said of a failure since the newest recorded block. */
+    private String lastWarning = "";
+
     public RecordCommand() {}
 
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
-        try (JsonRpcFeed feed = new JsonRpcFeed(node, FeedLimits.DEFAULT)) {
-            BlockRecorder recorder = new BlockRecorder(feed, PATIENCE, block -> {
-                out.println("block " + block.number() + " " + block.hash());
-                out.flush();
-            });
+        try (JsonRpcFeed feed = new JsonRpcFeed(node, FeedLimits.DEFAULT, this::warn)) {
+            BlockRecorder recorder = new BlockRecorder(feed, PATIENCE, this::print);
             if (!Files.exists(file)) {
                 recorder.record(base(feed), until, file);
             } else if (after == null) {
@@ -81,6 +81,24 @@ public final class RecordCommand implements Callable<Integer> {
                                 + " exists, and the recording goes on after its last block. Leave --after out, or name a new file.");
             }
             return ExitCode.OK;
+        }
+    }
+
+    private void print(BlockInfo block) {
+        lastWarning = "";
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("block " + block.number() + " " + block.hash());
+        out.flush();
+    }
+
+    /** Tells at once why no blocks come, because the node soon forgets those that are missed. */
+    private void warn(MorphogenException failure) {
+        String warning = "warning: " + failure.getMessage() + " Trying again.";
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(warning);
+            err.flush();
         }
     }
 

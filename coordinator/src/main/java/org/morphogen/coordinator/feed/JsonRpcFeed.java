@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.MorphogenException;
@@ -26,6 +27,7 @@ import org.morphogen.snapshot.BlockInfo;
 public final class JsonRpcFeed implements NodeFeed {
     private final FeedLimits limits;
     private final EthereumBlockReader chain;
+    private final Consumer<MorphogenException> retried;
     private final Deque<BlockChanges> ahead = new ArrayDeque<>();
     /** Which changes the blocks that were fetched ahead contain. */
     private ChangeScope aheadScope = ChangeScope.ACCOUNTS;
@@ -43,7 +45,17 @@ public final class JsonRpcFeed implements NodeFeed {
      * @throws MorphogenException SETTINGS_INVALID for any other URL
      */
     public JsonRpcFeed(URI node, FeedLimits limits) {
+        this(node, limits, _ -> {});
+    }
+
+    /**
+     * Creates a feed for a caller that waits long for each block, and so would not learn of failures.
+     *
+     * @param retried receives each failure after which {@link #next} asks the node again
+     */
+    public JsonRpcFeed(URI node, FeedLimits limits, Consumer<MorphogenException> retried) {
         this.limits = limits;
+        this.retried = retried;
         this.chain = new EthereumBlockReader(new EthereumNodeConnection(EthereumNodeUrl.of(node), limits));
         this.batchBlocks = limits.aheadBlocks();
     }
@@ -61,7 +73,7 @@ public final class JsonRpcFeed implements NodeFeed {
         }
         RetryBudget budget = new RetryBudget(wait);
         while (true) {
-            Optional<FeedStep> step = budget.retry(() -> nextStep(applied, scope));
+            Optional<FeedStep> step = budget.retry(() -> nextStep(applied, scope), retried);
             if (step.isPresent()) {
                 return step.get();
             }

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.feed;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
@@ -40,6 +41,11 @@ final class RetryBudget {
      * budget is used up.
      */
     <T> T retry(Attempt<T> attempt) throws InterruptedException {
+        return retry(attempt, _ -> {});
+    }
+
+    /** Repeats an action like {@link #retry(Attempt)}, and passes on each failure that it does not throw. */
+    <T> T retry(Attempt<T> attempt, Consumer<MorphogenException> retried) throws InterruptedException {
         Duration backoff = FIRST_BACKOFF;
         while (true) {
             try {
@@ -48,6 +54,7 @@ final class RetryBudget {
                 if (e.reason() != FailureReason.UNAVAILABLE || !pause(backoff)) {
                     throw e;
                 }
+                retried.accept(e);
                 Duration twice = backoff.multipliedBy(2);
                 backoff = twice.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : twice;
             }

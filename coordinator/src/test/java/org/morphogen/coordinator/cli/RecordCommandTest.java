@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,18 @@ class RecordCommandTest {
 
         assertPrinted(record("--until", 18), other);
         assertReplays(Chains.joined(CHAIN.subList(10, 14), other));
+    }
+
+    @Test
+    void saysOnceWhyItWaitsForTheNode() throws InterruptedException {
+        AtomicInteger refusals = new AtomicInteger(4);
+        node.refuseTraces(number -> number == 11 && refusals.getAndDecrement() > 0);
+
+        Outcome recorded = record("--after", 10, "--until", 12);
+
+        assertThat(recorded.err()).startsWith("warning: ").containsOnlyOnce("historical state is not available");
+        assertPrinted(recorded, CHAIN.subList(10, 12));
+        assertReplays(CHAIN.subList(10, 12));
     }
 
     @Test
