@@ -40,7 +40,9 @@ class InvalidStateTest {
     @Test
     void cutExportsNameThePlace() {
         byte[] export = STATE.export();
-        fails(Arrays.copyOf(export, export.length / 2)).hasMessageMatching("(?s).*cut off.*entry \\d+, byte \\d+.*");
+        fails(Arrays.copyOf(export, export.length / 2))
+                .hasMessageMatching("(?s).*cut off.*entry \\d+, byte \\d+.*")
+                .hasMessageContaining("Export the state again");
     }
 
     @Test

@@ -79,6 +79,27 @@ class StoppedReadingTest {
         assertThat(passedOver.getLast()).isGreaterThan(18_000);
     }
 
+    /** A new export would be read from its start, so the advice for a damaged file would lose what was read. */
+    @Test
+    void pipeThatBreaksAsksForTheSameBytes() throws IOException {
+        MadeState state = MadeState.random(6, 200, 400);
+        byte[] export = state.export();
+        byte[] packed = Plans.packed(export);
+        for (byte[] cut :
+                List.of(Arrays.copyOf(export, export.length - 10), Arrays.copyOf(packed, packed.length / 2))) {
+            assertThatThrownBy(() -> build(pipe(cut), Integer.MAX_VALUE))
+                    .hasMessageContaining("send the same bytes again")
+                    .hasMessageNotContainingAny("Export the state again", "opy the file");
+        }
+        // A pipe that breaks between two entries looks like a state that lacks slots.
+        List<MadeState.Entry> slots = state.slotEntries();
+        for (int count : new int[] {0, slots.size() - 1}) {
+            byte[] cut = MadeState.export(state.accountEntries(), slots.subList(0, count));
+            assertThatThrownBy(() -> build(pipe(cut), Integer.MAX_VALUE))
+                    .hasMessageContaining("If a pipe broke, send the same bytes again");
+        }
+    }
+
     @Test
     void anotherExportThroughThePipeIsReadFromItsStart() {
         byte[] later = MadeState.random(6, 200, 400).export();

@@ -204,8 +204,8 @@ final class GethExport implements StateSource {
     private void need(int bytes) throws IOException {
         while (limit - next < bytes) {
             if (!fill()) {
-                throw invalid(
-                        "ends within an entry, so it was cut off. Export the state again, or copy the file again");
+                throw cutOff(
+                        "ends within an entry, so it was cut off", "Export the state again, or copy the file again");
             }
         }
     }
@@ -230,9 +230,18 @@ final class GethExport implements StateSource {
             int read = in.stream().read(buffer, limit, buffer.length - limit);
             limit += Math.max(0, read);
             return read > 0;
-        } catch (ZipException | EOFException e) {
+        } catch (EOFException e) {
+            throw cutOff("cannot be unpacked: " + e.getMessage(), "Copy the file again");
+        } catch (ZipException e) {
             throw invalid("cannot be unpacked: " + e.getMessage() + ". Copy the file again");
         }
+    }
+
+    /** Does not advise a new export after a broken pipe, because that would be read from its start. */
+    private MorphogenException cutOff(String what, String adviceForFile) {
+        String adviceForPipe =
+                "Give the same command and send the same bytes again; a build from standard input goes on where it was";
+        return invalid(what + ". " + (in.isPipe() ? adviceForPipe : adviceForFile));
     }
 
     private MorphogenException invalid(String what) {
