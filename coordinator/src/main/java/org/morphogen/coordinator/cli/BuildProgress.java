@@ -99,7 +99,8 @@ final class BuildProgress implements BuildListener, AutoCloseable {
     @Override
     public synchronized void placementFailed(String table, int attempt) {
         close();
-        print("The keys of " + table + " did not fit with seeds " + attempt + "; trying the next ones.");
+        print("Placing the keys of " + table + " again with other hash seeds (attempt " + (attempt + 1)
+                + "). That is normal: not all seeds give every key a row.");
     }
 
     @Override

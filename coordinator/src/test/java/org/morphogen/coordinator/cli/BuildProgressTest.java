@@ -33,6 +33,17 @@ class BuildProgressTest {
                 .containsExactly("writing slot-groups: 25%, 30 min left", "reading code: 7 so far");
     }
 
+    @Test
+    void otherSeedsAreNoReasonToWorry() {
+        try (BuildProgress progress = new BuildProgress(new PrintWriter(text), false, () -> 0)) {
+            progress.placementFailed("code", 1);
+        }
+
+        assertThat(text.toString().lines())
+                .containsExactly("Placing the keys of code again with other hash seeds (attempt 2)."
+                        + " That is normal: not all seeds give every key a row.");
+    }
+
     /** Slots begin within the export, and so does a build that goes on. */
     @Test
     void timeLeftDoesNotCountWhatWasDoneBeforeTheStage() {
