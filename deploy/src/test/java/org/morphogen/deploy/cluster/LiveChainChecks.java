@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -25,8 +25,6 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.Found;
 import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.Unreadable;
-import org.morphogen.client.proof.ProvenAccount;
-import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.deploy.cluster.LiveTraffic.Mined;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.genesis.Genesis;
@@ -37,6 +35,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Makes blocks on a live node and checks that clients of the two parties read what the node reports. */
 final class LiveChainChecks implements AutoCloseable {
@@ -55,6 +54,7 @@ final class LiveChainChecks implements AutoCloseable {
     private final Anvil anvil;
     private final Random random;
     private final LiveTraffic traffic;
+    private final LiveProofs proofs;
     private final MorphogenClient client;
     private final List<HeadTimes> heads;
     private final Latencies usual = new Latencies();
@@ -70,12 +70,14 @@ final class LiveChainChecks implements AutoCloseable {
     private int transactions;
     private int blocks;
     private int lookups;
+    private int embeddedLeaves;
 
     LiveChainChecks(RunningCluster cluster, Anvil anvil, Random random) throws IOException {
         this.cluster = cluster;
         this.anvil = anvil;
         this.random = random;
         this.traffic = new LiveTraffic(anvil, random, Genesis.balances());
+        this.proofs = new LiveProofs(random);
         this.client = cluster.connect();
         this.heads = List.of(
                 new HeadTimes(cluster.party(0).coordinator()),
@@ -99,14 +101,14 @@ final class LiveChainChecks implements AutoCloseable {
     }
 
     /**
-     * Creates a contract and gives it so many slots. The hashes of some share their first eight nibbles, so that branches are
-     * deeper than rows hold them.
+     * Creates a contract and gives it so many slots. The hashes of some share their first eight nibbles, and half of those
+     * get small values. Such a leaf takes less than 32 bytes, so it is embedded in its parent.
      */
     void growStorage(int slots) {
-        String writer = traffic.mineWriter();
-        chain.add(new Known(anvil.head(), Set.of()));
+        follow(traffic.mineWriter(), usual);
+        String writer = traffic.contracts().getLast();
         List<Bytes32> alike = alike(LOOKED_THROUGH);
-        assertThat(alike).hasSizeGreaterThan(2);
+        List<Bytes32> small = halfOf(alike);
         List<Bytes32> all = new ArrayList<>(alike);
         IntStream.range(LOOKED_THROUGH, LOOKED_THROUGH + slots - all.size())
                 .mapToObj(LiveTraffic::slot)
@@ -114,17 +116,30 @@ final class LiveChainChecks implements AutoCloseable {
         Collections.shuffle(all, random);
         for (int i = 0; i < all.size(); i += LiveTraffic.mostSlots()) {
             List<Bytes32> set = all.subList(i, Math.min(all.size(), i + LiveTraffic.mostSlots()));
-            follow(traffic.mineSlots(writer, set), large);
+            follow(traffic.mineSlots(writer, set, small), large);
             List<Bytes32> asked = new ArrayList<>(alike);
             asked.addAll(set.subList(0, OTHERS));
             asked.add(LiveTraffic.slot(LOOKED_THROUGH + slots));
-            Known now = chain.getLast();
-            compareSlots(
-                    client.atBlock(now.block().hash()),
-                    new NodeAccounts(anvil, now.block().number()),
-                    writer,
-                    asked);
+            proofs.compareSlots(client.atBlock(head().hash()), nodeAtHead(), writer, asked);
         }
+        embeddedLeaves = nodeAtHead().embeddedLeaves(writer, alike);
+        assertThat(embeddedLeaves).as("embedded leaves").isPositive().isEqualTo(small.size());
+    }
+
+    /** Returns both slots of the first pair, one of the second, none of the third, and so on. */
+    private static List<Bytes32> halfOf(List<Bytes32> pairs) {
+        return IntStream.range(0, pairs.size())
+                .filter(i -> i % 6 < 3)
+                .mapToObj(pairs::get)
+                .toList();
+    }
+
+    private BlockInfo head() {
+        return chain.getLast().block();
+    }
+
+    private NodeAccounts nodeAtHead() {
+        return new NodeAccounts(anvil, head().number());
     }
 
     /** Returns the slots below a number whose hashes begin with the same eight nibbles as another one's. */
@@ -194,7 +209,7 @@ final class LiveChainChecks implements AutoCloseable {
 
     /** Removes the blocks after {@code head}, which the node has undone. */
     void forgetTo(BlockInfo head) {
-        while (!chain.getLast().block().equals(head)) {
+        while (!head().equals(head)) {
             undone.add(chain.removeLast().block());
         }
     }
@@ -213,7 +228,7 @@ final class LiveChainChecks implements AutoCloseable {
 
     /** Checks that both parties have the same digests at the head and at earlier blocks. */
     void bothPartiesHoldTheSame() throws IOException {
-        long head = chain.getLast().block().number();
+        long head = head().number();
         for (long block : new long[] {head, (head + oldest) / 2, oldest}) {
             String[] options = {"--block=" + block};
             assertThat(cluster.digests(0, options).get("allChunks"))
@@ -221,6 +236,19 @@ final class LiveChainChecks implements AutoCloseable {
             System.out.println("block " + block + ", all chunks of both parties: "
                     + cluster.digests(0, options).get("allChunks").asText());
         }
+    }
+
+    /** Checks that the pieces which a party has changed block by block are those of a new build in this folder. */
+    void piecesAreAsBuiltAnew(Path work) throws IOException {
+        cluster.admin(0, "save", "followed");
+        SnapshotDirectory saved =
+                SnapshotDirectory.open(cluster.party(0).snapshots().resolve("followed"));
+        System.out.println(new SavedPieces(saved).requireAsBuiltAnew(head(), work));
+    }
+
+    /** Checks that the run has compared proofs of present and absent accounts and slots. */
+    void allKindsOfProofsWereCompared() {
+        proofs.requireAllKinds();
     }
 
     /** Returns a summary of the run. */
@@ -233,6 +261,7 @@ final class LiveChainChecks implements AutoCloseable {
                                 traffic.contracts().size(),
                                 everTouched.size(),
                                 lookups)
+                + proofs.report() + "; " + embeddedLeaves + " leaves are embedded\n"
                 + "usual blocks\n" + usual + "large blocks\n" + large;
     }
 
@@ -254,9 +283,10 @@ final class LiveChainChecks implements AutoCloseable {
             assertThat(found.get(i).asOf().block()).isEqualTo(at.block());
             requireEqual(addresses.get(i), found.get(i), node);
         }
+        proofs.compareAccounts(state, node, asked);
         traffic.contracts().stream()
                 .filter(asked::contains)
-                .forEach(contract -> compareSlots(state, node, contract, FEW_SLOTS));
+                .forEach(contract -> proofs.compareSlots(state, node, contract, FEW_SLOTS));
     }
 
     /**
@@ -282,26 +312,6 @@ final class LiveChainChecks implements AutoCloseable {
                         .isEqualTo(NodeAccounts.EMPTY);
             case Unreadable _ -> throw new AssertionError("the answers are spoilt");
         }
-    }
-
-    /** Compares a contract's slots, and all nodes of the proofs, with what the node says. */
-    private void compareSlots(BlockLookups state, NodeAccounts node, String contract, List<Bytes32> slots) {
-        ProvenAccount found = state.storage(Address.parse(contract), slots);
-        lookups += slots.size();
-        for (ProvenSlot slot : found.slots()) {
-            assertThat(slot.value())
-                    .as("%s of %s at block %d", slot.slot(), contract, node.block())
-                    .isEqualTo(node.slot(contract, slot.slot()));
-        }
-        List<List<String>> proofs = new ArrayList<>(List.of(hex(found.proof())));
-        found.slots().forEach(slot -> proofs.add(hex(slot.proof())));
-        assertThat(proofs)
-                .as("proofs of %s at block %d", contract, node.block())
-                .isEqualTo(node.proofs(contract, slots));
-    }
-
-    private static List<String> hex(List<byte[]> nodes) {
-        return nodes.stream().map(node -> "0x" + HexFormat.of().formatHex(node)).toList();
     }
 
     @Override

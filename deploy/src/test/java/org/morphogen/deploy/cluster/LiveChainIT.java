@@ -63,7 +63,9 @@ class LiveChainIT {
                 story.lookBack(EARLIER_BLOCKS);
                 story.undoneBlocksAreRefused();
 
+                story.allKindsOfProofsWereCompared();
                 story.bothPartiesHoldTheSame();
+                story.piecesAreAsBuiltAnew(folder);
                 System.out.println(story.report());
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("-Dlive.seed=" + seed, e);

@@ -131,22 +131,24 @@ final class LiveTraffic {
         return mineBlock(accounts / PAYMENTS);
     }
 
-    /** Makes a block that creates a contract for {@link #mineSlots}, and returns its address. */
-    String mineWriter() {
+    /** Makes a block that creates a contract for {@link #mineSlots}. */
+    Mined mineWriter() {
         send(Map.of("data", WRITER, "gas", "0x100000"));
-        touched(mineBlock(1).block());
-        return contracts.getLast();
+        return mineBlock(1);
     }
 
-    /** Makes a block in which that contract gets these slots, at most {@link #mostSlots}. */
-    Mined mineSlots(String writer, List<Bytes32> slots) {
+    /**
+     * Makes a block in which that contract gets these slots, at most {@link #mostSlots}.
+     *
+     * @param small the slots whose values are to take a single byte in the trie
+     */
+    Mined mineSlots(String writer, List<Bytes32> slots, List<Bytes32> small) {
         int calls = 0;
         for (int i = 0; i < slots.size(); i += SLOTS_PER_CALL, calls++) {
             StringBuilder data = new StringBuilder("0x");
-            slots.subList(i, Math.min(slots.size(), i + SLOTS_PER_CALL))
-                    .forEach(slot -> data.append(slot.hex())
-                            .append(word(new BigInteger(200, random).add(BigInteger.ONE))
-                                    .hex()));
+            for (Bytes32 slot : slots.subList(i, Math.min(slots.size(), i + SLOTS_PER_CALL))) {
+                data.append(slot.hex()).append((small.contains(slot) ? smallWord() : largeWord()).hex());
+            }
             send(Map.of("to", writer, "data", data.toString(), "gas", "0x989680"));
         }
         return mineBlock(calls);
@@ -231,16 +233,29 @@ final class LiveTraffic {
     }
 
     private String write() {
-        BigInteger value = new BigInteger(200, random).add(BigInteger.ONE);
-        return "0x" + slot(random.nextInt(SLOTS + 1)).hex() + word(value).hex();
+        return "0x" + slot(random.nextInt(SLOTS + 1)).hex() + largeWord().hex();
+    }
+
+    private Bytes32 largeWord() {
+        return word(new BigInteger(200, random).add(BigInteger.ONE));
+    }
+
+    /** Returns a word below 128, which RLP writes without a length. */
+    private Bytes32 smallWord() {
+        return word(BigInteger.valueOf(random.nextInt(1, 128)));
     }
 
     private String fresh() {
-        byte[] bytes = new byte[20];
-        random.nextBytes(bytes);
-        String address = "0x" + HexFormat.of().formatHex(bytes);
+        String address = randomAddress(random);
         known.add(address);
         return address;
+    }
+
+    /** Returns an address that nobody has used. */
+    static String randomAddress(Random random) {
+        byte[] bytes = new byte[20];
+        random.nextBytes(bytes);
+        return "0x" + HexFormat.of().formatHex(bytes);
     }
 
     private String wei() {

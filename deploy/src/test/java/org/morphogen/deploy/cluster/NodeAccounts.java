@@ -37,18 +37,36 @@ record NodeAccounts(Anvil anvil, long block) {
      * nodes do.
      */
     List<List<String>> proofs(String address, List<Bytes32> slots) {
-        JsonNode proof = anvil.call(
-                "eth_getProof", address, slots.stream().map(Bytes32::toString).toList(), Anvil.hex(block));
+        JsonNode proof = proof(address, slots);
         List<List<String>> proofs = new ArrayList<>(List.of(nodes(proof.get("accountProof"))));
         proof.get("storageProof").forEach(slot -> proofs.add(nodes(slot.get("proof"))));
         return proofs;
+    }
+
+    /** Returns for how many of these slots the node's proof ends with a node that stands within its parent. */
+    int embeddedLeaves(String contract, List<Bytes32> slots) {
+        int embedded = 0;
+        for (JsonNode slot : proof(contract, slots).get("storageProof")) {
+            JsonNode nodes = slot.get("proof");
+            embedded += nodes.size() > 1 && isShort(nodes.get(nodes.size() - 1)) ? 1 : 0;
+        }
+        return embedded;
+    }
+
+    private JsonNode proof(String address, List<Bytes32> slots) {
+        return anvil.call(
+                "eth_getProof", address, slots.stream().map(Bytes32::toString).toList(), Anvil.hex(block));
+    }
+
+    private static boolean isShort(JsonNode node) {
+        return node.asText().length() < 2 + 2 * Bytes32.LENGTH;
     }
 
     private static List<String> nodes(JsonNode proof) {
         List<String> nodes = new ArrayList<>();
         for (JsonNode node : proof) {
             boolean isRoot = nodes.isEmpty() && !node.asText().equals(NO_LEAVES);
-            if (isRoot || node.asText().length() >= 2 + 2 * Bytes32.LENGTH) {
+            if (isRoot || !isShort(node)) {
                 nodes.add(node.asText());
             }
         }
