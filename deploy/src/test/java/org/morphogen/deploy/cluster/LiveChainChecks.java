@@ -240,9 +240,10 @@ final class LiveChainChecks implements AutoCloseable {
 
     /** Checks that the pieces which a party has changed block by block are those of a new build in this folder. */
     void piecesAreAsBuiltAnew(Path work) throws IOException {
-        cluster.admin(0, "save", "followed");
+        String name = "after-" + blocks + "-blocks";
+        cluster.admin(0, "save", name);
         SnapshotDirectory saved =
-                SnapshotDirectory.open(cluster.party(0).snapshots().resolve("followed"));
+                SnapshotDirectory.open(cluster.party(0).snapshots().resolve(name));
         System.out.println(new SavedPieces(saved).requireAsBuiltAnew(head(), work));
     }
 

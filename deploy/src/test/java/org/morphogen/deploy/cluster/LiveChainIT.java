@@ -48,6 +48,8 @@ class LiveChainIT {
                 story.grow(blocks);
                 story.growBy(LARGE_BLOCKS, LARGE_BLOCK_ACCOUNTS);
                 story.growStorage(LARGE_CONTRACT_SLOTS);
+                // The reorganisations may undo much of the large contract, so pieces are compared before them too.
+                story.piecesAreAsBuiltAnew(folder);
                 story.lookBack(EARLIER_BLOCKS);
 
                 int deep = story.undo(20);

@@ -44,7 +44,7 @@ record SavedPieces(SnapshotDirectory snapshot) {
         // Rows do not have their keys. This finds each piece under its key, and nothing else in the tables.
         StateProof.Proved state = SnapshotVerifier.proveState(snapshot, work, BuildListener.SILENT)
                 .orElseThrow();
-        SavedPieces anew = builtAnew(block, work.resolve("anew"));
+        SavedPieces anew = builtAnew(block, work.resolve(snapshot.folder().getFileName() + "-anew"));
         List<String> counts = new ArrayList<>();
         for (String table : tables()) {
             List<String> pieces = digests(table);
