@@ -23,7 +23,7 @@ import org.morphogen.settings.ByteSize;
  * {@link Delta#MAX_BYTES} of entries, those of the overflow included, and no more than the heap has room for.
  */
 final class DeltaReceiver implements StreamObserver<ApplyPart> {
-    /** Every node accepts a delta of this size; ordinary blocks take a fiftieth of it. */
+    /** Every node accepts a delta of this size; ordinary blocks take a twenty-fifth of it. */
     private static final long USUAL_BYTES = 64L << 20;
     /** Heap for queries and for the deltas of the window. */
     private static final long OTHER_HEAP_BYTES = 512L << 20;
@@ -110,7 +110,7 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
         } else if (bytes > Math.max(USUAL_BYTES, (heapBytes - OTHER_HEAP_BYTES) / HEAP_PER_BYTE)) {
             refuse(FailureReason.CAPACITY_LACKING.because("The block changes too many rows for this node's heap of "
                     + new ByteSize(heapBytes).display() + ". Start the node with MORPHOGEN_JAVA_OPTS=-Xmx9g, which is"
-                    + " enough for any block; the party then goes on by itself."));
+                    + " enough for any delta; the party then goes on by itself."));
         }
         return !ended;
     }
