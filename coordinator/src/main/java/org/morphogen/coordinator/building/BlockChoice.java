@@ -35,8 +35,12 @@ public sealed interface BlockChoice {
                 }
                 yield given.block;
             }
-            case WithRootOfState block ->
-                new BlockInfo(block.number, block.hash, stateRoot.orElseThrow(() -> lacks("--state-root")));
+            case WithRootOfState named -> {
+                BlockInfo block =
+                        new BlockInfo(named.number, named.hash, stateRoot.orElseThrow(() -> lacks("--state-root")));
+                node.flatMap(lookup -> lookup.block(named.number)).ifPresent(ofNode -> requireSame(block, ofNode));
+                yield block;
+            }
             case FoundByNode _ ->
                 node.orElseThrow(() -> lacks("--ethereum-node"))
                         .blockWith(stateRoot.orElseThrow(() -> lacks("--state")));
@@ -50,6 +54,15 @@ public sealed interface BlockChoice {
             case WithRootOfState named -> named.number == block.number() && named.hash.equals(block.hash());
             case FoundByNode _ -> true;
         };
+    }
+
+    private static void requireSame(BlockInfo block, BlockInfo ofNode) {
+        if (!block.equals(ofNode)) {
+            throw FailureReason.SETTINGS_INVALID.because("block: at the Ethereum node, block " + ofNode.number()
+                    + " has the hash " + ofNode.hash() + " and the state root " + ofNode.stateRoot()
+                    + ", but the input proves the root " + block.stateRoot() + " and --block-hash says " + block.hash()
+                    + ". Name the block that the state is of.");
+        }
     }
 
     private static RuntimeException lacks(String option) {

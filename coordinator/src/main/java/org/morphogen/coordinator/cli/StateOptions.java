@@ -46,7 +46,10 @@ final class StateOptions {
     @Option(names = "--accounts", description = "Also build the small table of accounts, without proofs.")
     private boolean accounts;
 
-    @Option(names = "--block-number", paramLabel = "N", description = "Block of the state, if no node is named.")
+    @Option(
+            names = "--block-number",
+            paramLabel = "N",
+            description = "Block of the state, if no node is named or it is too old to be found.")
     private Optional<Long> number = Optional.empty();
 
     @Option(names = "--block-hash", paramLabel = "0xHASH", description = "Its hash.")

@@ -95,6 +95,19 @@ class BuildWithNodeTest {
     }
 
     @Test
+    void aNamedBlockIsComparedWithTheNodes() {
+        Outcome refused = build(
+                "--block-number",
+                NUMBER + 1,
+                "--block-hash",
+                Chains.info('a', NUMBER + 1).hash());
+
+        assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
+        assertThat(refused.err()).contains("but the input proves the root " + block().stateRoot());
+        assertAsExpected(build("--block-number", NUMBER, "--block-hash", block().hash()));
+    }
+
+    @Test
     void wrongCodeIsNotTaken() {
         Entry code = STATE.codeEntries().getLast();
         byte[] wrong = code.value().clone();
