@@ -20,7 +20,7 @@ import org.morphogen.snapshot.TableManifest;
 public record Delta(DeltaHeader header, OverflowChange overflow, Map<ChunkId, DeltaPiece> pieces) {
     /**
      * Maximum bytes of all entries of a delta together. A block of 60 million gas that was prepared to change as many rows
-     * as it can takes less than half of it. Processes need more than their usual heap for such a delta.
+     * as it can takes some 450 MB. Processes need more than their usual heap for such a delta.
      */
     public static final int MAX_BYTES = 1 << 30;
 

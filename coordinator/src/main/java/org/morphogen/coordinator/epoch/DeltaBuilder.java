@@ -163,7 +163,8 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
                         + block.block().hash()
                         + ") does not lead to its state root " + block.block().stateRoot() + ", but to " + root
                         + ". The party serves the block before, and asks again. Check that the node is in sync and that its"
-                        + " traces are complete; if it stays so, follow a node of another make."));
+                        + " traces are complete; if it stays so, follow a node of another make. If this is the first"
+                        + " block after a snapshot, check that with 'morphogen snapshot verify --ethereum-node'."));
     }
 
     private BuiltDelta heapLacking(BlockChanges block, long neededBytes) {
@@ -172,16 +173,14 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
                 "Block " + block.block().number() + " changes too many rows for this coordinator's heap of "
                         + new ByteSize(heapBytes).display() + ". Start the coordinators with MORPHOGEN_JAVA_OPTS=-Xmx"
                         + Math.ceilDiv(neededBytes, 1L << 30)
-                        + "g or more. The party then goes on by itself; until then"
-                        + " it serves the block before."));
+                        + "g or more. The party then goes on by itself; until then it serves the block before."));
     }
 
     private static BuiltDelta tooLarge(BlockChanges block) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.TOO_LARGE,
-                "Block " + block.block().number() + " changes more than"
-                        + " a delta holds. Build a snapshot of this block or a later one, and publish it; until"
-                        + " then the party serves the block before."));
+                "Block " + block.block().number() + " changes more than a delta holds. Build a snapshot of this block"
+                        + " or a later one, and publish it; until then the party serves the block before."));
     }
 
     private static BuiltDelta full(int unplaced, BlockChanges block) {
