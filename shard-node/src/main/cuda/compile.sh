@@ -11,7 +11,7 @@ out=${1:-$here/../resources/org/morphogen/node/cuda/kernels.ptx}
 
 # The PTX is for every GPU from compute capability 8.0 on. The driver compiles it for the GPU that it finds.
 mkdir -p "$(dirname "$out")"
-"${NVCC:-nvcc}" -ptx -arch=compute_80 -std=c++17 -O3 "$here/kernels.cu" -o "$out.new"
+"${NVCC:-nvcc}" -ptx -arch=compute_80 -std=c++17 -O3 "$here/kernels.cu" -o "$out.new" || exit 1
 sources=$(cat "$here"/*.cu "$here"/*.cuh | sha256sum | cut -d ' ' -f 1)
 {
     echo "// Compiled by compile.sh from sources with SHA-256 $sources"

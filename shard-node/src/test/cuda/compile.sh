@@ -1,7 +1,7 @@
 #!/bin/sh
-# Compiles the CUDA driver for the processor into OUT/libcuda.so.1, if there is a C++ compiler. Without a compiler, or
+# Compiles the CUDA driver for the CPU into OUT/libcuda.so.1, if there is a C++ compiler. Without a compiler, or
 # if it fails, the build continues, and the tests that need the driver are skipped. In CI (CI=true) the build fails
-# instead.
+# instead, and warnings are errors.
 #
 #   compile.sh OUT
 #   CXX   the compiler; by default the first of c++, g++, clang++ that exists
@@ -16,9 +16,11 @@ leave_out() {
 here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
 kernels=$here/../../main/cuda
 library=$1/libcuda.so.1
+strict=
+[ "${CI:-}" != true ] || strict=-Werror
 
 if [ "$(uname -s)" != Linux ]; then
-    echo "The CUDA driver for the processor is for Linux: tests that need it are left out."
+    echo "The CUDA driver for the CPU is for Linux: tests that need it are left out."
     exit 0
 fi
 if [ -f "$library" ]; then
@@ -41,9 +43,10 @@ case $(uname -m) in x86_64) set -- "$1" -mpopcnt ;; esac
 mkdir -p "$1"
 rm -f "$library"
 # JCuda's binding looks for a library with this SONAME.
-if ! "$compiler" -std=c++17 -O2 -g -Wall -Wextra -Wno-unknown-pragmas -fPIC -shared -pthread -Wl,-soname,libcuda.so.1 -I "$here" \
-    -I "$kernels" -DMORPHOGEN_HOST -o "$library.new" ${2:+"$2"} "$here"/*.cpp -x c++ "$kernels/kernels.cu"; then
+if ! "$compiler" -std=c++17 -O2 -g -Wall -Wextra ${strict:+"$strict"} -Wno-unknown-pragmas -fPIC -shared -pthread \
+    -Wl,-soname,libcuda.so.1 -I "$here" -I "$kernels" -DMORPHOGEN_HOST -o "$library.new" ${2:+"$2"} \
+    "$here"/*.cpp -x c++ "$kernels/kernels.cu"; then
     rm -f "$library.new"
-    leave_out "$compiler could not compile the CUDA driver for the processor"
+    leave_out "$compiler could not compile the CUDA driver for the CPU"
 fi
 mv "$library.new" "$library"
