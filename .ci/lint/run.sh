@@ -1,0 +1,24 @@
+#!/bin/sh
+# Runs the linters, reports all faults, and ends with 1 if there are any. Installs the pinned tools when they are missing.
+#
+#   ./morphogen lint [--fix]    --fix lets Prettier format the files first
+set -eu
+cd "$(dirname -- "$0")/../.."
+
+for tool in git node npm; do
+    if ! command -v "$tool" >/dev/null; then
+        echo "lint: $tool is missing. Install git, and Node.js 20.19 or newer with npm." >&2
+        exit 1
+    fi
+done
+
+# The type check needs the declarations of the client's dependencies.
+for folder in .ci/lint client-lib/typescript; do
+    installed=$folder/node_modules/.package-lock.json
+    if [ ! -f "$installed" ] || [ -n "$(find "$folder/package-lock.json" -newer "$installed")" ]; then
+        echo "lint: installing the packages of $folder" >&2
+        (cd "$folder" && npm ci --include=dev --ignore-scripts --no-audit --no-fund --prefer-offline --loglevel=error) >&2
+    fi
+done
+
+exec node .ci/lint/lint.mjs "$@"
