@@ -22,30 +22,41 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.HoldRequest;
+import org.morphogen.protocol.v1.HoldRoundRequest;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.QueryRequest;
 
 /**
- * Processes of the last release and of this version work together. So whatever the last release could say is still
- * there, with the same numbers and forms. New fields and calls may be added; what goes must first be unused for a
- * release.
+ * Processes of earlier releases and of this version work together. So whatever a release could say is still there, with
+ * the same numbers and forms. New fields and calls may be added.
  */
 class EarlierReleaseTest {
-    private static final String LAST = "0.2.0";
-
-    @Test
-    void everythingThatTheLastReleaseSaysHasTheSameForm() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0", "b7c1be9f"})
+    void everythingThatAReleaseSaysHasTheSameForm(String release) throws IOException {
         Map<String, String> then;
         try (InputStream in = Objects.requireNonNull(
-                EarlierReleaseTest.class.getResourceAsStream("/releases/" + LAST + ".protoset"))) {
+                EarlierReleaseTest.class.getResourceAsStream("/releases/" + release + ".protoset"))) {
             then = forms(FileDescriptorSet.parseFrom(in).getFileList());
         }
 
         assertThat(then).hasSizeGreaterThan(100);
         assertThat(forms(files())).containsAllEntriesOf(then);
+    }
+
+    @Test
+    void aRecordCoversEveryFileOfTheProtocol() throws IOException {
+        try (Stream<Path> sources = Files.list(Path.of("src/main/protobuf/morphogen/v1"))) {
+            assertThat(files().stream().map(FileDescriptorProto::getName))
+                    .containsExactlyInAnyOrderElementsOf(sources.map(file -> "morphogen/v1/" + file.getFileName())
+                            .toList());
+        }
     }
 
     /** Records this version's protocol. CONTRIBUTING.md says when. */
@@ -63,7 +74,9 @@ class EarlierReleaseTest {
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),
                         HoldRequest.getDescriptor(),
-                        FetchRequest.getDescriptor())
+                        FetchRequest.getDescriptor(),
+                        FetchBlockRequest.getDescriptor(),
+                        HoldRoundRequest.getDescriptor())
                 .flatMap(message -> withImports(message.getFile()))
                 .distinct()
                 .map(FileDescriptor::toProto)

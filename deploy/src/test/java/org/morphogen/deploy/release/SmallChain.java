@@ -107,6 +107,11 @@ final class SmallChain {
         return blocks.getFirst();
     }
 
+    /** Returns the first block and all later ones. */
+    List<BlockInfo> blocks() {
+        return blocks;
+    }
+
     /** Returns the state root of a block, as a {@link org.morphogen.client.proof.HeaderSource} does. */
     Optional<Bytes32> stateRoot(long number, Bytes32 hash) {
         return blocks.stream()
