@@ -17,9 +17,13 @@
 
   <modules>
     <module>proto</module>
+    <module>proto/server</module>
     <module>shard-node</module>
+    <module>coordinator/chain</module>
+    <module>coordinator/snapshot</module>
     <module>coordinator</module>
     <module>client-lib</module>
+    <module>client-lib/gateway</module>
     <module>deploy</module>
     <module>bench</module>
   </modules>
@@ -38,11 +42,11 @@
     <errorprone.version>2.50.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.generator.version>1.83.1</grpc.generator.version>
+    <guava.version>33.6.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <jcuda.version>12.6.0</jcuda.version>
     <jetty.version>12.1.15</jetty.version>
-    <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <logback.version>1.6.6</logback.version>
@@ -166,8 +170,33 @@
       </dependency>
       <dependency>
         <groupId>org.morphogen</groupId>
+        <artifactId>morphogen-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.morphogen</groupId>
+        <artifactId>coordinator-chain</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.morphogen</groupId>
+        <artifactId>coordinator-snapshot</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.morphogen</groupId>
+        <artifactId>gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.morphogen</groupId>
         <artifactId>deploy</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>
@@ -461,7 +490,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- What the tests of all modules share, in the folder src beside this file: how long they wait. -->
+      <!-- What the tests of all modules share. Fixtures are added as sources, since a build without tests makes no test jars. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -474,11 +503,11 @@
             </goals>
             <configuration>
               <sources>
-                <source>${maven.multiModuleProjectDirectory}/src/test/java</source>
+                <source>${maven.multiModuleProjectDirectory}/proto/src/fixtures/java</source>
               </sources>
               <resources>
                 <resource>
-                  <directory>${maven.multiModuleProjectDirectory}/src/test/resources</directory>
+                  <directory>${maven.multiModuleProjectDirectory}/proto/src/fixtures/resources</directory>
                 </resource>
               </resources>
             </configuration>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>coordinator</artifactId>
   <name>Morphogen coordinator</name>
-  <description>A party's brain: assignment, generations, snapshot building, and the admin command line.</description>
+  <description>A party's control plane: leadership, placement, generations, epochs, and the admin command line.</description>
 
   <properties>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
@@ -17,33 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>org.morphogen</groupId>
-      <artifactId>morphogen-protocol</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
-    <!-- ZooKeeper's TLS transport looks for these classes; without the native library they choose Java's own sockets. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
+      <artifactId>coordinator-snapshot</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -52,14 +26,6 @@
     <dependency>
       <groupId>me.tongfei</groupId>
       <artifactId>progressbar</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -91,4 +57,27 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>chain/src/fixtures/java</source>
+                <source>snapshot/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>org.morphogen</groupId>
-      <artifactId>morphogen-client</artifactId>
+      <artifactId>gateway</artifactId>
     </dependency>
     <dependency>
       <groupId>org.morphogen</groupId>
@@ -34,14 +34,6 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.jetty.websocket</groupId>
-      <artifactId>jetty-websocket-jetty-server</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

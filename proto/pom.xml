@@ -8,7 +8,7 @@
   </parent>
   <artifactId>morphogen-protocol</artifactId>
   <name>Morphogen protocol</name>
-  <description>Everything two machines must agree on bit for bit.</description>
+  <description>What clients and servers share: the wire, DPF, addressing, rows, tries, the snapshot format, channels.</description>
 
   <properties>
     <!-- Applications on Java 21 can use it. "release" would hide the module with vector instructions, which is optional. -->
@@ -51,42 +51,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Optional: only a party's own processes speak to its ZooKeeper; a light client must not link it. -->
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- ZooKeeper's TLS transport looks for these classes; without the native library they choose Java's own sockets. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
-    <!-- The health service that load balancers and orchestrators ask. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Optional: only a party's own processes send each other packed rows. -->
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Optional: only a party's own processes have a page of metrics. -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-      <optional>true</optional>
-    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -95,16 +59,6 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

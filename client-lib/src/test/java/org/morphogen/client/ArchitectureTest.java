@@ -19,7 +19,7 @@ final class ArchitectureTest {
                     "org.morphogen.node..",
                     "org.morphogen.coordinator..",
                     "org.morphogen.deploy..",
-                    "org.morphogen.zookeeper..",
+                    "org.morphogen.server..",
                     "org.apache..");
 
     @ArchTest

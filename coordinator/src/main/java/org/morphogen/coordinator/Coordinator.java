@@ -49,23 +49,23 @@ import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.transfer.SnapshotParts;
 import org.morphogen.coordinator.view.ClusterViewEndpoint;
 import org.morphogen.coordinator.view.ServedView;
-import org.morphogen.failure.ClosingStack;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.metrics.Health;
-import org.morphogen.metrics.HealthEndpoint;
-import org.morphogen.metrics.MonitoringPage;
-import org.morphogen.metrics.MonitoringServer;
-import org.morphogen.metrics.ProcessMetrics;
-import org.morphogen.part.PartEndpoint;
-import org.morphogen.transport.ClientDoor;
+import org.morphogen.server.grpc.ClientDoor;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.metrics.Health;
+import org.morphogen.server.metrics.HealthEndpoint;
+import org.morphogen.server.metrics.MonitoringPage;
+import org.morphogen.server.metrics.MonitoringServer;
+import org.morphogen.server.metrics.ProcessMetrics;
+import org.morphogen.server.part.PartEndpoint;
+import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.RoundToken;
-import org.morphogen.transport.WebDoor;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.ZooKeeperConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -267,7 +267,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private Server openServer(List<BindableService> open) {
-        Server server = GrpcTransport.server(
+        Server server = GrpcServers.server(
                 settings.listen(),
                 settings.tls(),
                 ClientDoor.inside(settings.clients(), open),
@@ -282,7 +282,7 @@ public final class Coordinator implements AutoCloseable {
                     .causedBy(e);
         }
         // Calls may still run while everything else closes.
-        parts.addLast(server, port -> GrpcTransport.stop(port, SHUTDOWN_TIMEOUT));
+        parts.addLast(server, port -> GrpcServers.stop(port, SHUTDOWN_TIMEOUT));
         return server;
     }
 

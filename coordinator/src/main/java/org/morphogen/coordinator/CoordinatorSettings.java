@@ -10,14 +10,14 @@ import org.morphogen.coordinator.epoch.ChainSettings;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.round.RoundSettings;
+import org.morphogen.server.grpc.ClientDoorSettings;
+import org.morphogen.server.web.WebDoorSettings;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.settings.DailyHours;
 import org.morphogen.settings.Setting;
-import org.morphogen.transport.ClientDoorSettings;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.transport.WebDoorSettings;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.ZooKeeperSettings;
 
 /**
  * Settings of a coordinator.

@@ -10,14 +10,14 @@ import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.backup.Backups;
 import org.morphogen.coordinator.comparison.MatrixComparison;
 import org.morphogen.coordinator.condition.Upkeep;
-import org.morphogen.coordinator.fetch.MissingSnapshots;
 import org.morphogen.coordinator.generation.GenerationControl;
 import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.coordinator.renewal.RenewalContext;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.store.SnapshotStore;
+import org.morphogen.coordinator.transfer.MissingSnapshots;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
-import org.morphogen.failure.ClosingStack;
+import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcTransport;
 

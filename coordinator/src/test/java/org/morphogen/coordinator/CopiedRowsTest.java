@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /** While rows are copied for the next generation, a node that others have replaced keeps its chunks. */
 class CopiedRowsTest {

@@ -27,8 +27,6 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.nodes.PersistentNode;
 import org.apache.zookeeper.CreateMode;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.cluster.ClusterId;
-import org.morphogen.cluster.ClusterIdHeader;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.epoch.DeltaCodec;
@@ -63,14 +61,16 @@ import org.morphogen.protocol.v1.RecoverRequest;
 import org.morphogen.protocol.v1.RecoverResponse;
 import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.cluster.ClusterIdHeader;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.RecordCodec;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.RecordCodec;
 
 /**
  * A fake shard node with a real gRPC server and a real ephemeral registration. It "loads" chunks only by counting them.
@@ -129,7 +129,7 @@ public final class FakeNode implements AutoCloseable {
     /** Starts the node, or starts it again with what it held. */
     public FakeNode start() {
         try {
-            server = GrpcTransport.server(
+            server = GrpcServers.server(
                             new Endpoint("127.0.0.1", zooKeeper.isPresent() ? 0 : port),
                             TlsSettings.NONE,
                             List.of(new Query()),

@@ -14,9 +14,9 @@ import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
 
 /** A fake coordinator of party 1, which serves the view that a test sets. */
@@ -27,7 +27,7 @@ final class FakeOtherParty implements AutoCloseable {
 
     FakeOtherParty() {
         try {
-            server = GrpcTransport.server(
+            server = GrpcServers.server(
                             new Endpoint("127.0.0.1", 0),
                             TlsSettings.NONE,
                             List.of(new View()),

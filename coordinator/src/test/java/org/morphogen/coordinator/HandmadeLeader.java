@@ -20,8 +20,8 @@ import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.view.ServedView;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.ClusterPaths;
 
 /** A leader without the rest of its coordinator, whose surroundings a test decides. */
 record HandmadeLeader(NodeWatch watch, GenerationControl control) implements AutoCloseable {

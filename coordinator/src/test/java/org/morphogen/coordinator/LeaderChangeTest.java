@@ -26,7 +26,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.StatusRequest;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** Leaders and ZooKeeper servers stop and return. */
 class LeaderChangeTest {

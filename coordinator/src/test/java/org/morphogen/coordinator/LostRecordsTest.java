@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.coordinator.cli.admin.AdminRun;
 import org.morphogen.coordinator.membership.ClusterRecord;
 import org.morphogen.failure.FailureReason;
@@ -27,7 +26,8 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.Problem;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** ZooKeeper returns without data, with data of the day before, or with the data of another cluster. */
 class LostRecordsTest {

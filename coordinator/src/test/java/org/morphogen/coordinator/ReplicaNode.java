@@ -33,12 +33,12 @@ import org.morphogen.protocol.v1.RecoverRequest;
 import org.morphogen.protocol.v1.RecoverResponse;
 import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.RecordCodec;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.RecordCodec;
 
 /**
  * A fake shard node that keeps the epochs of one generation, for blocks that change no row. Its gRPC server and its
@@ -67,7 +67,7 @@ final class ReplicaNode implements AutoCloseable {
     /** Starts the node, or starts it again with what it has. */
     ReplicaNode start() {
         try {
-            Server started = GrpcTransport.server(
+            Server started = GrpcServers.server(
                             new Endpoint("127.0.0.1", 0),
                             TlsSettings.NONE,
                             List.of(),

@@ -13,9 +13,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.zookeeper.ZooKeeperConnection;
-import org.morphogen.zookeeper.ZooKeeperSettings;
 
 /** A real ZooKeeper server on its own loopback port. It keeps port and data when it is stopped and started again. */
 public final class TestZooKeeper implements AutoCloseable {

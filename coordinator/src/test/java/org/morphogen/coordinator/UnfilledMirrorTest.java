@@ -12,7 +12,7 @@ import org.morphogen.coordinator.generation.GivenUp;
 import org.morphogen.coordinator.generation.PublicationWish;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** A leader is elected before its mirror is filled, so it sees no node although all are running. */
 class UnfilledMirrorTest {

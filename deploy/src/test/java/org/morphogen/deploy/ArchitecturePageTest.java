@@ -37,7 +37,7 @@ class ArchitecturePageTest {
 
     private static Set<String> classes() throws IOException {
         Set<String> classes = new TreeSet<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
             for (Path module : modules.toList()) {
                 Path sources = module.resolve("src").resolve("main").resolve("java");
                 if (Files.isDirectory(sources)) {

@@ -23,8 +23,9 @@ class ArchitectureTest {
         "org.morphogen.transport..",
         "org.morphogen.failure..",
         "org.morphogen.settings..",
-        "org.morphogen.metrics..",
-        "org.morphogen.zookeeper..",
+        "org.morphogen.epoch..",
+        "org.morphogen.placing..",
+        "org.morphogen.round..",
         "org.morphogen.protocol.."
     };
 
@@ -38,7 +39,30 @@ class ArchitectureTest {
                     "org.morphogen.node..",
                     "org.morphogen.coordinator..",
                     "org.morphogen.client..",
+                    "org.morphogen.server..",
+                    "org.morphogen.gateway..",
                     "org.morphogen.deploy..");
+
+    @ArchTest
+    static final ArchRule SERVER_LIBRARY_KNOWS_ONLY_PROTO = noClasses()
+            .that()
+            .resideInAPackage("org.morphogen.server..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "org.morphogen.node..",
+                    "org.morphogen.coordinator..",
+                    "org.morphogen.client..",
+                    "org.morphogen.gateway..",
+                    "org.morphogen.deploy..");
+
+    @ArchTest
+    static final ArchRule GATEWAY_KNOWS_NO_PARTY_PROCESS = noClasses()
+            .that()
+            .resideInAPackage("org.morphogen.gateway..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.morphogen.node..", "org.morphogen.coordinator..", "org.morphogen.deploy..");
 
     @ArchTest
     static final ArchRule NODE_KNOWS_ONLY_PROTO = noClasses()
@@ -66,7 +90,7 @@ class ArchitectureTest {
                     "org.morphogen.node..",
                     "org.morphogen.coordinator..",
                     "org.morphogen.deploy..",
-                    "org.morphogen.zookeeper..",
+                    "org.morphogen.server..",
                     "org.apache.zookeeper..",
                     "org.apache.curator..");
 
@@ -88,14 +112,15 @@ class ArchitectureTest {
                     "org.morphogen.snapshot..",
                     "org.morphogen.transport..",
                     "org.morphogen.settings..",
-                    "org.morphogen.zookeeper..",
+                    "org.morphogen.server..",
                     "org.morphogen.protocol..",
                     "io.grpc..");
 
     @ArchTest
-    static final ArchRule ONE_PLACE_OPENS_CHANNELS_AND_SERVERS = noClasses()
+    static final ArchRule ONLY_THE_TRANSPORT_OPENS_CHANNELS_AND_SERVERS = noClasses()
             .that()
-            .resideOutsideOfPackage("org.morphogen.transport..")
+            .resideOutsideOfPackages(
+                    "org.morphogen.transport..", "org.morphogen.server.grpc..", "org.morphogen.server.web..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc.netty..")

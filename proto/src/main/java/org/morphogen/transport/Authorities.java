@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whom this process believes: the authorities of a file, read again when it changes, or those that Java knows. Thread-safe.
  */
-final class Authorities extends X509ExtendedTrustManager {
+public final class Authorities extends X509ExtendedTrustManager {
     private final LiveFiles<X509ExtendedTrustManager> files;
 
     /** Reads the file; fails with SETTINGS_INVALID if it has no certificates. Without a file, takes Java's authorities. */
-    Authorities(String setting, Optional<Path> file) {
+    public Authorities(String setting, Optional<Path> file) {
         this(setting, file, certificates -> {});
     }
 
     /** Creates the same; {@code whenRead} gets the file's certificates each time that it was read. */
-    Authorities(String setting, Optional<Path> file, Consumer<List<X509Certificate>> whenRead) {
+    public Authorities(String setting, Optional<Path> file, Consumer<List<X509Certificate>> whenRead) {
         this.files = new LiveFiles<>(file.stream().toList(), () -> {
             if (file.isEmpty()) {
                 return ofJava();
@@ -54,7 +54,7 @@ final class Authorities extends X509ExtendedTrustManager {
     }
 
     /** Returns the authorities that Java believes. */
-    static X509ExtendedTrustManager ofJava() {
+    public static X509ExtendedTrustManager ofJava() {
         try {
             return manager(null);
         } catch (GeneralSecurityException e) {
@@ -73,7 +73,7 @@ final class Authorities extends X509ExtendedTrustManager {
     }
 
     /** Returns what is in force now; another object when the file has changed. */
-    X509ExtendedTrustManager current() {
+    public X509ExtendedTrustManager current() {
         return files.get();
     }
 

@@ -10,7 +10,7 @@ import java.util.logging.Logger;
  * Turns off the frame log of gRPC's transport. At level DEBUG it logs the first bytes of every message, and so would
  * write a client's DPF keys for both parties into one log.
  */
-final class FrameLogSilencer {
+public final class FrameLogSilencer {
     /**
      * The loggers whose frame log is turned off. The references keep them alive: java.util.logging may discard an
      * unreferenced logger together with its level.
@@ -25,7 +25,7 @@ final class FrameLogSilencer {
      * Redirects the log of gRPC's own copy of Netty to java.util.logging, where the rest of gRPC logs, and turns off
      * its frame log, whatever levels the application has set. Call it before building a channel or server.
      */
-    static void silence() {
+    public static void silence() {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         SILENCED.forEach(logger -> logger.setLevel(Level.INFO));
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * With what this process shows who it is: a certificate and its key, read again when the files change. New connections use
  * the new ones. Thread-safe.
  */
-final class Identity extends X509ExtendedKeyManager {
+public final class Identity extends X509ExtendedKeyManager {
     private static final String ALIAS = "identity";
 
     private final LiveFiles<Pair> files;

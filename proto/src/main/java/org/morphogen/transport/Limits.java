@@ -14,13 +14,13 @@ public final class Limits {
     public static final int MAX_REQUEST_BYTES = 1 << 20;
 
     /** Maximum length in bytes of a request about rounds, which names up to 256 publishers. */
-    static final int MAX_ROUND_REQUEST_BYTES = 32 << 10;
+    public static final int MAX_ROUND_REQUEST_BYTES = 32 << 10;
 
     /** Maximum length in bytes of any other request to a public service, except streams such as that of queries. */
     public static final int MAX_SHORT_REQUEST_BYTES = 1 << 10;
 
     /** Number of bytes that a client may send before the server has read them, for each connection and each call. */
-    static final int WINDOW_BYTES = MAX_REQUEST_BYTES;
+    public static final int WINDOW_BYTES = MAX_REQUEST_BYTES;
 
     /** Maximum number of DPF keys for one way in one query message. */
     public static final int MAX_KEYS_PER_WAY = 256;
@@ -41,21 +41,21 @@ public final class Limits {
     public static final int MAX_CALLS_PER_CONNECTION = 32;
 
     /** Maximum number of calls that a client may reset on one connection within {@link #RESET_WINDOW}. */
-    static final int MAX_RESETS = 200;
+    public static final int MAX_RESETS = 200;
 
-    static final Duration RESET_WINDOW = Duration.ofSeconds(30);
+    public static final Duration RESET_WINDOW = Duration.ofSeconds(30);
 
     /**
      * Timeout after which a server ends a call of an outside caller that does not read its answer or complete its
      * message.
      */
-    static final Duration LONGEST_STALL = Duration.ofSeconds(60);
+    public static final Duration LONGEST_STALL = Duration.ofSeconds(60);
 
     /** Time within which a new connection must be ready for calls. */
-    static final Duration HANDSHAKE = Duration.ofSeconds(20);
+    public static final Duration HANDSHAKE = Duration.ofSeconds(20);
 
     /** Time after which a server closes a connection that has no calls. */
-    static final Duration IDLE = Duration.ofMinutes(5);
+    public static final Duration IDLE = Duration.ofMinutes(5);
 
     private static final int HEAP_PER_OPEN_CALL = 64 << 10;
     private static final int HEAP_PER_WAITING_BYTE = 4;
@@ -75,7 +75,7 @@ public final class Limits {
     private Limits() {}
 
     /** Returns the maximum number of concurrent calls from outside callers to one server. */
-    static long maxOpenCalls() {
+    public static long maxOpenCalls() {
         return Runtime.getRuntime().maxMemory() / HEAP_PER_OPEN_CALL;
     }
 
@@ -83,7 +83,7 @@ public final class Limits {
      * Returns the maximum number of bytes that may wait in a server for all outside callers together: unread answers
      * and incomplete or unread requests.
      */
-    static long maxWaitingBytes() {
+    public static long maxWaitingBytes() {
         return Runtime.getRuntime().maxMemory() / HEAP_PER_WAITING_BYTE;
     }
 }

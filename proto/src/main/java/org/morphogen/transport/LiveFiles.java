@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * What some files say together, read again when one of them has changed. Files that are broken, or do not fit together, are
  * reported, and what they said before stays in force. Thread-safe.
  */
-final class LiveFiles<T> {
+public final class LiveFiles<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LiveFiles.class);
     private static final Duration PAUSE = Duration.ofSeconds(10);
     /** All that this process has opened; those that nobody uses any more drop out. */
@@ -47,12 +47,12 @@ final class LiveFiles<T> {
      *
      * @param reader reads the files' content; fails if it cannot be used
      */
-    LiveFiles(List<Path> files, Supplier<T> reader) {
+    public LiveFiles(List<Path> files, Supplier<T> reader) {
         this(files, reader, () -> {});
     }
 
     /** Does the same, and runs {@code whenChanged} each time that other content has come into force. */
-    LiveFiles(List<Path> files, Supplier<T> reader, Runnable whenChanged) {
+    public LiveFiles(List<Path> files, Supplier<T> reader, Runnable whenChanged) {
         this.files = List.copyOf(files);
         this.reader = reader;
         this.whenChanged = whenChanged;
@@ -62,7 +62,7 @@ final class LiveFiles<T> {
     }
 
     /** Returns what the files say. */
-    T get() {
+    public T get() {
         return content;
     }
 

@@ -28,7 +28,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /** Reads certificates and keys in PEM form. All methods fail with SETTINGS_INVALID, and name the setting and the file. */
-final class PemFiles {
+public final class PemFiles {
     private static final Pattern PKCS8 = Pattern.compile(
             "-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END (ENCRYPTED )?PRIVATE KEY-----");
     private static final Pattern CERTIFICATE =
@@ -38,7 +38,7 @@ final class PemFiles {
     private PemFiles() {}
 
     /** Returns the certificates of a file, at least one. */
-    static List<X509Certificate> certificates(String setting, Path file) {
+    public static List<X509Certificate> certificates(String setting, Path file) {
         byte[] bytes = read(setting, file);
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         if (text.contains("PRIVATE KEY") && !text.contains("BEGIN CERTIFICATE")) {
@@ -123,7 +123,7 @@ final class PemFiles {
     }
 
     /** Fails with one message for all files that cannot be read, so that nobody has to look for them one by one. */
-    static void requireReadable(String prefix, TlsSettings tls) {
+    public static void requireReadable(String prefix, TlsSettings tls) {
         Map<String, Optional<Path>> files = new LinkedHashMap<>();
         files.put("certificate", tls.certificate());
         files.put("privateKey", tls.privateKey());

@@ -7,14 +7,14 @@ import org.morphogen.node.epoch.CrashPointListener;
 import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.node.query.QueryLimits;
+import org.morphogen.server.grpc.ClientDoorSettings;
+import org.morphogen.server.web.WebDoorSettings;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.settings.Setting;
-import org.morphogen.transport.ClientDoorSettings;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.transport.WebDoorSettings;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.ZooKeeperSettings;
 
 /**
  * Settings of a shard node.

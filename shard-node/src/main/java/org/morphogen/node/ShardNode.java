@@ -16,14 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.cluster.ClusterId;
-import org.morphogen.failure.ClosingStack;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.metrics.Health;
-import org.morphogen.metrics.HealthEndpoint;
-import org.morphogen.metrics.MonitoringServer;
-import org.morphogen.metrics.ProcessMetrics;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.control.ClusterCallFilter;
 import org.morphogen.node.control.NodeControlEndpoint;
@@ -47,14 +41,20 @@ import org.morphogen.node.pull.HeldParts;
 import org.morphogen.node.query.QueryEndpoint;
 import org.morphogen.node.round.HeldRounds;
 import org.morphogen.node.round.RoundScans;
-import org.morphogen.part.PartEndpoint;
-import org.morphogen.transport.ClientDoor;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.grpc.ClientDoor;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.metrics.Health;
+import org.morphogen.server.metrics.HealthEndpoint;
+import org.morphogen.server.metrics.MonitoringServer;
+import org.morphogen.server.metrics.ProcessMetrics;
+import org.morphogen.server.part.PartEndpoint;
+import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.PartyHeader;
-import org.morphogen.transport.WebDoor;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.ZooKeeperConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -216,7 +216,7 @@ public final class ShardNode implements AutoCloseable {
                 budget,
                 condition,
                 new ChunkSender(pace));
-        Server server = GrpcTransport.server(
+        Server server = GrpcServers.server(
                 settings.listen(),
                 settings.tls(),
                 ClientDoor.inside(settings.clients(), open),
@@ -231,7 +231,7 @@ public final class ShardNode implements AutoCloseable {
                     .because("listen: cannot listen on " + settings.listen() + ": " + e.getMessage() + ".")
                     .causedBy(e);
         }
-        parts.add(server, port -> GrpcTransport.stop(port, grace(carousel)));
+        parts.add(server, port -> GrpcServers.stop(port, grace(carousel)));
         parts.add(query, QueryEndpoint::finish);
         // All ports stop to accept calls before those that run are finished.
         parts.add(server, Server::shutdown);

@@ -57,7 +57,7 @@ class ArchitectureTest {
                     "..memory..", "..disk..", "..pull..", "..generation..", "..engine..", "..query..", "..control..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.apache..", "org.morphogen.zookeeper..");
+            .resideInAnyPackage("org.apache..", "org.morphogen.server.zookeeper..");
 
     @ArchTest
     static final ArchRule ONE_CLASS_CALLS_CUDA = noClasses()

@@ -33,14 +33,14 @@ import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.fixture.ZooKeeperTestServer;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.protocol.v1.NodeStatus;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.RecordCodec;
-import org.morphogen.zookeeper.ZooKeeperConnection;
-import org.morphogen.zookeeper.ZooKeeperSettings;
 import org.slf4j.LoggerFactory;
 
 /** Tests a whole node with engine cuda, started from its settings. */

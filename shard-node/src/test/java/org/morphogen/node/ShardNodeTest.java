@@ -33,15 +33,15 @@ import org.morphogen.protocol.v1.DropRequest;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.HoldRequest;
 import org.morphogen.protocol.v1.NodeStatus;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.RecordCodec;
-import org.morphogen.zookeeper.ZooKeeperConnection;
-import org.morphogen.zookeeper.ZooKeeperSettings;
 
 /** Tests a whole node with a real ZooKeeper, real sockets and real files. */
 class ShardNodeTest {

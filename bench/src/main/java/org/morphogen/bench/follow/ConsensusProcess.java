@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.morphogen.deploy.gateway.HeliosSettings;
+import org.morphogen.gateway.HeliosSettings;
 import org.morphogen.hash.Bytes32;
 
 /** The consensus server of the integration tests, for a made chain. Needs Node.js, and the repository. */

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
-import org.morphogen.deploy.ethereum.EthereumNodeClient;
-import org.morphogen.deploy.gateway.Gateway;
-import org.morphogen.deploy.gateway.GatewaySettings;
-import org.morphogen.deploy.gateway.Helios;
+import org.morphogen.gateway.Gateway;
+import org.morphogen.gateway.GatewaySettings;
+import org.morphogen.gateway.Helios;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.transport.Endpoint;
 
 /**

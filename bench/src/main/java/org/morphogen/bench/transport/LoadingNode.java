@@ -21,12 +21,12 @@ import org.morphogen.node.pull.ChunkDownloader;
 import org.morphogen.node.pull.HeldParts;
 import org.morphogen.node.pull.Replicas;
 import org.morphogen.node.pull.SnapshotSources;
-import org.morphogen.part.ChunkParts;
-import org.morphogen.part.PartEndpoint;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.part.ChunkParts;
+import org.morphogen.server.part.PartEndpoint;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.TableManifest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
 
 /** The part of a shard node that brings chunks to its disk, and gives other nodes what it has. */
@@ -44,7 +44,7 @@ final class LoadingNode implements AutoCloseable {
         this.folder = folder;
         this.table = table;
         HeldParts parts = new HeldParts((snapshot, chunk) -> Stream.of(copy(chunk)), new SendingPace(Optional.empty()));
-        server = GrpcTransport.server(
+        server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(),

@@ -19,12 +19,12 @@ import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.transfer.SnapshotParts;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.pull.Replicas;
-import org.morphogen.part.PartEndpoint;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.part.PartEndpoint;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
 
 /**
@@ -64,7 +64,7 @@ public final class TransportBench implements AutoCloseable {
     }
 
     private static Server start(BindableService files, List<BindableService> inside) throws IOException {
-        return GrpcTransport.server(
+        return GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(files),

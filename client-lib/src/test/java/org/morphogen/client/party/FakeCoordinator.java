@@ -20,8 +20,8 @@ import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc.SnapshotServiceImplBase;
 import org.morphogen.protocol.v1.WatchViewRequest;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
 
 /** A coordinator with a real server that sends the view and the files it was given. */
@@ -127,7 +127,7 @@ public final class FakeCoordinator implements AutoCloseable {
 
     private Server start(int port) {
         try {
-            return GrpcTransport.server(
+            return GrpcServers.server(
                             new Endpoint("127.0.0.1", port),
                             TlsSettings.NONE,
                             List.of(new Views(), new Files()),

@@ -20,8 +20,8 @@ import org.morphogen.protocol.v1.OverflowResponse;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.TlsSettings;
 
@@ -166,7 +166,7 @@ public final class FakeNode extends QueryServiceGrpc.QueryServiceImplBase implem
 
     private Server start(int port) {
         try {
-            return GrpcTransport.server(
+            return GrpcServers.server(
                             new Endpoint("127.0.0.1", port),
                             TlsSettings.NONE,
                             List.of(PartyHeader.withParty(party, this)),

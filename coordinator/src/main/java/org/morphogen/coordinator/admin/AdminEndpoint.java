@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.digest.DigestCollector;
 import org.morphogen.coordinator.digest.RequestedEpoch;
@@ -56,6 +55,7 @@ import org.morphogen.protocol.v1.SaveRequest;
 import org.morphogen.protocol.v1.ServeRequest;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.server.cluster.ClusterId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

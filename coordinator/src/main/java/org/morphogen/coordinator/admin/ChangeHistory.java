@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.transport.Caller;
-import org.morphogen.transport.LogContext;
-import org.morphogen.transport.Peer;
-import org.morphogen.transport.RoleCheck;
+import org.morphogen.server.grpc.Caller;
+import org.morphogen.server.grpc.LogContext;
+import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.grpc.RoleCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

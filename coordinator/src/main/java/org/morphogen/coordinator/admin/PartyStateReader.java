@@ -38,8 +38,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /**
  * Reads the state of the party as this coordinator sees it, whether it leads or not.

@@ -12,13 +12,13 @@ import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.Role;
+import org.morphogen.server.grpc.Caller;
+import org.morphogen.server.grpc.Download;
+import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.snapshot.BlockInfo;
-import org.morphogen.transport.Caller;
-import org.morphogen.transport.Download;
-import org.morphogen.transport.FairShares;
-import org.morphogen.transport.Peer;
-import org.morphogen.transport.RefusalCounters;
-import org.morphogen.transport.RefusalCounters.Refusal;
 
 /**
  * Gives blocks of the archive to whoever asks. Each call holds one packed block in memory. The party's own coordinators

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.transport.LogContext;
+import org.morphogen.server.grpc.LogContext;
 
 /**
  * A background task that brings one node to the head, or only checks which epoch the node is at.

@@ -9,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.coordinator.leadership.FencedWriter;
 import org.morphogen.coordinator.leadership.LeadershipLostException;
 import org.morphogen.coordinator.leadership.ZnodeWrite;
@@ -18,9 +17,10 @@ import org.morphogen.coordinator.placement.AssignmentRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
-import org.morphogen.zookeeper.ClusterPaths;
 
 /**
  * The party's records in ZooKeeper, as its leader reads and changes them: all generations, the assignment of their

@@ -11,8 +11,8 @@ import org.morphogen.coordinator.placement.AssignmentRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /** Reads the party's records from ZooKeeper for a new leader. */
 final class GenerationLedgerReader {

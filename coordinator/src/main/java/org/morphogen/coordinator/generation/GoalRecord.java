@@ -5,8 +5,8 @@ import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Set;
 import java.util.TreeSet;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /**
  * The record in ZooKeeper of what administrators want.

@@ -14,7 +14,7 @@ import org.morphogen.coordinator.membership.NodeWatch;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.view.ServedView;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /**
  * What this coordinator needs to lead the party, the same in each of its terms.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.leadership.LeadershipLostException;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.transport.LogContext;
+import org.morphogen.server.grpc.LogContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;

@@ -1,8 +1,8 @@
 package org.morphogen.coordinator.generation;
 
 import java.util.List;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.server.cluster.ClusterId;
 
 /**
  * Records for ZooKeeper, rebuilt from what the party's nodes hold after ZooKeeper has lost its data.

@@ -12,7 +12,7 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,8 +10,8 @@ import org.morphogen.coordinator.membership.Membership;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /** Finds the party's current leader in this coordinator's copy of ZooKeeper's contents. Thread-safe. */
 public final class LeaderFinder {

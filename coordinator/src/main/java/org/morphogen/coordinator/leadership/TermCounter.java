@@ -8,8 +8,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /** Takes a new term for a coordinator that was elected leader: raises the number in ZooKeeper by compare-and-set. */
 final class TermCounter {

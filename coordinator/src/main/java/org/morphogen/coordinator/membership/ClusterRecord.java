@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.membership;
 
-import org.morphogen.cluster.ClusterId;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /**
  * The record in ZooKeeper of the party's cluster id.

@@ -1,6 +1,6 @@
 package org.morphogen.coordinator.membership;
 
-import org.morphogen.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.NodeRegistration;
 
 /**
  * The entry of a running coordinator in ZooKeeper.

@@ -2,11 +2,11 @@ package org.morphogen.coordinator.membership;
 
 import java.util.Optional;
 import java.util.SortedMap;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /**
  * The nodes and coordinators that are registered in ZooKeeper, according to this coordinator's copy of its contents.

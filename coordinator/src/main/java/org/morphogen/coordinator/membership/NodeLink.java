@@ -19,8 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.morphogen.cluster.ClusterId;
-import org.morphogen.cluster.ClusterIdHeader;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.DeltaPiece;
@@ -71,12 +69,14 @@ import org.morphogen.protocol.v1.RenewChunkResponse;
 import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
 import org.morphogen.round.FileParts;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.cluster.ClusterIdHeader;
+import org.morphogen.server.grpc.ServerName;
+import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcTransport;
-import org.morphogen.transport.ServerName;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.Upload;
-import org.morphogen.zookeeper.NodeRegistration;
 
 /**
  * A connection for calls to one node. No method blocks: each returns a future that completes by its deadline at the

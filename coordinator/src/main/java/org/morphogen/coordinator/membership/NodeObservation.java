@@ -2,10 +2,10 @@ package org.morphogen.coordinator.membership;
 
 import java.util.Comparator;
 import java.util.Optional;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
-import org.morphogen.zookeeper.NodeRegistration;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.zookeeper.NodeRegistration;
 
 /**
  * The last known state of a registered node, which is polled for its status periodically.

@@ -20,8 +20,8 @@ import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.NodeStatus;
+import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.NodeRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.membership.KnownNodes;
 import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /**
  * What this coordinator needs to lead rounds, the same in each of its terms.

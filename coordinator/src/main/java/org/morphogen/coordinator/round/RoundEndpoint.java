@@ -27,7 +27,7 @@ import org.morphogen.protocol.v1.WatchRoundRequest;
 import org.morphogen.round.FileParts;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.transport.Download;
+import org.morphogen.server.grpc.Download;
 
 /** The service for those who start rounds, publish in them and wait for them. Thread-safe. */
 public final class RoundEndpoint extends RoundServiceGrpc.RoundServiceImplBase {

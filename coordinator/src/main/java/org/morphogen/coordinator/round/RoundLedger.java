@@ -12,7 +12,7 @@ import org.morphogen.coordinator.leadership.FencedWriter;
 import org.morphogen.coordinator.leadership.ZnodeWrite;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.round.RoundId;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** The leader's copy of all rounds' records. Each change is in ZooKeeper before it counts here. Thread-safe. */
 final class RoundLedger {

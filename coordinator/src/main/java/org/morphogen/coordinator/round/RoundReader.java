@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.RoundHome;
 import org.morphogen.protocol.v1.RoundPlanMessage;
 import org.morphogen.protocol.v1.RoundTableInfo;
 import org.morphogen.round.RoundId;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** Reads rounds from this coordinator's copy of ZooKeeper's records, as clients see them. Thread-safe. */
 public record RoundReader(ZooKeeperMirror mirror, ClusterPaths paths, KnownNodes nodes) {

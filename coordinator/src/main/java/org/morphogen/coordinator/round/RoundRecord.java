@@ -9,7 +9,7 @@ import org.morphogen.protocol.v1.Round;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
 import org.morphogen.round.RoundShape;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /**
  * What ZooKeeper has of a round: never a record of a publisher's.

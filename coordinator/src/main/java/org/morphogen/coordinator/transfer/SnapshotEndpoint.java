@@ -16,14 +16,14 @@ import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
+import org.morphogen.server.grpc.Caller;
+import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
-import org.morphogen.transport.Caller;
-import org.morphogen.transport.FairShares;
 import org.morphogen.transport.Limits;
-import org.morphogen.transport.Peer;
-import org.morphogen.transport.RefusalCounters;
-import org.morphogen.transport.RefusalCounters.Refusal;
 
 /**
  * Serves snapshot files: manifests to every caller, chunks only to processes of this party. Processes

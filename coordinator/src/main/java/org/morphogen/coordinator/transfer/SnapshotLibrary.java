@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.coordinator.fetch.SnapshotFetch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -29,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * manifests again. Thread-safe.
  */
 public final class SnapshotLibrary {
-    /** How the names of folders end whose snapshots are still being fetched. */
-    public static final String FETCHING = ".fetching";
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotLibrary.class);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
@@ -152,7 +151,7 @@ public final class SnapshotLibrary {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(folder ->
                             NAME.matcher(String.valueOf(folder.getFileName())).matches())
-                    .filter(folder -> !String.valueOf(folder.getFileName()).endsWith(FETCHING))
+                    .filter(folder -> !String.valueOf(folder.getFileName()).endsWith(SnapshotFetch.UNFINISHED))
                     .filter(folder -> Files.isRegularFile(folder.resolve(Manifest.FILE)))
                     .sorted()
                     .limit(MAX_SNAPSHOTS)

@@ -13,7 +13,7 @@ import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestParty;
 import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 class ChangeHistoryTest {
     private static final int MOST = 10;

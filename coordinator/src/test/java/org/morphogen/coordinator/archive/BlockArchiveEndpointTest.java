@@ -19,6 +19,7 @@ import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.ForgetfulNode;
 import org.morphogen.coordinator.feed.SlotChange;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcTransport;
@@ -38,7 +39,7 @@ class BlockArchiveEndpointTest {
         BlockChanges large = large();
         archive.add(large);
         archive.share(ForgetfulNode.block('a', 3, large.block()));
-        Server server = GrpcTransport.server(
+        Server server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(new BlockArchiveEndpoint(archive)),
@@ -54,7 +55,7 @@ class BlockArchiveEndpointTest {
             assertThat(source.after(large.block())).contains(ForgetfulNode.block('a', 3, large.block()));
             assertThat(source.after(Chains.info('a', 3))).isEmpty();
 
-            GrpcTransport.stop(server, Duration.ZERO);
+            GrpcServers.stop(server, Duration.ZERO);
             assertThatThrownBy(() -> source.after(FIRST)).hasMessageContaining(at.toString());
             assertThat(source.after(FIRST)).as("not asked again at once").isEmpty();
         } finally {

@@ -30,7 +30,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
-import org.morphogen.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.NodeRegistration;
 
 /** A party with one shard of four chunks on one node, which asks for one replica and serves block 100. */
 class ConditionWatchTest {

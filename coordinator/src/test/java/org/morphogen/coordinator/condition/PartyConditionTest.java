@@ -21,7 +21,7 @@ import org.morphogen.protocol.v1.PartyCondition.State;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** Stops and disturbs parts of a serving party, and checks the status that it then reports. */
 class PartyConditionTest {

@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.coordinator.membership.ClusterRecord;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.placement.AssignmentRecord;
@@ -21,7 +20,8 @@ import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.zookeeper.NodeRegistration;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.zookeeper.NodeRegistration;
 
 class PartyRecordsTest {
     private static final ClusterId OWN = ClusterId.random();

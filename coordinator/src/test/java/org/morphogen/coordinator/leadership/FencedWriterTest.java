@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 class FencedWriterTest {
     private static final ClusterPaths PATHS = new ClusterPaths(1);

@@ -18,9 +18,9 @@ import org.morphogen.coordinator.LossyProxy;
 import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.SelfRegistration;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.ZooKeeperConnection;
-import org.morphogen.zookeeper.ZooKeeperSettings;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
+import org.morphogen.server.zookeeper.ZooKeeperSettings;
 
 /** ZooKeeper carries out a request, but its answer is lost, and Curator repeats the request. */
 class LostAnswersTest {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
-import org.morphogen.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.NodeRegistration;
 
 final class NodeAdmissionTest {
     private static final NodeAdmission APPROVED =

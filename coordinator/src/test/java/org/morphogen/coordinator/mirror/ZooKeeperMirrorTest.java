@@ -12,8 +12,8 @@ import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.leadership.TermRecord;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 class ZooKeeperMirrorTest {
     private static final ClusterPaths PATHS = new ClusterPaths(0);

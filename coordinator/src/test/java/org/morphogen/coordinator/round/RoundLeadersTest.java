@@ -34,8 +34,8 @@ import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.Round;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
+import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.settings.ByteSize;
-import org.morphogen.zookeeper.ClusterPaths;
 
 /**
  * Seeds decide when a party's leader is replaced, and when nodes die and come back without their memory: before or after anything

@@ -27,10 +27,10 @@ import org.morphogen.protocol.v1.PutPublicationResponse;
 import org.morphogen.protocol.v1.PutPublicationStart;
 import org.morphogen.protocol.v1.RoundPublication;
 import org.morphogen.protocol.v1.RoundTableInfo;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.zookeeper.NodeRegistration;
 
 /**
  * A node with a real server that holds rounds: publications on what stands for its disk, tables in what stands for its memory.
@@ -51,7 +51,7 @@ final class RoundNode extends NodeControlServiceGrpc.NodeControlServiceImplBase 
     RoundNode(String id, Consumer<RoundNode> between) throws IOException {
         this.id = id;
         this.between = between;
-        this.server = GrpcTransport.server(
+        this.server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(this),

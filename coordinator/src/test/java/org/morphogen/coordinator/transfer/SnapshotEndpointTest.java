@@ -34,9 +34,10 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
+import org.morphogen.server.grpc.Caller;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
-import org.morphogen.transport.Caller;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.Limits;
@@ -61,7 +62,7 @@ class SnapshotEndpointTest {
     @BeforeEach
     void startServer() throws IOException {
         snapshot = TestSnapshots.write(directory, "first", 1, CHUNK_ROWS);
-        server = GrpcTransport.server(
+        server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(new SnapshotEndpoint(new SnapshotLibrary(directory), () -> caller, 1, 1)),

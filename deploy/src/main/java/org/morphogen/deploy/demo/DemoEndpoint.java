@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.deploy.cluster.ClusterPlan;
-import org.morphogen.deploy.gateway.Gateway;
-import org.morphogen.deploy.gateway.GatewaySettings;
+import org.morphogen.gateway.Gateway;
+import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.transport.Endpoint;
 
 /** The gateway that a demo which keeps running leaves for wallets. */

@@ -33,12 +33,13 @@ import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.protocol.v1.WayRows;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.web.WebDoorSettings;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.TlsSettings;
-import org.morphogen.transport.WebDoor;
-import org.morphogen.transport.WebDoorSettings;
 
 /**
  * A party that lies. It passes everything on to an honest party of the demo, but changes a bit in each row that the party's
@@ -92,7 +93,7 @@ final class LyingParty implements AutoCloseable {
     private synchronized Doors listen(List<BindableService> services) {
         Endpoint endpoint = freeEndpoint.get();
         try {
-            servers.add(GrpcTransport.server(
+            servers.add(GrpcServers.server(
                             endpoint,
                             TlsSettings.NONE,
                             services.stream()

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 

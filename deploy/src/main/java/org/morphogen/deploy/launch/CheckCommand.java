@@ -19,10 +19,12 @@ import org.morphogen.node.NodeSettings;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.memory.MachineMemory;
 import org.morphogen.protocol.v1.Role;
+import org.morphogen.server.grpc.GrpcServers;
+import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Expiry;
 import org.morphogen.transport.GrpcTransport;
-import org.morphogen.zookeeper.ZooKeeperConnection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -81,15 +83,15 @@ final class CheckCommand implements Callable<Integer> {
         return switch (settings) {
             case NodeSettings node ->
                 found(
-                        () -> GrpcTransport.check(Role.NODE, node.listen(), node.tls(), node.clients()),
-                        () -> node.web().ifPresent(web -> GrpcTransport.check(web, node.clients())),
+                        () -> GrpcServers.check(Role.NODE, node.listen(), node.tls(), node.clients()),
+                        () -> node.web().ifPresent(web -> WebDoor.check(web, node.clients())),
                         () -> ZooKeeperConnection.check(node.zookeeper()),
                         () -> checkMemory(node));
             case CoordinatorSettings coordinator ->
                 found(
-                        () -> GrpcTransport.check(
+                        () -> GrpcServers.check(
                                 Role.COORDINATOR, coordinator.listen(), coordinator.tls(), coordinator.clients()),
-                        () -> coordinator.web().ifPresent(web -> GrpcTransport.check(web, coordinator.clients())),
+                        () -> coordinator.web().ifPresent(web -> WebDoor.check(web, coordinator.clients())),
                         () -> ZooKeeperConnection.check(coordinator.zookeeper()),
                         () -> coordinator.otherParty().ifPresent(other -> GrpcTransport.checkClient(other.tls())));
             case ClientSettings client ->

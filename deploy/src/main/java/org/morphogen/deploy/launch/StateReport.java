@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.coordinator.cli.TextTable;
-import org.morphogen.deploy.ethereum.AccountProof;
+import org.morphogen.gateway.ethereum.AccountProof;
 
 /**
  * What {@code morphogen query} prints for accounts with proofs.

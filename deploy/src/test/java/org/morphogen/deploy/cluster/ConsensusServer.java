@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import org.morphogen.deploy.gateway.HeliosSettings;
+import org.morphogen.gateway.HeliosSettings;
 import org.morphogen.hash.Bytes32;
 
 /** A consensus node for a local chain, in a process of its own; Helios takes the chain for mainnet. */

@@ -35,16 +35,16 @@ import org.morphogen.client.tokens.Token;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.demo.Liar;
 import org.morphogen.deploy.ethereum.Anvil;
-import org.morphogen.deploy.ethereum.EthereumNodeClient;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
-import org.morphogen.deploy.ethereum.NodeHeaders;
 import org.morphogen.deploy.ethereum.TokenContract;
-import org.morphogen.deploy.gateway.Gateway;
-import org.morphogen.deploy.gateway.GatewaySettings;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.launch.Launched;
-import org.morphogen.deploy.tokens.BalanceSearch;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.Gateway;
+import org.morphogen.gateway.GatewaySettings;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.ethereum.NodeHeaders;
+import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.transport.Endpoint;
 
 /**

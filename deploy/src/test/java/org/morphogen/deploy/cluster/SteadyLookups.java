@@ -15,8 +15,8 @@ import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.deploy.ethereum.Anvil;
-import org.morphogen.deploy.ethereum.NodeHeaders;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.trie.AccountLeaf;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestScript;
-import org.morphogen.deploy.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
 
 /**
  * Runs the demo like a user. Checks its text, its report, and that it leaves no process or folder behind, however it

@@ -41,6 +41,13 @@ class FirstBuildTest {
         Files.writeString(source, "two");
         makeNewer(source);
         assertThat(buildsAfterARun()).isEqualTo(2);
+
+        Path nested = folder.resolve("module/part/src/main/source.txt");
+        Files.createDirectories(nested.getParent());
+        Files.writeString(nested, "one");
+        Files.setLastModifiedTime(source, FileTime.fromMillis(0));
+        makeNewer(nested);
+        assertThat(buildsAfterARun()).as("after a change in a sub-module").isEqualTo(3);
     }
 
     private static void makeNewer(Path file) throws IOException {

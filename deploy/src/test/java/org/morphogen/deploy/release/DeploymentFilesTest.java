@@ -23,10 +23,10 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.node.NodeSettings;
+import org.morphogen.server.grpc.ClientDoorSettings;
+import org.morphogen.server.web.WebDoorSettings;
 import org.morphogen.settings.SettingsFile;
-import org.morphogen.transport.ClientDoorSettings;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.WebDoorSettings;
 
 /** The settings in the files for containers, and the examples, are ones that the processes take. */
 class DeploymentFilesTest {

@@ -21,7 +21,7 @@ import org.morphogen.client.round.Round;
 import org.morphogen.client.round.Rounds;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** The rounds in a release's record: one is complete, and one still waits for a publisher. */
 final class RecordedRounds {

@@ -7,11 +7,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import java.util.Set;
-import org.morphogen.cluster.ClusterId;
-import org.morphogen.cluster.ClusterIdHeader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.generation.OwnCluster;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.cluster.ClusterIdHeader;
 
 /**
  * Rejects control calls from coordinators of other clusters. Without this check, a node would obey a command to drop

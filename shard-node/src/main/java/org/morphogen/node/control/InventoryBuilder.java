@@ -1,6 +1,5 @@
 package org.morphogen.node.control;
 
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.generation.HeldGeneration;
@@ -8,6 +7,7 @@ import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.generation.NodeAssignment;
 import org.morphogen.protocol.v1.InventoryItem;
 import org.morphogen.protocol.v1.NodeInventory;
+import org.morphogen.server.cluster.ClusterId;
 
 /**
  * Builds the list of everything that a node holds. A leader that has lost its records restores them from such lists.

@@ -4,7 +4,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.generation.GenerationProgress;
@@ -47,6 +46,7 @@ import org.morphogen.protocol.v1.RenewChunkResponse;
 import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
 import org.morphogen.round.RoundId;
+import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
 

@@ -16,7 +16,7 @@ import org.morphogen.protocol.v1.PutPublicationResponse;
 import org.morphogen.protocol.v1.PutPublicationStart;
 import org.morphogen.round.FileParts;
 import org.morphogen.round.RoundId;
-import org.morphogen.transport.Download;
+import org.morphogen.server.grpc.Download;
 
 /**
  * Receives publications of rounds from the leader, and hands them out to it.

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.SubtreeKey;
-import org.morphogen.failure.ClosingStack;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.SegmentKeyBatch;
+import org.morphogen.server.lifecycle.ClosingStack;
 
 /**
  * Scans segments on one GPU, one at a time, with a stream and buffers of its own. Keys go to the GPU and sums come

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
 
 /**
  * The folder with all files of this node. Only one process uses it at a time:

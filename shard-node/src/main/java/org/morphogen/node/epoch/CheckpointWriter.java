@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.disk.UnfinishedFile;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.ChunkDigest;
 
 /**

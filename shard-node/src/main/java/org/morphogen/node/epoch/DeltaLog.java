@@ -23,9 +23,9 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.protocol.v1.DeltaLogRecord;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;
 

@@ -6,8 +6,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.epoch.Overflow;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.StorageFailures;
+import org.morphogen.server.disk.DurableFile;
 
 /**
  * The overflow of one epoch on disk, because a shortened delta log no longer says how it came about. The file has the

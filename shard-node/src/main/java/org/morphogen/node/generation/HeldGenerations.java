@@ -27,7 +27,7 @@ import org.morphogen.node.handover.DonorReplicas;
 import org.morphogen.node.pull.ChunkCopy;
 import org.morphogen.node.pull.SmallFileDownloader;
 import org.morphogen.node.pull.SnapshotSources;
-import org.morphogen.part.ChunkParts;
+import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;

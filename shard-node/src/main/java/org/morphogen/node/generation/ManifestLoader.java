@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.pull.SmallFileDownloader;
 import org.morphogen.node.pull.SnapshotSources;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
 

@@ -2,9 +2,9 @@ package org.morphogen.node.generation;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.morphogen.cluster.ClusterId;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.DataDirectory;
+import org.morphogen.server.cluster.ClusterId;
 
 /**
  * The cluster that this node's rows belong to, kept on disk. A node without rows joins the first cluster that assigns

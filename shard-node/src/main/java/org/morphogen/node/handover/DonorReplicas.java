@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.morphogen.cluster.ClusterId;
-import org.morphogen.cluster.ClusterIdHeader;
+import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.cluster.ClusterIdHeader;
 import org.morphogen.transport.Endpoint;
 
 /**

@@ -9,8 +9,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
-import org.morphogen.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.NodeRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,8 +5,8 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.zookeeper.NodeRegistration;
-import org.morphogen.zookeeper.RecordCodec;
+import org.morphogen.server.zookeeper.NodeRegistration;
+import org.morphogen.server.zookeeper.RecordCodec;
 
 /** The znode in ZooKeeper with which a shard node is registered. */
 final class RegistrationZnode {

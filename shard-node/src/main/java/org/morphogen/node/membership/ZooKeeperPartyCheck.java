@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /**
  * Checks that a node does not register in the other party's ZooKeeper, where it would wait for instructions forever. A

@@ -18,8 +18,8 @@ import org.morphogen.node.epoch.EpochSpan;
 import org.morphogen.node.epoch.EpochStats;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.memory.MemoryBudget;
-import org.morphogen.transport.RefusalCounters;
-import org.morphogen.transport.RefusalCounters.Refusal;
+import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
 /** The metrics of one node, as listed in docs/operators-guide.md. Thread-safe. */
 public final class NodeMetrics {

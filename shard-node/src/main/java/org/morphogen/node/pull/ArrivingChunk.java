@@ -16,8 +16,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.node.disk.UnfinishedFile;
-import org.morphogen.part.ChunkParts;
 import org.morphogen.protocol.v1.PartList;
+import org.morphogen.server.part.ChunkParts;
 
 /**
  * A chunk of which some parts are on disk, some are being fetched, and some are missing. Parts come in any order, each

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Optional;
 import org.morphogen.node.disk.StorageFailures;
-import org.morphogen.part.ChunkParts;
 import org.morphogen.protocol.v1.PartList;
+import org.morphogen.server.part.ChunkParts;
 
 /**
  * A chunk on this node's disk as it is in its snapshot, whole or in parts.

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.disk.UnfinishedFile;
-import org.morphogen.part.ChunkParts;
+import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkId;
 

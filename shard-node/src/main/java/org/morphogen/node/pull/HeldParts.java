@@ -4,8 +4,8 @@ import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.handover.SendingPace;
-import org.morphogen.part.PartStore;
 import org.morphogen.protocol.v1.PartList;
+import org.morphogen.server.part.PartStore;
 import org.morphogen.snapshot.ChunkId;
 
 /**

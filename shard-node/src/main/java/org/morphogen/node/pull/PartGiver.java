@@ -15,12 +15,12 @@ import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.part.Packing;
 import org.morphogen.protocol.v1.PartList;
 import org.morphogen.protocol.v1.PartListRequest;
 import org.morphogen.protocol.v1.PartPiece;
 import org.morphogen.protocol.v1.PartRequest;
 import org.morphogen.protocol.v1.PartServiceGrpc;
+import org.morphogen.server.part.Packing;
 import org.morphogen.snapshot.ChunkId;
 
 /**

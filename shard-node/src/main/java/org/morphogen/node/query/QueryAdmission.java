@@ -3,10 +3,10 @@ package org.morphogen.node.query;
 import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.transport.FairShares;
-import org.morphogen.transport.Peer;
-import org.morphogen.transport.RefusalCounters;
-import org.morphogen.transport.RefusalCounters.Refusal;
+import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
 /**
  * Limits how many queries this node accepts at once, waiting ones included, and shares the limits fairly among clients.

@@ -16,8 +16,8 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundTablePart;
 import org.morphogen.protocol.v1.RoundTableRequest;
 import org.morphogen.round.RoundId;
-import org.morphogen.transport.Download;
-import org.morphogen.transport.FairShares;
+import org.morphogen.server.grpc.Download;
+import org.morphogen.server.grpc.FairShares;
 
 /**
  * The gRPC service that answers queries. It is open to any client; whatever a client sends, it can harm only its own

@@ -17,7 +17,7 @@ import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.protocol.v1.WayRows;
-import org.morphogen.transport.Peer;
+import org.morphogen.server.grpc.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

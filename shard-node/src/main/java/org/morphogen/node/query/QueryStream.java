@@ -11,8 +11,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
-import org.morphogen.transport.FairShares;
-import org.morphogen.transport.Peer;
+import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.grpc.Peer;
 
 /**
  * One client's stream of queries and answers. At most {@code maxInFlight + 1} queries are read but not answered: the

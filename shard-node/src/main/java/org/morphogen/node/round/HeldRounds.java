@@ -17,7 +17,6 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.protocol.v1.HoldRoundRequest;
@@ -25,6 +24,7 @@ import org.morphogen.protocol.v1.HoldRoundResponse;
 import org.morphogen.protocol.v1.RoundPublication;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundTable;
+import org.morphogen.server.disk.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

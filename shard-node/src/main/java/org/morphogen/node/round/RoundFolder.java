@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.round.RoundId;
+import org.morphogen.server.disk.DurableFile;
 
 /** The folder of one round: a file for each publication, named by its SHA-256, and {@code ends}, when it may be removed. */
 record RoundFolder(Path path) {

@@ -31,7 +31,7 @@ import org.morphogen.node.fixture.FileParts;
 import org.morphogen.node.fixture.FullDisk;
 import org.morphogen.node.fixture.Latches;
 import org.morphogen.node.fixture.SnapshotServer;
-import org.morphogen.part.ChunkParts;
+import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;

@@ -17,7 +17,6 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.carousel.TimedCarousel;
 import org.morphogen.node.disk.ChunkReader;
-import org.morphogen.node.disk.DurableFile;
 import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.epoch.CheckpointFile;
 import org.morphogen.node.epoch.EpochSettings;
@@ -30,6 +29,7 @@ import org.morphogen.node.memory.HostMemory;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.node.shake.Schedule;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ChunkId;
 

@@ -26,6 +26,7 @@ import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.WayKeys;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.PartyHeader;
@@ -42,7 +43,7 @@ final class NodeStreamTest {
 
     @BeforeEach
     void open() throws IOException {
-        server = GrpcTransport.server(
+        server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(PartyHeader.withParty(0, node)),
@@ -273,7 +274,7 @@ final class NodeStreamTest {
     @Test
     void aNodeThatStatesNoPartyGetsNoQuery() throws Exception {
         ReluctantNode silent = new ReluctantNode();
-        Server other = GrpcTransport.server(
+        Server other = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0), TlsSettings.NONE, List.of(silent), List.of(), executor)
                 .start();
         try {

@@ -24,8 +24,8 @@ import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
+import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
@@ -41,7 +41,7 @@ class AdminClientTest {
 
     @BeforeEach
     void startServer() throws IOException {
-        server = GrpcTransport.server(
+        server = GrpcServers.server(
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(),

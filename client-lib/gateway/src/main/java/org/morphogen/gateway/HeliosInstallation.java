@@ -1,0 +1,84 @@
+package org.morphogen.gateway;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Installs the unmodified Helios with npm, in the version that the gateway was tested with. */
+final class HeliosInstallation {
+    private static final List<String> FILES = List.of("package.json", "package-lock.json", "helios.mjs");
+    private static final Logger LOG = LoggerFactory.getLogger(HeliosInstallation.class);
+    private static final int MOST_MINUTES = 5;
+
+    private HeliosInstallation() {}
+
+    /** Installs Helios in a folder unless it is there. Fails with SETTINGS_INVALID if this machine lacks Node.js. */
+    static void install(Path folder) {
+        try {
+            Files.createDirectories(folder);
+            boolean changed = false;
+            for (String name : FILES) {
+                changed |= write(folder.resolve(name), resource(name));
+            }
+            Path done = folder.resolve("installed");
+            if (changed || !Files.exists(done)) {
+                LOG.info("Installing Helios in {}", folder);
+                Files.deleteIfExists(done);
+                run(folder, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--silent");
+                Files.createFile(done);
+            }
+        } catch (IOException e) {
+            throw failed(folder, String.valueOf(e.getMessage()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw failed(folder, "interrupted", e);
+        }
+    }
+
+    private static byte[] resource(String name) throws IOException {
+        try (InputStream in = Objects.requireNonNull(HeliosInstallation.class.getResourceAsStream("helios/" + name))) {
+            return in.readAllBytes();
+        }
+    }
+
+    /** Writes a file unless it has this content; returns whether it was written. */
+    private static boolean write(Path file, byte[] content) throws IOException {
+        if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content)) {
+            return false;
+        }
+        Files.write(file, content);
+        return true;
+    }
+
+    private static void run(Path folder, String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("npm.log").toFile())
+                .start();
+        if (!process.waitFor(MOST_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
+            process.destroy();
+            throw new IOException("npm failed: "
+                    + Files.readString(folder.resolve("npm.log"), StandardCharsets.UTF_8)
+                            .strip());
+        }
+    }
+
+    private static MorphogenException failed(Path folder, String why, Exception cause) {
+        return FailureReason.SETTINGS_INVALID
+                .because("--consensus: Helios could not be installed in " + folder + ": " + why
+                        + ". It needs Node.js 20 or newer with npm, and its registry. Or run Helios' own program, as"
+                        + " docs/wallets.md shows.")
+                .causedBy(cause);
+    }
+}

@@ -1,0 +1,163 @@
+package org.morphogen.gateway;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.morphogen.server.metrics.MonitoringPage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes requests of programs and extensions, and refuses web pages: a page that calls localhost has another origin; what
+ * it sends without asking first is no JSON; and one whose name was made to lead to localhost names itself as the host.
+ */
+final class HttpDoor extends Handler.Wrapper {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpDoor.class);
+    static final int MOST_BYTES = 1 << 20;
+    /** How much of a refused request is read and dropped. */
+    private static final int MOST_DROPPED_BYTES = 32 * MOST_BYTES;
+
+    private static final int PIECE_BYTES = 8 << 10;
+    /** A request that has come for longer is refused. One of which nothing comes is ended by the server's idle timeout. */
+    private static final Duration MOST_TIME = Duration.ofSeconds(10);
+
+    /** Names that no web page can have: localhost, and addresses. */
+    private static final String NO_PAGE = "localhost|[0-9.]+|.*:.*";
+
+    private static final String REFUSED =
+            "Web pages are not answered, nor who calls this machine by a name of its own: use localhost or an address.\n";
+
+    private static final String EXTENSION = "[a-z-]+-extension://.*";
+    private static final String JSON = "application/json";
+
+    private final JsonRpc rpc;
+    private final BrowserPages pages;
+    private final String host;
+
+    /**
+     * Creates a handler.
+     *
+     * @param host where the server listens
+     * @param webSockets handles requests for a WebSocket
+     */
+    HttpDoor(JsonRpc rpc, BrowserPages pages, String host, Handler webSockets) {
+        super(webSockets);
+        this.rpc = rpc;
+        this.pages = pages;
+        this.host = host;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) throws Exception {
+        String origin =
+                Optional.ofNullable(request.getHeaders().get(HttpHeader.ORIGIN)).orElse("");
+        String name = Request.getServerName(request);
+        if (!(origin.isEmpty() || origin.matches(EXTENSION)) || !(name.matches(NO_PAGE) || host.equals(name))) {
+            refuse(request, response, callback, HttpStatus.FORBIDDEN_403, REFUSED);
+        } else if (request.getHeaders().contains(HttpHeader.UPGRADE, "websocket")) {
+            return super.handle(request, response, callback);
+        } else if (request.getMethod().equals("GET")) {
+            MonitoringPage page = pages.find(Request.getPathInContext(request))
+                    .orElseGet(() ->
+                            new MonitoringPage(HttpStatus.NOT_FOUND_404, "text/plain", "There is a page at /.\n"));
+            send(response, callback, page.status(), page.type(), text(page.text()));
+        } else if (!request.getMethod().equals("POST")) {
+            refuse(request, response, callback, HttpStatus.METHOD_NOT_ALLOWED_405, "Send calls by POST.\n");
+        } else if (!type(request).startsWith(JSON)) {
+            refuse(
+                    request,
+                    response,
+                    callback,
+                    HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
+                    "Send JSON, with the header Content-Type: application/json.\n");
+        } else {
+            answer(request, response, callback);
+        }
+        return true;
+    }
+
+    private static String type(Request request) {
+        return Optional.ofNullable(request.getHeaders().get(HttpHeader.CONTENT_TYPE))
+                .orElse("");
+    }
+
+    private void answer(Request request, Response response, Callback callback) throws Exception {
+        Optional<byte[]> body = read(request);
+        if (body.isEmpty()) {
+            refuse(
+                    request,
+                    response,
+                    callback,
+                    HttpStatus.PAYLOAD_TOO_LARGE_413,
+                    "At most " + MOST_BYTES + " bytes, within " + MOST_TIME.toSeconds() + " s.\n");
+            return;
+        }
+        byte[] answer = rpc.answer(body.get()).orElse(new byte[0]);
+        send(response, callback, HttpStatus.OK_200, JSON, answer);
+    }
+
+    /** Returns the request's body; empty if it is too long, or comes too slowly. */
+    private static Optional<byte[]> read(Request request) throws IOException {
+        if (request.getLength() > MOST_BYTES) {
+            return Optional.empty();
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        return readTo(request, body, MOST_BYTES) ? Optional.of(body.toByteArray()) : Optional.empty();
+    }
+
+    /** Reads what is left of a request's body. Returns whether it ended within the bounds of length and time. */
+    private static boolean readTo(Request request, OutputStream body, int mostBytes) throws IOException {
+        InputStream in = Content.Source.asInputStream(request);
+        byte[] piece = new byte[PIECE_BYTES];
+        int length = 0;
+        for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+            body.write(piece, 0, count);
+            length += count;
+            if (length > mostBytes || System.nanoTime() - request.getBeginNanoTime() > MOST_TIME.toNanos()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Answers with an error once the request has arrived: a connection that is closed while its other end still sends is
+     * reset, and the answer would be lost. Who sends without end is cut off. Who asks before sending is answered at once.
+     */
+    private static void refuse(Request request, Response response, Callback callback, int status, String reason) {
+        if (!request.getHeaders().contains(HttpHeader.EXPECT)) {
+            try {
+                readTo(request, OutputStream.nullOutputStream(), MOST_DROPPED_BYTES);
+            } catch (IOException e) {
+                LOG.debug("The rest of a refused request did not come.", e);
+            }
+        }
+        send(response, callback, status, "text/plain", text(reason));
+    }
+
+    private static byte[] text(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** A connection over which something was refused is not used again: more of the request may come. */
+    private static void send(Response response, Callback callback, int status, String type, byte[] body) {
+        response.setStatus(status);
+        if (status != HttpStatus.OK_200) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        }
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, type);
+        response.write(true, ByteBuffer.wrap(body), callback);
+    }
+}

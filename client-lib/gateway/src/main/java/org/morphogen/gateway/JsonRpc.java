@@ -1,0 +1,115 @@
+package org.morphogen.gateway;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.failure.MorphogenException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers requests of JSON-RPC 2.0, single ones and batches. Thread-safe. */
+final class JsonRpc {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonRpc.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int MOST_IN_BATCH = 100;
+    private static final int MOST_ANSWER_BYTES = 4 << 20;
+    private static final Duration MOST_TIME = Duration.ofMinutes(1);
+
+    private final RpcMethods methods;
+
+    JsonRpc(RpcMethods methods) {
+        this.methods = methods;
+    }
+
+    /** Returns the answer to a request; empty for one that wants none. */
+    Optional<byte[]> answer(byte[] request) throws InterruptedException, JsonProcessingException {
+        Optional<JsonNode> calls = parse(request);
+        if (calls.isEmpty()) {
+            return Optional.of(error(RpcError.unreadable()));
+        }
+        return calls.get().isArray() ? batch(calls.get()) : one(calls.get());
+    }
+
+    private static Optional<JsonNode> parse(byte[] request) {
+        try {
+            return Optional.ofNullable(JSON.readTree(request)).filter(node -> !node.isMissingNode());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Answers one call after the other. Those that come after too long a time, or too long answers, get an error. The latter
+     * are asked all the same, because the length of answers depends on what was found.
+     */
+    private Optional<byte[]> batch(JsonNode calls) throws InterruptedException, JsonProcessingException {
+        if (calls.isEmpty() || calls.size() > MOST_IN_BATCH) {
+            return Optional.of(error(RpcError.noRequest("A batch has 1 to " + MOST_IN_BATCH + " calls.")));
+        }
+        long begin = System.nanoTime();
+        ByteArrayOutputStream answers = new ByteArrayOutputStream();
+        for (JsonNode call : calls) {
+            boolean late = System.nanoTime() - begin > MOST_TIME.toNanos();
+            Optional<byte[]> answer = late ? tooMuch(call) : one(call);
+            Optional<byte[]> kept = answers.size() > MOST_ANSWER_BYTES ? tooMuch(call) : answer;
+            kept.ifPresent(bytes -> {
+                answers.write(answers.size() == 0 ? '[' : ',');
+                answers.writeBytes(bytes);
+            });
+        }
+        answers.write(']');
+        return answers.size() > 1 ? Optional.of(answers.toByteArray()) : Optional.empty();
+    }
+
+    private static Optional<byte[]> tooMuch(JsonNode call) throws JsonProcessingException {
+        ObjectNode reply = failed(
+                reply(id(call)), RpcError.failed("The batch takes too long, or its answers do. Send fewer calls."));
+        return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
+    }
+
+    private Optional<byte[]> one(JsonNode call) throws InterruptedException, JsonProcessingException {
+        ObjectNode reply = reply(id(call));
+        if (!call.path("method").isTextual()) {
+            return Optional.of(
+                    JSON.writeValueAsBytes(failed(reply, RpcError.noRequest("A call is an object with a method."))));
+        }
+        try {
+            reply.set("result", methods.answer(call.path("method").asText(), new Parameters(call.path("params"))));
+        } catch (RpcError e) {
+            failed(reply, e);
+        } catch (MorphogenException e) {
+            failed(reply, RpcError.failed(e.explain()));
+        } catch (RuntimeException e) {
+            // The exception's text may hold what was asked for.
+            LOG.error("A call failed with {} at {}", e.getClass().getName(), List.of(e.getStackTrace()));
+            failed(reply, RpcError.failed("The gateway failed; its log says where."));
+        }
+        return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
+    }
+
+    private static byte[] error(RpcError error) throws JsonProcessingException {
+        return JSON.writeValueAsBytes(failed(reply(JSON.nullNode()), error));
+    }
+
+    private static JsonNode id(JsonNode call) {
+        return call.path("id").isValueNode() ? call.path("id") : JSON.nullNode();
+    }
+
+    private static ObjectNode reply(JsonNode id) {
+        ObjectNode reply = JSON.createObjectNode().put("jsonrpc", "2.0");
+        reply.set("id", id);
+        return reply;
+    }
+
+    private static ObjectNode failed(ObjectNode reply, RpcError error) {
+        ObjectNode told = reply.putObject("error").put("code", error.code()).put("message", error.text());
+        error.data().ifPresent(data -> told.put("data", data));
+        return reply;
+    }
+}

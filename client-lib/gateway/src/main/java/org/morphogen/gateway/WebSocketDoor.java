@@ -1,0 +1,66 @@
+package org.morphogen.gateway;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.websocket.api.Callback;
+import org.eclipse.jetty.websocket.api.Session;
+import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
+
+/**
+ * Answers calls that come over a WebSocket, {@value #MOST_AT_ONCE} of each connection at a time. Answers can come in another
+ * order than the calls; each has its call's id. One connection; thread-safe.
+ */
+public final class WebSocketDoor implements Session.Listener.AutoDemanding {
+    private static final int MOST_AT_ONCE = 16;
+    private static final Duration SILENCE = Duration.ofMinutes(10);
+
+    private final JsonRpc rpc;
+    private final Semaphore free = new Semaphore(MOST_AT_ONCE);
+    private Optional<Session> session = Optional.empty();
+
+    private WebSocketDoor(JsonRpc rpc) {
+        this.rpc = rpc;
+    }
+
+    /** Returns a handler that turns requests for a WebSocket into one, and passes all others on. */
+    static Handler.Wrapper handler(Server server, JsonRpc rpc, int mostBytes) {
+        return WebSocketUpgradeHandler.from(server, container -> {
+            container.setMaxTextMessageSize(mostBytes);
+            container.setIdleTimeout(SILENCE);
+            container.addMapping("/*", (request, response, callback) -> new WebSocketDoor(rpc));
+        });
+    }
+
+    @Override
+    public void onWebSocketOpen(Session opened) {
+        session = Optional.of(opened);
+    }
+
+    /** The next message is read once this returns, so a connection with too many calls has to wait. */
+    @Override
+    public void onWebSocketText(String message) {
+        free.acquireUninterruptibly();
+        Thread.ofVirtual().name("websocket-call").start(() -> {
+            try {
+                rpc.answer(message.getBytes(StandardCharsets.UTF_8)).ifPresent(this::send);
+            } catch (InterruptedException | JsonProcessingException e) {
+                session.ifPresent(Session::disconnect);
+            } finally {
+                free.release();
+            }
+        });
+    }
+
+    private void send(byte[] answer) {
+        session.ifPresent(open -> {
+            Callback.Completable sent = new Callback.Completable();
+            open.sendText(new String(answer, StandardCharsets.UTF_8), sent);
+            sent.exceptionally(_ -> null).join();
+        });
+    }
+}

@@ -1,0 +1,286 @@
+package org.morphogen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.Endpoint;
+
+class GatewayTest {
+    private static final String CALL = "{'jsonrpc':'2.0','id':%s,'method':'eth_%s','params':[]}";
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+
+    private final AtomicInteger longAnswers = new AtomicInteger();
+
+    /** Answers with the method's name; refuses the method eth_refused, and fails at eth_fails. */
+    private final Gateway gateway = Gateway.start(
+            (method, parameters) -> {
+                if (method.equals("eth_refused")) {
+                    throw RpcError.refused("no");
+                }
+                if (method.equals("eth_long")) {
+                    longAnswers.incrementAndGet();
+                    return TextNode.valueOf("x".repeat(1 << 20));
+                }
+                if (method.equals("eth_fails")) {
+                    throw new IllegalStateException("secret");
+                }
+                return TextNode.valueOf(method);
+            },
+            List::of,
+            List.of(),
+            Endpoint.parse("127.0.0.1:0"));
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @AfterEach
+    void close() {
+        gateway.close();
+    }
+
+    @Test
+    void answersOneCall() throws Exception {
+        assertThat(answer(CALL.formatted("7", "one"))).isEqualTo(json("{'jsonrpc':'2.0','id':7,'result':'eth_one'}"));
+    }
+
+    @Test
+    void answersABatchInItsOrderWithoutThoseThatWantNoAnswer() throws Exception {
+        String quiet = "{'jsonrpc':'2.0','method':'eth_quiet'}";
+        String batch = "[" + CALL.formatted("'a'", "one") + "," + quiet + "," + CALL.formatted("null", "refused") + "]";
+
+        assertThat(answer(batch))
+                .isEqualTo(json("[{'jsonrpc':'2.0','id':'a','result':'eth_one'},"
+                        + "{'jsonrpc':'2.0','id':null,'error':{'code':-32601,'message':'no'}}]"));
+        assertThat(answer(quiet)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{", "[]", "7", "{'id':1}", "{'id':1,'method':{}}", "'eth_one'", "\u0000\u0001"})
+    void whatIsNoCallGetsAnError(String request) throws Exception {
+        assertThat(answer(request)).contains("\"error\":{\"code\":-32").doesNotContain("result");
+    }
+
+    @Test
+    void aFailureTellsNothingOfTheCall() throws Exception {
+        assertThat(answer(CALL.formatted("1", "fails")))
+                .contains("its log says where")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void deepNestingAndLongBatchesGetAnError() throws Exception {
+        assertThat(answer("[".repeat(100_000))).contains("-32700");
+        assertThat(answer(Collections.nCopies(101, CALL.formatted("1", "one")).toString()))
+                .contains("1 to 100 calls");
+    }
+
+    @Test
+    void aBatchEndsWhenItsAnswersAreTooLong() throws Exception {
+        String answer =
+                answer(Collections.nCopies(100, CALL.formatted("1", "long")).toString());
+
+        assertThat(answer.length()).isBetween(4 << 20, 6 << 20);
+        assertThat(answer).endsWith("Send fewer calls.\"}}]");
+        assertThat(longAnswers)
+                .as("calls that were asked, whatever the length of answers")
+                .hasValue(100);
+    }
+
+    @Test
+    void aRequestThatIsTooLongIsRefused() throws Exception {
+        assertThat(post("x".repeat((1 << 20) + 1), "").statusCode()).isEqualTo(413);
+    }
+
+    /** An answer that came before the end of the request would be lost when the connection is closed. */
+    @ParameterizedTest
+    @CsvSource({"text/plain, 1000, 415", "application/json, 20000000, 413"})
+    void whoeverIsRefusedHearsWhyAfterSendingAll(String type, int length, int status) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            OutputStream out = socket.getOutputStream();
+            out.write("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n"
+                    .formatted(type, length)
+                    .getBytes(StandardCharsets.US_ASCII));
+            socket.setSoTimeout(100);
+            assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
+            socket.setSoTimeout(0);
+
+            out.write(new byte[length]);
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .startsWith("HTTP/1.1 " + status);
+        }
+    }
+
+    @Test
+    void whoeverAsksBeforeSendingIsRefusedAtOnce() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            String head = String.join(
+                    "\r\n",
+                    "POST / HTTP/1.1",
+                    "Host: localhost",
+                    "Content-Type: application/json",
+                    "Content-Length: 100000000",
+                    "Expect: 100-continue",
+                    "",
+                    "");
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .startsWith("HTTP/1.1 413");
+        }
+    }
+
+    @Test
+    void aWebPageIsNotAnswered() throws Exception {
+        String call = CALL.formatted("1", "one");
+
+        assertThat(post(call, "https://page.example").statusCode()).isEqualTo(403);
+        assertThat(post(call, "http://localhost:3000").statusCode()).isEqualTo(403);
+        assertThat(post(call, "null").statusCode()).isEqualTo(403);
+        assertThat(post(call, "", "text/plain").statusCode()).isEqualTo(415);
+        assertThat(post(call, "chrome-extension://nkbihfbeogaeaoehlefnkodbefgpgknn")
+                        .statusCode())
+                .isEqualTo(OK);
+    }
+
+    /** A page can give its own name the address 127.0.0.1; the browser then names the page as the host. */
+    @ParameterizedTest
+    @CsvSource({"page.example, 403", "127.0.0.1.page.example, 403", "localhost, 200", "127.0.0.1, 200", "[::1], 200"})
+    void aNameThatWasMadeToLeadHereIsNotAnswered(String host, int status) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
+            socket.getOutputStream()
+                    .write(("GET / HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .startsWith("HTTP/1.1 " + status);
+        }
+    }
+
+    @Test
+    void answersOverAWebSocketManyCallsAtATime() throws Exception {
+        BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+        WebSocket socket = http.newWebSocketBuilder()
+                .buildAsync(URI.create("ws://127.0.0.1:" + gateway.port()), new WebSocket.Listener() {
+                    @Override
+                    public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+                        answers.add(text.toString());
+                        from.request(1);
+                        return CompletableFuture.completedFuture(null);
+                    }
+                })
+                .get();
+        Set<String> expected = new HashSet<>();
+        for (int i = 0; i < 100; i++) {
+            socket.sendText(json(CALL.formatted(i, "one")), true).get();
+            expected.add(json("{'jsonrpc':'2.0','id':%d,'result':'eth_one'}".formatted(i)));
+        }
+        Set<String> received = new HashSet<>();
+        while (received.size() < expected.size()) {
+            received.add(answers.take());
+        }
+        assertThat(received).isEqualTo(expected);
+        socket.abort();
+    }
+
+    @Test
+    void aWebPageGetsNoWebSocket() {
+        assertThatThrownBy(() -> http.newWebSocketBuilder()
+                        .header("Origin", "https://page.example")
+                        .buildAsync(URI.create("ws://127.0.0.1:" + gateway.port()), new WebSocket.Listener() {})
+                        .get())
+                .hasCauseInstanceOf(WebSocketHandshakeException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/, Wallets on this computer",
+        "/livez, {\"status\":\"alive\"}",
+        "/startupz, {\"status\":\"started\"}",
+        "/readyz, {\"status\":\"ready\"}",
+        "/metrics, calls_total{outcome="
+    })
+    void hasPagesForBrowsersAndMonitoring(String path, String text) throws Exception {
+        answer(CALL.formatted("1", "one"));
+
+        HttpResponse<String> page = page(gateway, path);
+
+        assertThat(page.statusCode()).isEqualTo(OK);
+        assertThat(page.body()).contains(text).doesNotContain("eth_one");
+    }
+
+    @Test
+    void saysWhyItCannotAnswer() throws Exception {
+        try (Gateway cutOff = Gateway.start(
+                (method, _) -> TextNode.valueOf(method),
+                () -> {
+                    throw FailureReason.UNAVAILABLE.because("Party 1 is away.");
+                },
+                List.of(),
+                Endpoint.parse("127.0.0.1:0"))) {
+            HttpResponse<String> page = page(cutOff, "/readyz");
+
+            assertThat(page.statusCode()).isEqualTo(UNAVAILABLE);
+            assertThat(page.body()).startsWith("{\"status\":\"not ready\",\"reasons\":[\"Party 1 is away.");
+            assertThat(page(cutOff, "/").body()).contains("Party 1 is away.");
+        }
+    }
+
+    private HttpResponse<String> page(Gateway of, String path) throws IOException, InterruptedException {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + of.port() + path))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private String answer(String request) throws Exception {
+        HttpResponse<String> response = post(request, "");
+        assertThat(response.statusCode()).isEqualTo(OK);
+        return response.body();
+    }
+
+    private HttpResponse<String> post(String request, String origin) throws Exception {
+        return post(request, origin, "application/json");
+    }
+
+    private HttpResponse<String> post(String request, String origin, String type) throws Exception {
+        HttpRequest.Builder post = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + gateway.port()))
+                .header("Content-Type", type)
+                .POST(HttpRequest.BodyPublishers.ofString(json(request)));
+        if (!origin.isEmpty()) {
+            post.header("Origin", origin);
+        }
+        return http.send(post.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+}

@@ -1,0 +1,174 @@
+package org.morphogen.coordinator.building.input;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.server.ethereum.PrintableText;
+
+/**
+ * Reads the accounts of a genesis file in geth's format: one JSON object whose {@code alloc} maps addresses to accounts
+ * with {@code balance} and optionally {@code nonce}, {@code code} and {@code storage}. Everything besides {@code alloc} is
+ * ignored. Used once; not thread-safe.
+ */
+public final class GenesisAccounts {
+    private static final int NONCE_BITS = 63;
+
+    private final JsonParser parser;
+    private final String input;
+    private final InputErrors errors;
+    private final Handler handler;
+    private final EntryFields fields = new EntryFields();
+    private byte[] code = new byte[0];
+
+    /** Receives the accounts of a genesis file. The slots of an account come before the account. */
+    public interface Handler {
+        /** Receives an account; {@code code} is empty if the account has none. */
+        void account(byte[] address, BigInteger balance, long nonce, byte[] code) throws IOException;
+
+        /** Receives a storage slot. */
+        void slot(byte[] address, Bytes32 slot, Bytes32 word) throws IOException;
+    }
+
+    private GenesisAccounts(JsonParser parser, String input, InputErrors errors, Handler handler) {
+        this.parser = parser;
+        this.input = input;
+        this.errors = errors;
+        this.handler = handler;
+    }
+
+    /**
+     * Reads a file to its end. Adds what is wrong with it to {@code errors}.
+     *
+     * @param input the file's name for messages
+     */
+    public static void read(InputStream in, String input, InputErrors errors, Handler handler) throws IOException {
+        try (JsonParser parser = JsonFieldReader.JSON.createParser(in)) {
+            GenesisAccounts accounts = new GenesisAccounts(parser, input, errors, handler);
+            try {
+                accounts.document();
+            } catch (JacksonException e) {
+                accounts.error("is not JSON: " + PrintableText.of(e.getOriginalMessage()));
+            } catch (CharConversionException e) {
+                accounts.error("is not JSON: " + PrintableText.of(e.getMessage()));
+            }
+        }
+    }
+
+    private void document() throws IOException {
+        if (parser.nextToken() != JsonToken.START_OBJECT) {
+            error("is not a JSON object");
+            return;
+        }
+        int allocs = 0;
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            boolean alloc = parser.currentName().equals("alloc");
+            parser.nextToken();
+            if (alloc && ++allocs == 1 && parser.currentToken() == JsonToken.START_OBJECT) {
+                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                    account(parser.currentName());
+                }
+            } else {
+                parser.skipChildren();
+            }
+        }
+        if (allocs != 1) {
+            error(allocs == 0 ? "alloc: is missing" : "alloc: stands twice");
+        } else if (parser.nextToken() != null) {
+            error("something follows the JSON object");
+        }
+    }
+
+    private void account(String text) throws IOException {
+        fields.clear();
+        fields.set(Column.ADDRESS, text);
+        code = new byte[0];
+        if (parser.nextToken() != JsonToken.START_OBJECT) {
+            parser.skipChildren();
+            error("account " + PrintableText.of(text) + ": is not a JSON object");
+            return;
+        }
+        try {
+            byte[] address = FieldParser.address(fields);
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                field(address);
+            }
+            handler.account(address, FieldParser.number(fields, Column.BALANCE), nonce(), code);
+        } catch (MorphogenException e) {
+            error("account " + PrintableText.of(text) + ": " + e.getMessage());
+            skipAccount();
+        }
+    }
+
+    /** Leaves an account whose field is wrong: goes on to the end of its object. */
+    private void skipAccount() throws IOException {
+        while (parser.currentToken() != null && !isAtEndOfAccount()) {
+            parser.nextToken();
+        }
+    }
+
+    private boolean isAtEndOfAccount() {
+        return parser.currentToken() == JsonToken.END_OBJECT
+                && "alloc".equals(parser.getParsingContext().getCurrentName());
+    }
+
+    private void field(byte[] address) throws IOException {
+        String name = parser.currentName();
+        parser.nextToken();
+        switch (name) {
+            case "balance" -> set(Column.BALANCE);
+            case "nonce" -> set(Column.NONCE);
+            case "code" -> {
+                set(Column.VALUE);
+                code = FieldParser.bytes(fields, Column.VALUE);
+            }
+            case "storage" -> storage(address);
+            default -> throw FieldParser.invalid(PrintableText.of(name), "is none of balance, nonce, code, storage");
+        }
+    }
+
+    private void storage(byte[] address) throws IOException {
+        if (parser.currentToken() != JsonToken.START_OBJECT) {
+            throw FieldParser.invalid("storage", "is not a JSON object");
+        }
+        EntryFields slot = new EntryFields();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            slot.clear();
+            slot.set(Column.SLOT, parser.currentName());
+            parser.nextToken();
+            require(JsonFieldReader.set(slot, Column.VALUE, parser));
+            handler.slot(address, FieldParser.word(slot, Column.SLOT), FieldParser.word(slot, Column.VALUE));
+        }
+    }
+
+    private void set(Column column) throws IOException {
+        require(JsonFieldReader.set(fields, column, parser));
+    }
+
+    private static void require(String problem) {
+        if (!problem.isEmpty()) {
+            throw FailureReason.REQUEST_INVALID.because(problem);
+        }
+    }
+
+    private long nonce() {
+        if (!fields.has(Column.NONCE)) {
+            return 0;
+        }
+        BigInteger nonce = FieldParser.number(fields, Column.NONCE);
+        if (nonce.bitLength() > NONCE_BITS) {
+            throw FieldParser.invalid(Column.NONCE, "must be below 2^63");
+        }
+        return nonce.longValue();
+    }
+
+    private void error(String reason) {
+        errors.add(input, parser.currentTokenLocation().getLineNr(), reason);
+    }
+}

@@ -1,0 +1,62 @@
+package org.morphogen.coordinator.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.snapshot.Manifest;
+
+/** Keeps snapshots in a folder, such as one of another machine that is mounted here. */
+record FolderStore(Path folder) implements SnapshotStore {
+    @Override
+    public List<Stored> list(String beginning) throws IOException {
+        List<Stored> stored = new ArrayList<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            for (Path snapshot : all.filter(
+                            path -> String.valueOf(path.getFileName()).startsWith(beginning))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                Path manifest = snapshot.resolve(Manifest.FILE);
+                boolean whole = Files.exists(manifest);
+                stored.add(new Stored(
+                        String.valueOf(snapshot.getFileName()),
+                        whole,
+                        Files.getLastModifiedTime(whole ? manifest : snapshot).toInstant()));
+            }
+        }
+        return stored;
+    }
+
+    @Override
+    public void put(String snapshot, String file, Path content) throws IOException {
+        // The folder itself is not created: where it is missing, the other machine's disk is not mounted.
+        Path target = folder.toRealPath().resolve(snapshot).resolve(file);
+        Files.createDirectories(target.resolveSibling("."));
+        Path unfinished = target.resolveSibling(target.getFileName() + ".part");
+        Files.copy(content, unfinished, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public InputStream open(String snapshot, String file, long from) throws IOException {
+        InputStream in = Files.newInputStream(folder.resolve(snapshot).resolve(file));
+        in.skipNBytes(from);
+        return in;
+    }
+
+    @Override
+    public void delete(String snapshot) throws IOException {
+        Files.deleteIfExists(folder.resolve(snapshot).resolve(Manifest.FILE));
+        WorkFolder.remove(folder.resolve(snapshot));
+    }
+
+    @Override
+    public String toString() {
+        return folder.toString();
+    }
+}

@@ -1,5 +1,0 @@
-/** Tests of the gateway. */
-@NullMarked
-package org.morphogen.deploy.gateway;
-
-import org.jspecify.annotations.NullMarked;

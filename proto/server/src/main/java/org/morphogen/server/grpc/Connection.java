@@ -1,0 +1,114 @@
+package org.morphogen.server.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.ServerTransportFilter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.protocol.v1.Role;
+
+/**
+ * What a server knows of a client that is connected. Its certificate is checked again from time to time, and when the
+ * authorities change, so that a connection does not outlast the right to command. Thread-safe.
+ */
+public final class Connection {
+    static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("morphogen-connection");
+    private static final Duration CHECKED_FOR = Duration.ofMinutes(1);
+
+    private final Peer peer;
+    private final List<X509Certificate> chain;
+    private final Members members;
+    private volatile Check last;
+
+    private record Check(Caller caller, Optional<X509ExtendedTrustManager> authorities, Instant until) {}
+
+    private Connection(Attributes attributes, Members members, Caller plainText) {
+        @Nullable SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        this.members = members;
+        this.chain = session == null ? List.of() : certificates(session);
+        this.last = session == null ? new Check(plainText, Optional.empty(), Instant.MAX) : check();
+        this.peer = new Peer(
+                address(attributes),
+                () -> !chain.isEmpty() && caller().isOneOf(Role.NODE, Role.COORDINATOR, Role.OPERATOR));
+    }
+
+    /**
+     * Returns a gRPC filter that stores what is known of the client of every new connection in its attributes.
+     *
+     * @param plainText who calls if the server speaks plain text
+     */
+    static ServerTransportFilter filter(Members members, Caller plainText) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes attributes) {
+                return attributes.toBuilder()
+                        .set(ATTRIBUTE, new Connection(attributes, members, plainText))
+                        .build();
+            }
+        };
+    }
+
+    /** Returns the attributes of a call by somebody of whom only the address is known. */
+    public static Attributes ofStranger(SocketAddress address) {
+        Attributes known = Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, address)
+                .build();
+        return known.toBuilder()
+                .set(ATTRIBUTE, new Connection(known, new Members(Optional.empty()), Caller.STRANGER))
+                .build();
+    }
+
+    Peer peer() {
+        return peer;
+    }
+
+    /** Returns who calls. */
+    public Caller caller() {
+        Check check = last;
+        if (Instant.now().isAfter(check.until()) || !check.authorities().equals(current())) {
+            check = check();
+            last = check;
+        }
+        return check.caller();
+    }
+
+    private Optional<X509ExtendedTrustManager> current() {
+        return chain.isEmpty() ? Optional.empty() : members.current();
+    }
+
+    private Check check() {
+        Optional<X509ExtendedTrustManager> authorities = current();
+        return new Check(
+                chain.isEmpty() ? Caller.STRANGER : Members.caller(chain, authorities),
+                authorities,
+                Instant.now().plus(CHECKED_FOR));
+    }
+
+    private static List<X509Certificate> certificates(SSLSession session) {
+        try {
+            Certificate[] sent = session.getPeerCertificates();
+            return Arrays.stream(sent).map(X509Certificate.class::cast).toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
+    }
+
+    private static InetAddress address(Attributes attributes) {
+        return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress internet
+                        && internet.getAddress() != null
+                ? internet.getAddress()
+                : InetAddress.getLoopbackAddress();
+    }
+}

@@ -1,0 +1,146 @@
+package org.morphogen.server.grpc;
+
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.RoundServiceGrpc;
+import org.morphogen.transport.Limits;
+
+/**
+ * The open calls to one server's public services, with limits on their number and their waiting bytes. Callers share
+ * the limits fairly; those with a certificate of this party are not limited. Thread-safe.
+ */
+public final class OpenCalls extends ServerStreamTracer.Factory {
+    private static final long CHECK_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** All servers of a process share its heap, so they share these limits. */
+    public static final OpenCalls OF_PROCESS = new OpenCalls();
+
+    private final FairShares calls;
+    /**
+     * Limits the calls with one request and one answer. They have their own limit, so that a client that gets no stream
+     * can still read with a single call.
+     */
+    private final FairShares shortCalls;
+
+    private final FairShares bytes;
+    private final LongSupplier clock;
+    private final Set<OpenCall> open = ConcurrentHashMap.newKeySet();
+    private final AtomicLong lastCheckNanos;
+
+    /** Sets the limits to as many calls and waiting bytes as this process's heap has room for. */
+    public OpenCalls() {
+        this(Limits.maxOpenCalls(), Limits.maxWaitingBytes(), System::nanoTime);
+    }
+
+    public OpenCalls(long maxCalls, long maxWaitingBytes, LongSupplier clock) {
+        this.calls = new FairShares(maxCalls);
+        this.shortCalls = new FairShares(Math.ceilDiv(maxCalls, 4));
+        this.bytes = new FairShares(maxWaitingBytes);
+        this.clock = clock;
+        this.lastCheckNanos = new AtomicLong(clock.getAsLong());
+    }
+
+    /** Returns the limit on streaming calls, which all clients share. */
+    public FairShares calls() {
+        return calls;
+    }
+
+    private FairShares sharesFor(MethodDescriptor<?, ?> method) {
+        return method.getType() == MethodType.UNARY ? shortCalls : calls;
+    }
+
+    public FairShares bytes() {
+        return bytes;
+    }
+
+    long nanoTime() {
+        return clock.getAsLong();
+    }
+
+    public void add(OpenCall begun) {
+        open.add(begun);
+    }
+
+    void remove(OpenCall ended) {
+        open.remove(ended);
+    }
+
+    /** Starts to track a new call. Also resets stalled calls, at most once in 5 seconds. */
+    @Override
+    public OpenCall newServerStreamTracer(String method, Metadata headers) {
+        long now = nanoTime();
+        long lastCheck = lastCheckNanos.get();
+        if (now - lastCheck > CHECK_NANOS && lastCheckNanos.compareAndSet(lastCheck, now)) {
+            open.forEach(call -> call.endIfStalledSince(now - Limits.LONGEST_STALL.toNanos()));
+        }
+        return new OpenCall(this);
+    }
+
+    /** Returns the service with the limits on calls and waiting bytes applied to all its calls. */
+    public ServerServiceDefinition bounded(BindableService service) {
+        ServerServiceDefinition unbounded = service.bindService();
+        ServerServiceDefinition.Builder bounded =
+                ServerServiceDefinition.builder(unbounded.getServiceDescriptor().getName());
+        unbounded.getMethods().forEach(method -> bounded.addMethod(bounded(method)));
+        return bounded.build();
+    }
+
+    /**
+     * Returns a method of the service with the limits applied. The casts are safe: all requests are protobuf messages,
+     * whose marshallers have a prototype.
+     */
+    @SuppressWarnings("unchecked")
+    private <Q, A> ServerMethodDefinition<?, A> bounded(ServerMethodDefinition<Q, A> definition) {
+        MethodDescriptor<Q, A> method = definition.getMethodDescriptor();
+        PrototypeMarshaller<Q> marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
+        Message example = (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
+        return bounded((MethodDescriptor<Message, A>) method, example, (ServerCallHandler<Message, A>)
+                definition.getServerCallHandler());
+    }
+
+    private <A> ServerMethodDefinition<BoundedRequest<Message>, A> bounded(
+            MethodDescriptor<Message, A> method, Message example, ServerCallHandler<Message, A> service) {
+        return ServerMethodDefinition.create(
+                method.toBuilder(BoundedRequest.marshaller(example, maxBytes(method)), method.getResponseMarshaller())
+                        .build(),
+                (call, headers) -> start(call, headers, service));
+    }
+
+    private static int maxBytes(MethodDescriptor<?, ?> method) {
+        if (!method.getType().clientSendsOneMessage()) {
+            return Limits.MAX_REQUEST_BYTES;
+        }
+        return RoundServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                ? Limits.MAX_ROUND_REQUEST_BYTES
+                : Limits.MAX_SHORT_REQUEST_BYTES;
+    }
+
+    private <A> ServerCall.Listener<BoundedRequest<Message>> start(
+            ServerCall<BoundedRequest<Message>, A> call, Metadata headers, ServerCallHandler<Message, A> service) {
+        OpenCall openCall = Objects.requireNonNull(OpenCall.CURRENT.get(), "the server has no OpenCalls tracer");
+        BoundedCall<Message, A> bounded = new BoundedCall<>(call, openCall);
+        Peer peer = Peer.current();
+        if (!peer.isCertified() && !openCall.admit(peer, sharesFor(call.getMethodDescriptor()))) {
+            bounded.refuse(
+                    FailureReason.BUSY.because("This server has too many open calls, or too many from this address."));
+            return new ServerCall.Listener<>() {};
+        }
+        return bounded.start(service, headers);
+    }
+}

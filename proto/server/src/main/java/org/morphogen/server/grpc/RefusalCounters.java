@@ -1,0 +1,47 @@
+package org.morphogen.server.grpc;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts, for the metrics, the connections, calls and requests that this process refused in order to protect other
+ * callers. Thread-safe.
+ */
+public final class RefusalCounters {
+    /** What was refused, and why. */
+    public enum Refusal {
+        /** A new connection was closed, since too many are open. */
+        CONNECTION,
+        /** A new call was refused, since too many are open. */
+        CALL,
+        /** A call was ended: too many bytes waited for the client to read or complete them. */
+        BYTES,
+        /** A call was ended: the client took too long to read an answer or to complete a message. */
+        TIME,
+        /** A message was too long or did not parse. */
+        MESSAGE,
+        /** A query was refused, since too many are in progress. */
+        QUERY,
+        /** A snapshot file was refused, since too many are being sent. */
+        FILE
+    }
+
+    private static final Map<Refusal, LongAdder> COUNTS = new ConcurrentHashMap<>();
+
+    private RefusalCounters() {}
+
+    /** Counts one refusal. */
+    public static void count(Refusal refusal) {
+        counter(refusal).increment();
+    }
+
+    /** Returns the number of refusals of this kind since the process started. */
+    public static long total(Refusal refusal) {
+        return counter(refusal).sum();
+    }
+
+    private static LongAdder counter(Refusal refusal) {
+        return COUNTS.computeIfAbsent(refusal, ignored -> new LongAdder());
+    }
+}

@@ -1,0 +1,229 @@
+package org.morphogen.server.web;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
+import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.grpc.OpenCall;
+import org.morphogen.transport.Limits;
+
+/**
+ * The WebSocket of one call. It reads from the network only while the call wants messages, so that a client that sends faster
+ * has to wait. Any thread may send, request and end; the rest runs in the connection's own.
+ */
+// What fails on a connection ends it, and channelInactive or a timeout takes note of that.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class WebConnection extends ChannelInboundHandlerAdapter {
+    private final Channel channel;
+    private final OpenCall counted;
+    private final Receiver call;
+    private final Queue<ByteString> arrived = new ArrayDeque<>();
+    /** What has come of the next message. */
+    private ByteString message = ByteString.EMPTY;
+
+    private int wanted;
+    private boolean ended;
+
+    /** The call that the connection is for. */
+    interface Receiver {
+        void onMessage(ByteString message);
+
+        /** Ends the call, since the client breaks the protocol. */
+        void refuse(MorphogenException failure);
+
+        /** The client has closed the connection, or is gone. */
+        void onGone();
+    }
+
+    /** @param counted limits the bytes that wait because of the call */
+    WebConnection(Channel channel, OpenCall counted, Receiver call) {
+        this.channel = channel;
+        this.counted = counted;
+        this.call = call;
+    }
+
+    /** Begins to take what comes out of the pipeline. */
+    void readFrom(ChannelPipeline pipeline) {
+        pipeline.replace(WebSocket13FrameDecoder.class, null, new WebFrames());
+        pipeline.addLast(new IdleStateHandler((int) Limits.KEEPALIVE_AFTER.toSeconds(), 0, 0), this);
+    }
+
+    /** Lets the client send this many messages more. */
+    void request(int messages) {
+        channel.eventLoop().execute(() -> {
+            wanted += messages;
+            deliver();
+        });
+    }
+
+    /** Sends a message; the future is done when the network has taken it. */
+    ChannelFuture send(byte[] bytes) {
+        return channel.writeAndFlush(new BinaryWebSocketFrame(Unpooled.wrappedBuffer(bytes)));
+    }
+
+    /**
+     * Ends the conversation, and tells the failure if there is one. The client has a minute to read what it was sent and to
+     * close: if the server closed first, what is under way could be lost. Until the network has taken all, it counts.
+     */
+    ChannelFuture end(Optional<String> failure) {
+        ChannelPromise sent = channel.newPromise();
+        channel.eventLoop().execute(() -> endOnce(failure, sent));
+        return sent;
+    }
+
+    /** Client and server may end the conversation at the same time, and a second close would break the protocol. */
+    private void endOnce(Optional<String> failure, ChannelPromise sent) {
+        if (ended) {
+            sent.setSuccess();
+            return;
+        }
+        ended = true;
+        arrived.clear();
+        message = ByteString.EMPTY;
+        failure.ifPresent(text -> channel.write(new TextWebSocketFrame(text)));
+        channel.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE), sent)
+                .addListener(done -> counted.streamClosed(Status.OK));
+        channel.read();
+        closeAfter(channel, Limits.LONGEST_STALL, () -> true);
+    }
+
+    /** Closes a connection after some time, unless it is closed before or the condition does not hold then. */
+    static void closeAfter(Channel connection, Duration time, BooleanSupplier condition) {
+        Future<?> timeout = connection
+                .eventLoop()
+                .schedule(
+                        () -> {
+                            if (condition.getAsBoolean()) {
+                                connection.close();
+                            }
+                        },
+                        time.toMillis(),
+                        TimeUnit.MILLISECONDS);
+        connection.closeFuture().addListener(closed -> timeout.cancel(false));
+    }
+
+    /** Closes the connection at once. */
+    void abort() {
+        channel.close();
+    }
+
+    private void deliver() {
+        while (wanted > 0 && !arrived.isEmpty()) {
+            wanted--;
+            call.onMessage(arrived.remove());
+        }
+        if (wanted > 0 || ended) {
+            channel.read();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        deliver();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object read) {
+        if (!(read instanceof WebFrames.Piece piece)) {
+            ReferenceCountUtil.release(read);
+            context.close();
+        } else if (piece.kind() == WebFrames.CLOSE) {
+            close(context);
+        } else if (!ended) {
+            take(context, piece);
+        }
+    }
+
+    private void take(ChannelHandlerContext context, WebFrames.Piece piece) {
+        switch (piece.kind()) {
+            case WebFrames.BINARY, WebFrames.CONTINUATION -> add(piece);
+            case WebFrames.PING -> answer(context, piece.bytes());
+            case WebFrames.PONG -> {
+                // It has shown that the client is there.
+            }
+            default -> call.refuse(FailureReason.REQUEST_INVALID.because("Send binary messages only."));
+        }
+    }
+
+    private void close(ChannelHandlerContext context) {
+        if (ended) {
+            context.close();
+        } else {
+            call.onGone();
+            end(Optional.empty()).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /** Answers a ping, unless the client reads nothing: then the answers would pile up. */
+    private void answer(ChannelHandlerContext context, ByteString ping) {
+        if (channel.isWritable()) {
+            context.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(ping.asReadOnlyByteBuffer())));
+        }
+    }
+
+    private void add(WebFrames.Piece piece) {
+        if (message.size() + piece.bytes().size() > Limits.MAX_REQUEST_BYTES) {
+            call.refuse(tooLong());
+            return;
+        }
+        counted.addWaitingBytes(piece.bytes().size());
+        message = message.concat(piece.bytes());
+        if (piece.last()) {
+            arrived.add(message);
+            message = ByteString.EMPTY;
+        }
+    }
+
+    private static MorphogenException tooLong() {
+        return FailureReason.REQUEST_TOO_LARGE
+                .because("The message is too long; the limit is " + Limits.MAX_REQUEST_BYTES + " bytes.")
+                .with("limit", Integer.toString(Limits.MAX_REQUEST_BYTES));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof IdleStateEvent silence) {
+            if (silence.isFirst()) {
+                context.writeAndFlush(new PingWebSocketFrame());
+            } else if (wanted > 0 || ended) {
+                context.close();
+            }
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        counted.streamClosed(Status.CANCELLED);
+        call.onGone();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        context.close();
+    }
+}

@@ -1,0 +1,167 @@
+package org.morphogen.server.web;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.transport.Limits;
+
+/**
+ * Makes a WebSocket of a new connection, or refuses it. The client has to ask for one in a single request, and to wait for the
+ * party before it sends anything else. Belongs to one connection.
+ */
+// What fails on a connection ends it, and channelInactive or a timeout takes note of that.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class WebHandshake extends ChannelInboundHandlerAdapter {
+    private static final String SUBPROTOCOL = "morphogen";
+    private static final String TOKEN = "token.";
+    private static final String VERSION = "13";
+
+    private final List<String> origins;
+    private final WebCalls calls;
+    private boolean asked;
+    private boolean done;
+
+    private record Refusal(HttpResponseStatus status, String why) {}
+
+    /** @param origins sites whose pages may ask; all if empty */
+    WebHandshake(List<String> origins, WebCalls calls) {
+        this.origins = origins;
+        this.calls = calls;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        WebConnection.closeAfter(context.channel(), Limits.HANDSHAKE, () -> !done);
+        context.read();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (!asked) {
+            context.read();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        try {
+            if (asked || !(message instanceof FullHttpRequest request)) {
+                context.close();
+                return;
+            }
+            asked = true;
+            Optional<Refusal> refusal = refusal(request);
+            if (refusal.isPresent()) {
+                refuse(context, refusal.get());
+            } else {
+                accept(context, request);
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        context.close();
+    }
+
+    private Optional<Refusal> refusal(FullHttpRequest request) {
+        String origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
+        if (request.decoderResult().isFailure()) {
+            return Optional.of(new Refusal(HttpResponseStatus.BAD_REQUEST, "This is no request."));
+        }
+        if (!calls.has(method(request))) {
+            return Optional.of(new Refusal(
+                    HttpResponseStatus.NOT_FOUND,
+                    "Web pages can make no such call here; docs/protocol.md lists them."));
+        }
+        if (!origin.isEmpty() && !origins.isEmpty() && !origins.contains(origin)) {
+            return Optional.of(new Refusal(
+                    HttpResponseStatus.FORBIDDEN,
+                    "This party answers the pages of some sites only; ask its operator."));
+        }
+        if (!VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))
+                || !offered(request).contains(SUBPROTOCOL)) {
+            return Optional.of(new Refusal(
+                    HttpResponseStatus.BAD_REQUEST,
+                    "Open a WebSocket, and offer the subprotocol '" + SUBPROTOCOL + "'."));
+        }
+        return Optional.empty();
+    }
+
+    private static String method(FullHttpRequest request) {
+        return request.uri().substring(Math.min(1, request.uri().length()));
+    }
+
+    private static List<String> offered(FullHttpRequest request) {
+        return Arrays.stream(request.headers()
+                        .get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "")
+                        .split(","))
+                .map(String::strip)
+                .toList();
+    }
+
+    /** Returns the client's token, which a web page can send in no other header. */
+    private static Optional<String> token(FullHttpRequest request) {
+        try {
+            return offered(request).stream()
+                    .filter(offer -> offer.startsWith(TOKEN))
+                    .findFirst()
+                    .map(offer -> Base64.getUrlDecoder().decode(offer.substring(TOKEN.length())))
+                    .map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void refuse(ChannelHandlerContext context, Refusal refusal) {
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, refusal.status(), ByteBufUtil.writeUtf8(context.alloc(), refusal.why() + "\n"));
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
+                .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
+                .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private void accept(ChannelHandlerContext context, FullHttpRequest request) {
+        String method = method(request);
+        Optional<String> token = token(request);
+        // Extensions are off, compression too: the length of a compressed message tells something of its content.
+        new WebSocketServerHandshaker13("", SUBPROTOCOL, false, Limits.MAX_REQUEST_BYTES)
+                .handshake(context.channel(), request)
+                .addListener(sent -> {
+                    done = true;
+                    if (sent.isSuccess()) {
+                        begin(context, method, token);
+                    } else {
+                        context.close();
+                    }
+                });
+    }
+
+    private void begin(ChannelHandlerContext context, String method, Optional<String> token) {
+        Channel channel = context.channel();
+        channel.writeAndFlush(new TextWebSocketFrame("{\"party\":" + calls.party() + "}"));
+        calls.begin(channel, method, token).readFrom(channel.pipeline());
+        channel.pipeline().remove(this);
+    }
+}

@@ -1,5 +1,0 @@
-/** Parts of chunks, as the processes of a party send them to each other. */
-@NullMarked
-package org.morphogen.part;
-
-import org.jspecify.annotations.NullMarked;
