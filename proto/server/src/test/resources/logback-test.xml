@@ -5,7 +5,7 @@
     </encoder>
   </appender>
   <!-- Certificates of tests that are over are gone, which it would report. -->
-  <logger name="org.morphogen.transport.LiveFiles" level="OFF" />
+  <logger name="org.morphogen.transport.ReloadingFiles" level="OFF" />
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

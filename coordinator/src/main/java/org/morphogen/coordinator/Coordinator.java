@@ -20,10 +20,10 @@ import org.morphogen.coordinator.admin.PartyReport;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.admin.StatusPage;
 import org.morphogen.coordinator.condition.ConditionWatch;
+import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.NewestBlockWatch;
 import org.morphogen.coordinator.condition.PartyMetrics;
 import org.morphogen.coordinator.condition.RecentBlocks;
-import org.morphogen.coordinator.condition.Upkeep;
 import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.coordinator.generation.GenerationControl;
 import org.morphogen.coordinator.generation.LeaderContext;
@@ -51,7 +51,7 @@ import org.morphogen.coordinator.view.ClusterViewEndpoint;
 import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.grpc.ClientDoor;
+import org.morphogen.server.grpc.ClientListener;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.metrics.Health;
@@ -60,7 +60,7 @@ import org.morphogen.server.metrics.MonitoringPage;
 import org.morphogen.server.metrics.MonitoringServer;
 import org.morphogen.server.metrics.ProcessMetrics;
 import org.morphogen.server.part.PartEndpoint;
-import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.web.WebSocketServer;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Endpoint;
@@ -97,8 +97,8 @@ public final class Coordinator implements AutoCloseable {
     private final OtherPartyWatch otherParty;
     private final PartyStateReader state;
     private final ConditionWatch condition;
-    private final BlockKeeping blockKeeping;
-    private final PartyUpkeep upkeep;
+    private final BlockArchiving blockKeeping;
+    private final Maintenance upkeep;
     private final ProcessMetrics metrics;
     private final Endpoint endpoint;
     private volatile Optional<NewestBlockWatch> newestBlock = Optional.empty();
@@ -147,13 +147,13 @@ public final class Coordinator implements AutoCloseable {
                     settings.admission(),
                     otherParty,
                     this::upkeepState);
-            this.upkeep = new PartyUpkeep(settings, state, library, this::control, metrics.registry());
+            this.upkeep = new Maintenance(settings, state, library, this::control, metrics.registry());
             this.condition = new ConditionWatch(state::observe, InstantSource.system());
             createSnapshotDirectory();
-            this.blockKeeping = parts.add(new BlockKeeping(settings, membership));
+            this.blockKeeping = parts.add(new BlockArchiving(settings, membership));
             List<BindableService> open = openServices();
-            Optional<ClientDoor> clients = openToClients(open);
-            Optional<WebDoor> web = openToPages(open);
+            Optional<ClientListener> clients = openToClients(open);
+            Optional<WebSocketServer> web = openToPages(open);
             Server server = openServer(open);
             this.endpoint = settings.advertise()
                     .orElseGet(() -> new Endpoint(settings.listen().host(), server.getPort()));
@@ -248,18 +248,19 @@ public final class Coordinator implements AutoCloseable {
         return new RoundReader(mirror, paths, watch);
     }
 
-    private Optional<ClientDoor> openToClients(List<BindableService> open) {
+    private Optional<ClientListener> openToClients(List<BindableService> open) {
         return settings.clients().map(door -> {
-            ClientDoor clients = ClientDoor.open(door, open, Thread::startVirtualThread);
+            ClientListener clients = ClientListener.open(door, open, Thread::startVirtualThread);
             parts.addLast(clients, port -> port.close(SHUTDOWN_TIMEOUT));
             LOG.info("Clients reach this coordinator at {}", clients.endpoint());
             return clients;
         });
     }
 
-    private Optional<WebDoor> openToPages(List<BindableService> open) {
+    private Optional<WebSocketServer> openToPages(List<BindableService> open) {
         return settings.web().map(door -> {
-            WebDoor web = WebDoor.open(door, settings.clients(), settings.party(), open, Thread::startVirtualThread);
+            WebSocketServer web =
+                    WebSocketServer.open(door, settings.clients(), settings.party(), open, Thread::startVirtualThread);
             parts.addLast(web, port -> port.close(SHUTDOWN_TIMEOUT));
             LOG.info("Web pages reach this coordinator at {}", web.endpoint());
             return web;
@@ -270,8 +271,8 @@ public final class Coordinator implements AutoCloseable {
         Server server = GrpcServers.server(
                 settings.listen(),
                 settings.tls(),
-                ClientDoor.inside(settings.clients(), open),
-                List.of(administration(), new PartEndpoint(new SnapshotParts(library), SnapshotParts.MOST_AT_ONCE)),
+                ClientListener.inside(settings.clients(), open),
+                List.of(administration(), new PartEndpoint(new SnapshotParts(library), SnapshotParts.MAX_AT_ONCE)),
                 Thread::startVirtualThread);
         try {
             server.start();
@@ -307,7 +308,7 @@ public final class Coordinator implements AutoCloseable {
      * close: the leadership ends while nodes and ZooKeeper can still be reached.
      */
     private void startParts(
-            Server server, Optional<ClientDoor> clients, Optional<WebDoor> web, ChainStepListener steps) {
+            Server server, Optional<ClientListener> clients, Optional<WebSocketServer> web, ChainStepListener steps) {
         RecentBlocks blocks = new RecentBlocks(metrics.registry(), steps);
         CoordinatorRegistration self = new CoordinatorRegistration(settings.coordinatorId(), endpoint.toString());
         parts.add(mirror);
@@ -315,8 +316,8 @@ public final class Coordinator implements AutoCloseable {
         parts.add(otherParty);
         parts.add(watch);
         parts.add(server, Server::shutdown);
-        clients.ifPresent(door -> parts.add(door, ClientDoor::shutdown));
-        web.ifPresent(door -> parts.add(door, WebDoor::shutdown));
+        clients.ifPresent(door -> parts.add(door, ClientListener::shutdown));
+        web.ifPresent(door -> parts.add(door, WebSocketServer::shutdown));
         LeaderWork work = parts.add(new LeaderWork(leaderContext(self, blocks), roundContext()));
         leaderWork = Optional.of(work);
         openMonitoring(blocks);
@@ -337,7 +338,7 @@ public final class Coordinator implements AutoCloseable {
         upkeep.start();
     }
 
-    private Upkeep upkeepState() {
+    private MaintenanceState upkeepState() {
         return upkeep.state();
     }
 

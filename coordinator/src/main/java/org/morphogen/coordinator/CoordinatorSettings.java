@@ -10,8 +10,8 @@ import org.morphogen.coordinator.epoch.ChainSettings;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.round.RoundSettings;
-import org.morphogen.server.grpc.ClientDoorSettings;
-import org.morphogen.server.web.WebDoorSettings;
+import org.morphogen.server.grpc.ClientListenerSettings;
+import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.settings.DailyHours;
@@ -71,9 +71,9 @@ public record CoordinatorSettings(
 
         TlsSettings tls,
 
-        Optional<ClientDoorSettings> clients,
+        Optional<ClientListenerSettings> clients,
 
-        Optional<WebDoorSettings> web,
+        Optional<WebSocketSettings> web,
 
         Optional<OtherPartySettings> otherParty,
 

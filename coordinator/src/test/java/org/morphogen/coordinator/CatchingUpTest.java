@@ -40,7 +40,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.StagedGeneration;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.snapshot.BlockInfo;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** Publishes a newer snapshot while the party follows the chain. */
@@ -398,7 +398,7 @@ class CatchingUpTest {
     private void watch(Coordinator coordinator) {
         watching.ifPresent(ManagedChannel::shutdownNow);
         ManagedChannel channel =
-                GrpcTransport.channel(coordinator.endpoint(), TlsSettings.NONE, Thread::startVirtualThread);
+                GrpcChannels.channel(coordinator.endpoint(), TlsSettings.NONE, Thread::startVirtualThread);
         watching = Optional.of(channel);
         ClusterViewServiceGrpc.newStub(channel).watch(WatchViewRequest.getDefaultInstance(), new Watcher(views));
     }

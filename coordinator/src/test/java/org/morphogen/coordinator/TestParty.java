@@ -50,7 +50,7 @@ import org.morphogen.row.RowSchema;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustSettings;
@@ -305,7 +305,7 @@ public final class TestParty implements AutoCloseable {
     private ManagedChannel channel(String coordinatorId) {
         return channels.computeIfAbsent(
                 endpoint(coordinatorId),
-                coordinator -> GrpcTransport.channel(coordinator, TlsSettings.NONE, Thread::startVirtualThread));
+                coordinator -> GrpcChannels.channel(coordinator, TlsSettings.NONE, Thread::startVirtualThread));
     }
 
     public ClusterView awaitView(String coordinatorId, Predicate<ClusterView> wanted) {
@@ -324,7 +324,7 @@ public final class TestParty implements AutoCloseable {
     }
 
     public static <T> T calling(Endpoint endpoint, Function<ManagedChannel, T> call) {
-        ManagedChannel channel = GrpcTransport.channel(endpoint, TlsSettings.NONE, Thread::startVirtualThread);
+        ManagedChannel channel = GrpcChannels.channel(endpoint, TlsSettings.NONE, Thread::startVirtualThread);
         try {
             return call.apply(channel);
         } finally {

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.generation.GivenUp;
-import org.morphogen.coordinator.generation.PublicationWish;
+import org.morphogen.coordinator.generation.PublishOptions;
+import org.morphogen.coordinator.generation.PublishStrategy;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.server.zookeeper.ClusterPaths;
@@ -50,7 +50,7 @@ class UnfilledMirrorTest {
                 leader.control()
                         .publish(
                                 new SnapshotLibrary(party.snapshots()).named("first"),
-                                new PublicationWish(false, false, GivenUp.NOTHING, ""));
+                                new PublishOptions(false, false, PublishStrategy.NOTHING, ""));
             }
 
             assertThat(client.getData().forPath(PATHS.view())).isEqualTo(before);

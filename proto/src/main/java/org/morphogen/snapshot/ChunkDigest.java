@@ -22,10 +22,10 @@ import org.morphogen.hash.Sha256;
  * several threads can compute the digest together. An instance takes the rows one after another; it is not thread-safe.
  */
 public final class ChunkDigest {
-    private static final int MOST_PART_BYTES = 4 << 20;
+    private static final int MAX_PART_BYTES = 4 << 20;
     private static final int GROUP_ROWS = 1024;
     /** Faster than most disks, and few enough to leave a node time for lookups. */
-    private static final int MOST_THREADS = 4;
+    private static final int MAX_THREADS = 4;
 
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -43,7 +43,7 @@ public final class ChunkDigest {
     /** Returns the length in bytes of all parts of a chunk but the last. */
     public static int partBytes(int rowBytes) {
         int groupBytes = GROUP_ROWS * rowBytes;
-        return MOST_PART_BYTES / groupBytes * groupBytes;
+        return MAX_PART_BYTES / groupBytes * groupBytes;
     }
 
     /** Adds the next rows: the bytes that remain in a buffer. They need not be whole rows. Leaves the buffer as it is. */
@@ -96,7 +96,7 @@ public final class ChunkDigest {
             return part(rows, 0, (int) bytes);
         }
         ByteArrayOutputStream digests = new ByteArrayOutputStream();
-        try (ExecutorService threads = Executors.newFixedThreadPool(MOST_THREADS)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(MAX_THREADS)) {
             List<CompletableFuture<byte[]>> parts = LongStream.rangeClosed(0, (bytes - 1) / partBytes)
                     .map(index -> index * partBytes)
                     .mapToObj(from -> CompletableFuture.supplyAsync(

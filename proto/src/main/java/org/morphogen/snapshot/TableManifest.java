@@ -31,7 +31,7 @@ public record TableManifest(
         @JsonProperty(required = true) TableSeeds seeds,
         @JsonProperty(required = true) List<ChunkEntry> chunks) {
 
-    private static final int MOST_NAME_CHARACTERS = 32;
+    private static final int MAX_NAME_CHARACTERS = 32;
     private static final int MAX_WAYS = 8;
 
     public TableManifest {
@@ -72,7 +72,7 @@ public record TableManifest(
 
     /** Returns whether a table may have that name. */
     public static boolean isName(String name) {
-        if (name.isEmpty() || name.length() > MOST_NAME_CHARACTERS || !isLetter(name.charAt(0))) {
+        if (name.isEmpty() || name.length() > MAX_NAME_CHARACTERS || !isLetter(name.charAt(0))) {
             return false;
         }
         // Each row that a block touches has its chunk's name checked, so this is no stream.

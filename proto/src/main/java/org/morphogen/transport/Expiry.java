@@ -24,7 +24,7 @@ public final class Expiry {
     /** By file; a process has as many as its settings name. */
     private static final Map<Path, End> ENDS = new ConcurrentHashMap<>();
 
-    private static final Map<Path, LiveFiles<Path>> WATCHED = new ConcurrentHashMap<>();
+    private static final Map<Path, ReloadingFiles<Path>> WATCHED = new ConcurrentHashMap<>();
 
     private record End(String setting, Instant at, LocalDate warned) {}
 
@@ -34,7 +34,7 @@ public final class Expiry {
     public static void watch(String setting, Path file) {
         WATCHED.computeIfAbsent(
                 file,
-                path -> new LiveFiles<>(List.of(path), () -> {
+                path -> new ReloadingFiles<>(List.of(path), () -> {
                     report(setting, path, PemFiles.certificates(setting, path));
                     return path;
                 }));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Identity extends X509ExtendedKeyManager {
     private static final String ALIAS = "identity";
 
-    private final LiveFiles<Pair> files;
+    private final ReloadingFiles<Pair> files;
 
     private record Pair(List<X509Certificate> chain, PrivateKey key) {
         @Override
@@ -37,7 +37,7 @@ public final class Identity extends X509ExtendedKeyManager {
      * @param whenChanged runs when the process has got another identity
      */
     Identity(String setting, Path certificate, Path privateKey, Optional<Path> passphraseFile, Runnable whenChanged) {
-        this.files = new LiveFiles<>(
+        this.files = new ReloadingFiles<>(
                 Stream.concat(Stream.of(certificate, privateKey), passphraseFile.stream())
                         .toList(),
                 () -> {

@@ -46,8 +46,8 @@ public final class RoundToken {
         if (everybody.isEmpty()) {
             return service;
         }
-        LiveFiles<byte[]> all = token("rounds.token", everybody.get());
-        Optional<LiveFiles<byte[]>> some = readers.map(file -> token("rounds.readerToken", file));
+        ReloadingFiles<byte[]> all = token("rounds.token", everybody.get());
+        Optional<ReloadingFiles<byte[]>> some = readers.map(file -> token("rounds.readerToken", file));
         ServerInterceptor check = new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -71,8 +71,8 @@ public final class RoundToken {
     }
 
     /** Returns the token in a file, which is read again when it changes. */
-    private static LiveFiles<byte[]> token(String setting, Path file) {
-        return new LiveFiles<>(List.of(file), () -> read(setting, file));
+    private static ReloadingFiles<byte[]> token(String setting, Path file) {
+        return new ReloadingFiles<>(List.of(file), () -> read(setting, file));
     }
 
     private static byte[] read(String setting, Path file) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class WarmEvaluatorTest {
     /** Even one vector object for each tile would take more than this. */
-    private static final long MOST_BYTES = 16L * WarmEvaluatorMain.TILES;
+    private static final long MAX_BYTES = 16L * WarmEvaluatorMain.TILES;
 
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "wholeVectors"})
@@ -38,6 +38,6 @@ class WarmEvaluatorTest {
         assertThat(process.waitFor()).as(output).isZero();
         assertThat(Long.parseLong(output.strip()))
                 .as("bytes allocated in %d tiles", WarmEvaluatorMain.TILES)
-                .isLessThan(MOST_BYTES);
+                .isLessThan(MAX_BYTES);
     }
 }

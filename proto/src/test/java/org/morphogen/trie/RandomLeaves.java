@@ -15,7 +15,7 @@ import org.morphogen.rlp.Rlp;
 final class RandomLeaves {
     private static final HexFormat HEX = HexFormat.of();
     /** No branch may skip more than 18 nibbles. */
-    private static final int MOST_SHARED = 18;
+    private static final int MAX_SHARED = 18;
 
     private final Random random;
     private final TrieId trie;
@@ -84,7 +84,7 @@ final class RandomLeaves {
         byte[] key = new byte[Bytes32.LENGTH];
         random.nextBytes(key);
         String fresh = HEX.formatHex(key);
-        int shared = random.nextBoolean() || stored.isEmpty() ? 0 : random.nextInt(MOST_SHARED);
+        int shared = random.nextBoolean() || stored.isEmpty() ? 0 : random.nextInt(MAX_SHARED);
         return (shared == 0 ? "" : anyKey().substring(0, shared)) + fresh.substring(shared);
     }
 

@@ -7,8 +7,8 @@ import org.morphogen.node.epoch.CrashPointListener;
 import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.node.query.QueryLimits;
-import org.morphogen.server.grpc.ClientDoorSettings;
-import org.morphogen.server.web.WebDoorSettings;
+import org.morphogen.server.grpc.ClientListenerSettings;
+import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperSettings;
 import org.morphogen.settings.ByteSize;
@@ -80,9 +80,9 @@ public record NodeSettings(
 
         @Setting("TLS material; needed beyond loopback.") TlsSettings tls,
 
-        Optional<ClientDoorSettings> clients,
+        Optional<ClientListenerSettings> clients,
 
-        Optional<WebDoorSettings> web,
+        Optional<WebSocketSettings> web,
 
         @Setting(value = "Maximum queries at once; more are refused with BUSY.", byDefault = "256")
         int maxQueriesInFlight,
@@ -107,7 +107,7 @@ public record NodeSettings(
         ByteSize deltaLog) {
 
     private static final long LEAST_MEMORY_BYTES = 1 << 20;
-    private static final int MOST_THREADS = 1024;
+    private static final int MAX_THREADS = 1024;
 
     public NodeSettings {
         if (party != 0 && party != 1) {
@@ -117,8 +117,8 @@ public record NodeSettings(
         if (memory.bytes() < LEAST_MEMORY_BYTES) {
             throw new IllegalArgumentException("memory: at least 1MiB");
         }
-        if (scanThreads < 0 || scanThreads > MOST_THREADS) {
-            throw new IllegalArgumentException("scanThreads: 0 to " + MOST_THREADS);
+        if (scanThreads < 0 || scanThreads > MAX_THREADS) {
+            throw new IllegalArgumentException("scanThreads: 0 to " + MAX_THREADS);
         }
         if (transferRate.filter(rate -> rate.bytes() < LEAST_MEMORY_BYTES).isPresent()) {
             throw new IllegalArgumentException("transferRate: at least 1MiB");

@@ -29,7 +29,7 @@ import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.generation.LoadingSettings;
 import org.morphogen.node.generation.OwnCluster;
-import org.morphogen.node.generation.RowChecker;
+import org.morphogen.node.generation.Scrubber;
 import org.morphogen.node.handover.ChunkSender;
 import org.morphogen.node.handover.SendingPace;
 import org.morphogen.node.membership.NodeRegistrar;
@@ -42,7 +42,7 @@ import org.morphogen.node.query.QueryEndpoint;
 import org.morphogen.node.round.HeldRounds;
 import org.morphogen.node.round.RoundScans;
 import org.morphogen.server.cluster.ClusterId;
-import org.morphogen.server.grpc.ClientDoor;
+import org.morphogen.server.grpc.ClientListener;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.metrics.Health;
@@ -50,7 +50,7 @@ import org.morphogen.server.metrics.HealthEndpoint;
 import org.morphogen.server.metrics.MonitoringServer;
 import org.morphogen.server.metrics.ProcessMetrics;
 import org.morphogen.server.part.PartEndpoint;
-import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.web.WebSocketServer;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Endpoint;
@@ -68,7 +68,7 @@ public final class ShardNode implements AutoCloseable {
     private static final int SCANS_TO_END = 4;
 
     private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
-    private static final Duration MOST_GRACE = Duration.ofSeconds(40);
+    private static final Duration MAX_GRACE = Duration.ofSeconds(40);
 
     private final NodeSettings settings;
     private final ClosingStack parts = new ClosingStack(e -> LOG.error("A part of the node could not be stopped", e));
@@ -97,7 +97,7 @@ public final class ShardNode implements AutoCloseable {
             this.endpoint = openEndpoints(engine, generations, rounds, memory, calls);
             register(memory.budget());
             condition.running();
-            parts.add(new RowChecker(generations, settings.checkRate())).start();
+            parts.add(new Scrubber(generations, settings.checkRate())).start();
         } catch (RuntimeException | Error e) {
             parts.close();
             throw e;
@@ -197,19 +197,19 @@ public final class ShardNode implements AutoCloseable {
                 settings.queryLimits());
         List<BindableService> open =
                 List.of(PartyHeader.withParty(settings.party(), query), new HealthEndpoint(health()));
-        Optional<ClientDoor> clients = settings.clients()
-                .map(door -> parts.add(ClientDoor.open(door, open, calls), port -> port.close(grace(carousel))));
-        Optional<WebDoor> web = settings.web()
+        Optional<ClientListener> clients = settings.clients()
+                .map(door -> parts.add(ClientListener.open(door, open, calls), port -> port.close(grace(carousel))));
+        Optional<WebSocketServer> web = settings.web()
                 .map(door -> parts.add(
-                        WebDoor.open(door, settings.clients(), settings.party(), open, calls),
+                        WebSocketServer.open(door, settings.clients(), settings.party(), open, calls),
                         port -> port.close(grace(carousel))));
         SendingPace pace = new SendingPace(settings.transferRate());
         NodeControlEndpoint control = new NodeControlEndpoint(
                 new NodeControlEndpoint.Identity(
                         settings.nodeId(),
                         engine.name(),
-                        clients.map(ClientDoor::endpoint),
-                        web.map(WebDoor::endpoint),
+                        clients.map(ClientListener::endpoint),
+                        web.map(WebSocketServer::endpoint),
                         settings.zone()),
                 generations,
                 rounds,
@@ -219,10 +219,10 @@ public final class ShardNode implements AutoCloseable {
         Server server = GrpcServers.server(
                 settings.listen(),
                 settings.tls(),
-                ClientDoor.inside(settings.clients(), open),
+                ClientListener.inside(settings.clients(), open),
                 List.of(
                         ClusterCallFilter.guarding(control, generations.cluster()),
-                        new PartEndpoint(new HeldParts(generations::copies, pace), HeldParts.MOST_AT_ONCE)),
+                        new PartEndpoint(new HeldParts(generations::copies, pace), HeldParts.MAX_AT_ONCE)),
                 calls);
         try {
             server.start();
@@ -235,8 +235,8 @@ public final class ShardNode implements AutoCloseable {
         parts.add(query, QueryEndpoint::finish);
         // All ports stop to accept calls before those that run are finished.
         parts.add(server, Server::shutdown);
-        clients.ifPresent(door -> parts.add(door, ClientDoor::shutdown));
-        web.ifPresent(door -> parts.add(door, WebDoor::shutdown));
+        clients.ifPresent(door -> parts.add(door, ClientListener::shutdown));
+        web.ifPresent(door -> parts.add(door, WebSocketServer::shutdown));
         return new Endpoint(settings.listen().host(), server.getPort());
     }
 
@@ -251,7 +251,7 @@ public final class ShardNode implements AutoCloseable {
     /** Large nodes need seconds for a scan, and clients wait for the answer rather than ask elsewhere. */
     private static Duration grace(Carousel carousel) {
         Duration scans = Duration.ofNanos(carousel.state().lastQueryNanos()).multipliedBy(SCANS_TO_END);
-        return scans.compareTo(LEAST_GRACE) < 0 ? LEAST_GRACE : scans.compareTo(MOST_GRACE) > 0 ? MOST_GRACE : scans;
+        return scans.compareTo(LEAST_GRACE) < 0 ? LEAST_GRACE : scans.compareTo(MAX_GRACE) > 0 ? MAX_GRACE : scans;
     }
 
     private void register(MemoryBudget budget) {

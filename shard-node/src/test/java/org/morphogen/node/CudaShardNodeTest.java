@@ -24,10 +24,10 @@ import org.morphogen.node.cuda.HostGpu;
 import org.morphogen.node.cuda.NeedsHostGpu;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.ScanEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.fixture.ZooKeeperTestServer;
@@ -75,7 +75,8 @@ class CudaShardNodeTest {
 
     @Test
     void registersItsCapacityAnswersAndGivesEverythingBack() throws Exception {
-        MadeSnapshot snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
         try (HostGpu gpus = HostGpu.with(2, OWN_BYTES + (2 << 20));
                 ZooKeeperTestServer zooKeeper = new ZooKeeperTestServer(folder.resolve("zookeeper"));
                 CuratorFramework observer = ZooKeeperConnection.open(zooKeeper.settings());
@@ -103,7 +104,7 @@ class CudaShardNodeTest {
         }
     }
 
-    private static void assertAnswersFromGpus(ShardNode node, NodeClient leader, MadeSnapshot snapshot) {
+    private static void assertAnswersFromGpus(ShardNode node, NodeClient leader, SyntheticSnapshot snapshot) {
         await().atMost(TIMEOUT).until(() -> {
             NodeStatus now = leader.status();
             return now.getState().name().equals(NodeState.READY.name()) && now.getMemoryUsedBytes() == snapshot.bytes();
@@ -121,7 +122,8 @@ class CudaShardNodeTest {
 
     @Test
     void stopsWhileItLoads() {
-        MadeSnapshot snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 5120, 256));
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 5120, 256));
         try (HostGpu gpus = HostGpu.with(1, OWN_BYTES + MEMORY.bytes());
                 SnapshotServer source = new SnapshotServer(snapshot.folder())) {
             try (ShardNode node = ShardNode.start(settings(EngineChoice.CUDA));

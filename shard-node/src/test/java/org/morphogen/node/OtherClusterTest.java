@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.control.NodeState;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.ZooKeeperTestServer;
 import org.morphogen.node.numa.NumaPlacement;
@@ -43,12 +43,12 @@ class OtherClusterTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private SnapshotServer source;
 
     @BeforeEach
     void makeSnapshot() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
         source = new SnapshotServer(snapshot.folder());
     }
 

@@ -21,10 +21,10 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.control.NodeState;
 import org.morphogen.node.fixture.Fault;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.fixture.ZooKeeperTestServer;
@@ -53,14 +53,14 @@ class ShardNodeTest {
 
     private ZooKeeperTestServer zooKeeper;
     private CuratorFramework observer;
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private SnapshotServer source;
 
     @BeforeEach
     void startServers() {
         zooKeeper = new ZooKeeperTestServer(folder.resolve("zookeeper"));
         observer = ZooKeeperConnection.open(zooKeeper.settings());
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));
         source = new SnapshotServer(snapshot.folder());
     }
 

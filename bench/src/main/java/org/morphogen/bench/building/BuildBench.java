@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
@@ -117,7 +117,7 @@ public final class BuildBench {
 
     private static SnapshotPlan plan(StateOrigin origin, boolean accounts) {
         return SnapshotPlan.ofState(
-                new BlockChoice.WithRootOfState(1, Bytes32.ZERO),
+                new SnapshotBlock.WithRootOfState(1, Bytes32.ZERO),
                 new StatePlan(origin, Optional.empty(), Optional.empty(), accounts));
     }
 

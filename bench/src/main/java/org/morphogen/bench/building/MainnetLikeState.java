@@ -30,7 +30,7 @@ public final class MainnetLikeState {
 
     private static final double CODE_SHARE = 0.166;
     private static final int LEAST_CODE = 180;
-    private static final int MOST_CODE = 24_576;
+    private static final int MAX_CODE = 24_576;
     /** Makes the seeds of accounts and contracts differ. */
     private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
@@ -112,7 +112,7 @@ public final class MainnetLikeState {
 
     private byte[] code(long number) {
         SplittableRandom random = new SplittableRandom(~seed ^ SPREAD * number);
-        double length = LEAST_CODE * Math.pow((double) MOST_CODE / LEAST_CODE, random.nextDouble());
+        double length = LEAST_CODE * Math.pow((double) MAX_CODE / LEAST_CODE, random.nextDouble());
         byte[] code = new byte[(int) length];
         random.nextBytes(code);
         return code;

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.morphogen.coordinator.building.records.Records;
-import org.morphogen.coordinator.building.state.EntryKind;
+import org.morphogen.coordinator.building.state.StateEntryKind;
 import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.hash.Bytes32;
@@ -17,14 +17,14 @@ import org.morphogen.hash.Keccak256;
  * tries can take. Not thread-safe.
  */
 final class NodeLengths {
-    private static final int MOST_BYTES = 1 << 10;
+    private static final int MAX_BYTES = 1 << 10;
     private static final int HASHES_PER_TASK = 1 << 12;
     private static final int NIBBLES = 64;
     private static final int CHILD_BYTES = 1 + Bytes32.LENGTH;
     /** Bytes that an account's stored value leaves out for each usual hash. */
     private static final int LEFT_OUT = Bytes32.LENGTH;
 
-    private final long[] nodes = new long[MOST_BYTES];
+    private final long[] nodes = new long[MAX_BYTES];
     private long accounts;
     private long slots;
     private long keyAndValueBytes;
@@ -40,8 +40,8 @@ final class NodeLengths {
     static NodeLengths of(StateSource source) throws IOException {
         NodeLengths lengths = new NodeLengths();
         Records batch = new Records();
-        for (Optional<EntryKind> kind = source.read(batch); kind.isPresent(); kind = source.read(batch)) {
-            if (kind.get() != EntryKind.CODE) {
+        for (Optional<StateEntryKind> kind = source.read(batch); kind.isPresent(); kind = source.read(batch)) {
+            if (kind.get() != StateEntryKind.CODE) {
                 lengths.add(batch, kind.get());
             }
             batch.clear();
@@ -50,8 +50,8 @@ final class NodeLengths {
         return lengths;
     }
 
-    private void add(Records batch, EntryKind kind) {
-        boolean isSlot = kind == EntryKind.SLOT;
+    private void add(Records batch, StateEntryKind kind) {
+        boolean isSlot = kind == StateEntryKind.SLOT;
         for (int entry = 0; entry < batch.count(); entry++) {
             byte[] key = batch.key(entry);
             byte[] of = isSlot ? Arrays.copyOf(key, Bytes32.LENGTH) : trie;
@@ -132,7 +132,7 @@ final class NodeLengths {
                 .sum();
         int[] lengths = new int[tasks];
         int next = 0;
-        for (int bytes = 0; bytes < MOST_BYTES; bytes++) {
+        for (int bytes = 0; bytes < MAX_BYTES; bytes++) {
             int end = next + (int) Math.ceilDiv(nodes[bytes], HASHES_PER_TASK);
             Arrays.fill(lengths, next, end, bytes);
             next = end;
@@ -140,7 +140,7 @@ final class NodeLengths {
         AtomicInteger sum = new AtomicInteger();
         workers.forEach(tasks, task -> {
             Keccak256 keccak = new Keccak256();
-            byte[] node = new byte[MOST_BYTES];
+            byte[] node = new byte[MAX_BYTES];
             int bytes = lengths[task];
             long count = task + 1 < tasks && lengths[task + 1] == bytes
                     ? HASHES_PER_TASK

@@ -1,7 +1,7 @@
 package org.morphogen.bench.cuckoo;
 
 import java.util.concurrent.Callable;
-import org.morphogen.bench.measure.Rounds;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.coordinator.building.cuckoo.CandidateRows;
 import org.morphogen.coordinator.building.cuckoo.CuckooPlacement;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
@@ -35,8 +35,8 @@ public final class CuckooBench implements AutoCloseable {
     }
 
     /** Measures hashing the keys and finding a row for each. The baseline is hashing alone. */
-    public Rounds whole(int rounds) throws Exception {
-        return Rounds.run(
+    public Iterations whole(int rounds) throws Exception {
+        return Iterations.run(
                 WARM_UPS,
                 rounds,
                 () -> keys.candidates(rowsPerWay, workers),
@@ -44,10 +44,10 @@ public final class CuckooBench implements AutoCloseable {
     }
 
     /** Measures finding rows for keys that are already hashed. The baseline places one key after another. */
-    public Rounds placing(int rounds) throws Exception {
+    public Iterations placing(int rounds) throws Exception {
         CandidateRows candidates = keys.candidates(rowsPerWay, workers);
         Callable<Boolean> oneByOne = () -> requireAllPlaced(SequentialPlacement.place(candidates));
-        return Rounds.run(WARM_UPS, rounds, oneByOne, () -> placed(candidates));
+        return Iterations.run(WARM_UPS, rounds, oneByOne, () -> placed(candidates));
     }
 
     private boolean placed(CandidateRows candidates) {

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
-import org.morphogen.bench.measure.Rounds;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
@@ -133,13 +133,13 @@ public final class EndToEndLookupBench implements AutoCloseable {
      * Measures lookups that are sent one after another. The baseline scans the same amount of memory in this process,
      * without gRPC.
      */
-    public Rounds atRest(CarouselBench.SingleQueryScans bare, int rounds) throws Exception {
-        return Rounds.run(5, rounds, bare::scan, this::oneLookup);
+    public Iterations atRest(CarouselBench.SingleQueryScans bare, int rounds) throws Exception {
+        return Iterations.run(5, rounds, bare::scan, this::oneLookup);
     }
 
     /** Returns the median time of a few scans in this process, in milliseconds, while the node answers no lookups. */
     public double bareScanMillis(CarouselBench.SingleQueryScans bare) throws Exception {
-        return Rounds.run(1, 5, bare::scan, bare::scan).subjectMillis().median();
+        return Iterations.run(1, 5, bare::scan, bare::scan).subjectMillis().median();
     }
 
     private boolean oneLookup() throws Exception {

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.ProcessMemory;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
@@ -45,7 +45,7 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.ChunkGeometry;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /**
@@ -101,7 +101,7 @@ public final class EpochCostBench implements AutoCloseable {
                     Endpoint.parse(serving.getShards(0).getReplicas(1).getEndpoint());
             followerPid = pid(party, follower);
             baselinePid = pid(party, baseline);
-            control = GrpcTransport.channel(follower, TlsSettings.NONE, Thread::startVirtualThread);
+            control = GrpcChannels.channel(follower, TlsSettings.NONE, Thread::startVirtualThread);
         }
     }
 
@@ -191,8 +191,8 @@ public final class EpochCostBench implements AutoCloseable {
      *
      * @param back how many epochs behind the head to look up; 0 for the head
      */
-    public Rounds lookups(int back, int rounds) throws Exception {
-        return Rounds.run(
+    public Iterations lookups(int back, int rounds) throws Exception {
+        return Iterations.run(
                 10,
                 rounds,
                 () -> lookup(loads.get(1), epochs.getFirst()),
@@ -203,7 +203,7 @@ public final class EpochCostBench implements AutoCloseable {
      * Measures {@link #lookups} at the head while the node applies blocks. Every {@code pace}, a block arrives that
      * changes {@code rows} rows.
      */
-    public Rounds lookupsDuringBlocks(int rows, Duration pace, int rounds) throws Exception {
+    public Iterations lookupsDuringBlocks(int rows, Duration pace, int rounds) throws Exception {
         AtomicBoolean stopped = new AtomicBoolean();
         CompletableFuture<Void> blocks =
                 CompletableFuture.runAsync(() -> applyBlocks(rows, pace, stopped), Thread::startVirtualThread);

@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** Sends queries to one shard node over several streams, each on its own connection. Thread-safe. */
@@ -28,7 +28,7 @@ final class QuerySender implements AutoCloseable {
 
     QuerySender(Endpoint node, int streamCount) {
         for (int i = 0; i < streamCount; i++) {
-            ManagedChannel channel = GrpcTransport.channel(node, TlsSettings.NONE, executor);
+            ManagedChannel channel = GrpcChannels.channel(node, TlsSettings.NONE, executor);
             channels.add(channel);
             streams.add(QueryServiceGrpc.newStub(channel).query(new Answers()));
         }

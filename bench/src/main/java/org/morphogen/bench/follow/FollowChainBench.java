@@ -23,11 +23,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.morphogen.bench.measure.Rounds;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.PartySettings;
-import org.morphogen.coordinator.building.BlockChoice;
 import org.morphogen.coordinator.building.BuildReport;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
@@ -44,7 +44,7 @@ import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /**
@@ -54,7 +54,7 @@ import org.morphogen.transport.TlsSettings;
 public final class FollowChainBench implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
     private static final long HEAD_SECONDS = 300;
-    private static final int MOST_PAUSE_MILLIS = 1000;
+    private static final int MAX_PAUSE_MILLIS = 1000;
     private static final String SNAPSHOT = "made";
     /** More than the tables take for an account or a slot. */
     private static final long BYTES_PER_LEAF = 100;
@@ -112,7 +112,7 @@ public final class FollowChainBench implements AutoCloseable {
                 (double) tableBytes / leaves,
                 (System.nanoTime() - built) / 1e9);
         footprint = new PartyFootprint(cluster.party(0), nodes);
-        view = GrpcTransport.channel(cluster.party(0).coordinator(), TlsSettings.NONE, Thread::startVirtualThread);
+        view = GrpcChannels.channel(cluster.party(0).coordinator(), TlsSettings.NONE, Thread::startVirtualThread);
         ClusterViewServiceGrpc.newStub(view).watch(WatchViewRequest.getDefaultInstance(), new Heads());
         awaitHead(1);
     }
@@ -120,7 +120,7 @@ public final class FollowChainBench implements AutoCloseable {
     private static SnapshotDirectory build(Path state, Path into) throws IOException {
         BuildReport built = SnapshotBuilder.build(
                 SnapshotPlan.ofState(
-                        new BlockChoice.WithRootOfState(1, Bytes32.ZERO),
+                        new SnapshotBlock.WithRootOfState(1, Bytes32.ZERO),
                         new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), false)),
                 into,
                 BuildListener.SILENT);
@@ -176,12 +176,12 @@ public final class FollowChainBench implements AutoCloseable {
      */
     public Map<String, List<Double>> questions(int accounts, int slots, int blocks) throws InterruptedException {
         Map<String, List<Double>> millis = new LinkedHashMap<>();
-        try (StateQuestions questions = new StateQuestions(chain, clientSettings())) {
+        try (StateReads questions = new StateReads(chain, clientSettings())) {
             for (int block = 0; block < blocks; block++) {
                 ethereum.publish(chain.next(accounts, slots));
                 questions.ask();
             }
-            for (StateQuestions.Kind kind : StateQuestions.Kind.values()) {
+            for (StateReads.Kind kind : StateReads.Kind.values()) {
                 millis.put(kind.text(), questions.millis(kind));
             }
         }
@@ -220,8 +220,8 @@ public final class FollowChainBench implements AutoCloseable {
     }
 
     /** Returns web pages that ask both parties. */
-    public PageQuestions pageQuestions() {
-        return new PageQuestions(chain, parties.stream().map(LocalParty::web).toList());
+    public BrowserReads pageQuestions() {
+        return new BrowserReads(chain, parties.stream().map(LocalParty::web).toList());
     }
 
     /**
@@ -232,13 +232,13 @@ public final class FollowChainBench implements AutoCloseable {
      * @param slots number of storage slots that each block changes
      * @return as the baseline, the time to fetch the same block from the Ethereum node without any processing
      */
-    public Rounds blocksToHead(int accounts, int slots, int warmUps, int rounds) throws Exception {
+    public Iterations blocksToHead(int accounts, int slots, int warmUps, int rounds) throws Exception {
         List<Long> fetchNanos = new ArrayList<>();
         List<Long> headNanos = new ArrayList<>();
         for (int round = -warmUps; round < rounds; round++) {
             GeneratedChain.Block block = chain.next(accounts, slots);
             // Pauses for a random time, so that blocks arrive at any time between two polls of the Ethereum node.
-            Thread.sleep(random.nextInt(MOST_PAUSE_MILLIS));
+            Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
             long begin = System.nanoTime();
             awaitHead(ethereum.publish(block));
             long head = System.nanoTime();
@@ -249,7 +249,7 @@ public final class FollowChainBench implements AutoCloseable {
             }
             footprint.blockTaken();
         }
-        return new Rounds(fetchNanos, headNanos);
+        return new Iterations(fetchNanos, headNanos);
     }
 
     /** Adds a block that joins the groups of all prepared contracts, and one that splits them. Returns what they took. */

@@ -20,13 +20,13 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
 import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.SlotChange;
+import org.morphogen.coordinator.tries.BlockApplier;
 import org.morphogen.coordinator.tries.ChangedState;
-import org.morphogen.coordinator.tries.StateEditor;
 import org.morphogen.coordinator.tries.StateTries;
 import org.morphogen.coordinator.tries.TablePieces;
 import org.morphogen.epoch.Overflow;
@@ -157,7 +157,7 @@ final class GeneratedChain implements AutoCloseable {
 
     private Block next(Changes changes) {
         BlockInfo unknown = new BlockInfo(head.number() + 1, hash(head.number() + 1), Bytes32.ZERO);
-        ChangedState now = new StateEditor(
+        ChangedState now = new BlockApplier(
                         tries.accounts().shape(), tries.slots().shape(), this::read)
                 .apply(changes.block(unknown), head.stateRoot())
                 .orElseThrow();
@@ -221,8 +221,8 @@ final class GeneratedChain implements AutoCloseable {
     private final class Changes {
         private final ArrayNode trace = JSON.createArrayNode();
         private final ArrayNode transactions = JSON.createArrayNode();
-        private final SortedMap<Address, AccountChange> after = new TreeMap<>();
-        private final SortedMap<Address, SortedMap<Bytes32, Bytes32>> wordsAfter = new TreeMap<>();
+        private final SortedMap<AccountAddress, AccountChange> after = new TreeMap<>();
+        private final SortedMap<AccountAddress, SortedMap<Bytes32, Bytes32>> wordsAfter = new TreeMap<>();
 
         void changeAccounts(int count) {
             for (int from = 0; from < count; from += CHANGES_PER_TRANSACTION) {
@@ -237,7 +237,7 @@ final class GeneratedChain implements AutoCloseable {
             boolean isNew = random.nextInt(OLD_PER_NEW) == 0;
             int account =
                     isNew ? newAccount++ : state.contracts() + random.nextInt(state.accounts() - state.contracts());
-            Address address = GeneratedState.address(account);
+            AccountAddress address = GeneratedState.address(account);
             AccountValue before = accounts.getOrDefault(account, state.account(account));
             AccountValue now = new AccountValue(
                     BigInteger.valueOf(1 + random.nextLong(1L << 60)), before.nonce() + 1, before.codeHash());
@@ -262,7 +262,7 @@ final class GeneratedChain implements AutoCloseable {
 
         /** Adds a transaction that writes slots of one contract. */
         void write(int contract, Map<Slot, Bytes32> written) {
-            Address address = GeneratedState.address(contract);
+            AccountAddress address = GeneratedState.address(contract);
             AccountValue value = state.account(contract);
             ObjectNode diff = transaction();
             ObjectNode pre = diff.withObject("/pre").putObject(address.toString());

@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import org.morphogen.bench.building.ExportWriter;
 import org.morphogen.bench.building.MainnetValues;
 import org.morphogen.bench.building.SlotCounts;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.ContractCode;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -76,9 +76,9 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
     }
 
     /** Returns the address of the account with this number, whether the state has the account or not. */
-    static Address address(int account) {
+    static AccountAddress address(int account) {
         SplittableRandom random = new SplittableRandom(~(long) account);
-        return Address.of(ByteBuffer.allocate(Address.LENGTH)
+        return AccountAddress.of(ByteBuffer.allocate(AccountAddress.LENGTH)
                 .putInt(account * 0x9e3779b1)
                 .putLong(random.nextLong())
                 .putLong(random.nextLong())

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.bench.scan.CarouselBench;
@@ -162,7 +162,7 @@ public final class GpuBench {
     private Spread turns(ScanEngine engine, RandomMatrix matrix, int keysPerWay) throws Exception {
         Carousel carousel = new Carousel(engine.scanThreads(), engine);
         try (CarouselBench.SingleQueryScans turns = new CarouselBench.SingleQueryScans(matrix, keysPerWay, carousel)) {
-            return Rounds.run(WARM_UPS, plan.rounds(), () -> 0, turns::scan).subjectMillis();
+            return Iterations.run(WARM_UPS, plan.rounds(), () -> 0, turns::scan).subjectMillis();
         }
     }
 
@@ -171,7 +171,7 @@ public final class GpuBench {
         try {
             ChunkRows rows = chunk.rows();
             DeltaPiece piece = randomPiece(rows);
-            Spread millis = Rounds.run(WARM_UPS, plan.rounds(), () -> 0, () -> {
+            Spread millis = Iterations.run(WARM_UPS, plan.rounds(), () -> 0, () -> {
                         rows.xor(each -> {
                             for (int entry = 0; entry < piece.count(); entry++) {
                                 each.entry(piece, entry);

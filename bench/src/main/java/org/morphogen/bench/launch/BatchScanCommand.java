@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.settings.ByteSize;
@@ -72,7 +72,7 @@ final class BatchScanCommand implements Callable<Integer> {
     private Result measure(ScanEngine engine, int width, int count, int batch) throws Exception {
         int threadCount = count == 0 ? PROCESSORS : count;
         CarouselBench.Load load = load(width, threadCount, batch);
-        Rounds rounds = CarouselBench.run(load, engine);
+        Iterations rounds = CarouselBench.run(load, engine);
         String detail = String.format(
                 Locale.ROOT,
                 "%.1f ms, %.0f GB/s; limit %.1f ms",
@@ -86,7 +86,7 @@ final class BatchScanCommand implements Callable<Integer> {
 
     /** Measures how much faster a scan is with one thread for each processor than with a single thread. */
     private Result scaling(ScanEngine engine, int width, int batch) throws Exception {
-        Rounds rounds = CarouselBench.threads(load(width, PROCESSORS, batch), engine);
+        Iterations rounds = CarouselBench.threads(load(width, PROCESSORS, batch), engine);
         String detail = String.format(
                 Locale.ROOT,
                 "%.1f ms, one thread %.1f ms",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
             BrowserCommand.class,
             TransportCommand.class,
             RoundsCommand.class,
-            StateCommand.class,
+            GenerateStateCommand.class,
             BuildCommand.class,
             GpuCommand.class
         })

@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
+import org.morphogen.bench.follow.BrowserReads;
+import org.morphogen.bench.follow.BrowserReads.Times;
 import org.morphogen.bench.follow.FollowChainBench;
-import org.morphogen.bench.follow.PageQuestions;
-import org.morphogen.bench.follow.PageQuestions.Times;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
@@ -43,11 +43,11 @@ final class BrowserCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path folder = Files.createTempDirectory("morphogen-bench-");
-        List<PageQuestions.Visit> visits = new ArrayList<>();
+        List<BrowserReads.Visit> visits = new ArrayList<>();
         try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, 0, 1, true)) {
-            PageQuestions questions = bench.pageQuestions();
+            BrowserReads questions = bench.pageQuestions();
             for (int round = -WARM_UPS; round < report.rounds(); round++) {
-                PageQuestions.Visit visit = questions.visit();
+                BrowserReads.Visit visit = questions.visit();
                 if (round >= 0) {
                     visits.add(visit);
                 }
@@ -61,7 +61,7 @@ final class BrowserCommand implements Callable<Integer> {
                 List.of(
                         result(
                                 "the client's own work, first question of a page",
-                                visits.stream().map(PageQuestions.Visit::first).toList()),
+                                visits.stream().map(BrowserReads.Visit::first).toList()),
                         result(
                                 "the same, further questions",
                                 visits.stream()

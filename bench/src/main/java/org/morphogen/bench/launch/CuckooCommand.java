@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.cuckoo.CuckooBench;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import picocli.CommandLine.Command;
@@ -50,7 +50,7 @@ final class CuckooCommand implements Callable<Integer> {
     private void measure(int threadCount, List<Result> results) throws Exception {
         String name = String.format(Locale.ROOT, "%d keys at load %.3f, %d threads", keys, load, threadCount);
         try (CuckooBench bench = new CuckooBench(keys, load, threadCount)) {
-            Rounds whole = bench.whole(report.rounds());
+            Iterations whole = bench.whole(report.rounds());
             Optional<Goal> goal = threadCount == 1 && keys == GOAL_KEYS && load == GOAL_LOAD
                     ? Optional.of(GOAL_SECONDS)
                     : Optional.empty();
@@ -59,7 +59,7 @@ final class CuckooCommand implements Callable<Integer> {
                     "of that hashing %.2f s",
                     whole.baselineMillis().median() / 1e3);
             results.add(new Result(name, seconds(whole.subjectMillis()), Unit.SECONDS, goal, hashing));
-            Rounds placing = bench.placing(report.rounds());
+            Iterations placing = bench.placing(report.rounds());
             String times = String.format(
                     Locale.ROOT,
                     "%.2f s; one by one %.2f s",

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.bench.scan.DpfBench;
@@ -50,7 +50,7 @@ final class DpfCommand implements Callable<Integer> {
     }
 
     private Result alone(String name, KeyExpander expander, Optional<Goal> goal) throws Exception {
-        Rounds rounds = DpfBench.run(report.rounds(), expander);
+        Iterations rounds = DpfBench.run(report.rounds(), expander);
         String detail = String.format(
                 Locale.ROOT,
                 "the JDK's AES alone %.2f ms, %.2f times",
@@ -60,7 +60,7 @@ final class DpfCommand implements Callable<Integer> {
     }
 
     private Result share(ScanEngine engine) throws Exception {
-        Rounds rounds = DpfBench.besideLookup(report.rounds(), engine);
+        Iterations rounds = DpfBench.besideLookup(report.rounds(), engine);
         Spread times = rounds.ratio(1);
         Spread share = new Spread(1 / times.most(), 1 / times.median(), 1 / times.least());
         String detail = String.format(

@@ -12,8 +12,8 @@ import org.HdrHistogram.Histogram;
 import org.morphogen.bench.endtoend.EndToEndLookupBench;
 import org.morphogen.bench.endtoend.RandomTable;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
@@ -111,7 +111,7 @@ final class EndToEndLookupCommand implements Callable<Integer> {
                 CarouselBench.SingleQueryScans bare =
                         new CarouselBench.SingleQueryScans(matrix, bareLoad, threads, engine)) {
             bench.saturatedPerSecond(Duration.ZERO, WARM_UP);
-            Rounds rest = bench.atRest(bare, Math.max(report.rounds(), LEAST_AT_REST));
+            Iterations rest = bench.atRest(bare, Math.max(report.rounds(), LEAST_AT_REST));
             String name = engine.name() + (proofs ? ", accounts with proofs" : "");
             results.add(Result.ratio(
                     name + ", p50 at rest",

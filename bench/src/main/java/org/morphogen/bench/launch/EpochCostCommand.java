@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.endtoend.EpochCostBench;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.node.engine.ScanEngine;
@@ -72,7 +72,7 @@ final class EpochCostCommand implements Callable<Integer> {
         for (int block = 0; block < 2 * WINDOW; block++) {
             millis.add(bench.apply(rows) / 1e6);
         }
-        Rounds head = bench.lookups(0, lookups);
+        Iterations head = bench.lookups(0, lookups);
         Spread apply = Spread.of(millis.subList(WINDOW, millis.size()));
         String detail = String.format(
                 Locale.ROOT, "%.2f ms (%.2f to %.2f); goal under 20 ms", apply.median(), apply.least(), apply.most());
@@ -107,7 +107,7 @@ final class EpochCostCommand implements Callable<Integer> {
                         memory.matrix() / MEBI));
     }
 
-    private static Result lookup(String name, Rounds rounds, boolean hasGoal) {
+    private static Result lookup(String name, Iterations rounds, boolean hasGoal) {
         double baseline = rounds.baselineMillis().median();
         double allowed = Math.max(ALLOWED_SHARE, (baseline + ALLOWED_MILLIS) / baseline);
         return Result.ratio(

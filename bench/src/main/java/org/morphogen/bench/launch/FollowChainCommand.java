@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.follow.FollowChainBench;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,7 +78,7 @@ final class FollowChainCommand implements Callable<Integer> {
         List<Result> results = new ArrayList<>();
         List<String> text = new ArrayList<>();
         try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, prepared, nodes, questions > 0)) {
-            Rounds rounds = bench.blocksToHead(changed / 3, changed - changed / 3, WARM_UPS, report.rounds());
+            Iterations rounds = bench.blocksToHead(changed / 3, changed - changed / 3, WARM_UPS, report.rounds());
             double fetch = rounds.baselineMillis().median();
             results.add(Result.ratio(
                     changed + " writes, block to head",

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.bench.round.PartiesBench;
@@ -58,7 +58,7 @@ final class RoundsCommand implements Callable<Integer> {
     }
 
     private Result table() throws Exception {
-        Rounds rounds = new TableBench(pairs, ROW_BYTES).run(report.rounds());
+        Iterations rounds = new TableBench(pairs, ROW_BYTES).run(report.rounds());
         return new Result(
                 String.format(Locale.ROOT, "table of %d pairs, one thread", pairs),
                 rounds.subjectMillis(),

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.settings.ByteSize;
@@ -66,7 +66,7 @@ final class ScanCommand implements Callable<Integer> {
 
     private Result measure(ScanEngine engine, int width, int threadCount) throws Exception {
         CarouselBench.Load load = load(width, threadCount);
-        Rounds rounds = CarouselBench.run(load, engine);
+        Iterations rounds = CarouselBench.run(load, engine);
         String detail = String.format(
                 Locale.ROOT,
                 "%.1f ms; limit %.1f ms, %.1f GB/s",

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.transport.TransportBench;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
@@ -37,7 +37,7 @@ final class TransportCommand implements Callable<Integer> {
         long bytes = ByteSize.parse(memory).bytes();
         Path folder = Files.createTempDirectory("morphogen-bench-");
         try (TransportBench bench = new TransportBench(folder, bytes)) {
-            Rounds rounds = bench.run(report.rounds());
+            Iterations rounds = bench.run(report.rounds());
             String times = String.format(
                     Locale.ROOT,
                     "%.1f s; whole files from the coordinator alone %.1f s",

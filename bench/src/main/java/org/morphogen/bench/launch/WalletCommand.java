@@ -10,8 +10,8 @@ import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
 import org.morphogen.bench.follow.FollowChainBench;
 import org.morphogen.bench.follow.TokenBalances;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.node.EngineChoice;
@@ -90,8 +90,8 @@ final class WalletCommand implements Callable<Integer> {
 
     private static Result result(
             String what, List<Long> scans, List<TokenBalances.Times> times, ToLongFunction<TokenBalances.Times> which) {
-        Rounds rounds =
-                new Rounds(scans, times.stream().mapToLong(which).boxed().toList());
+        Iterations rounds =
+                new Iterations(scans, times.stream().mapToLong(which).boxed().toList());
         return Result.ratio(
                 what,
                 rounds.subjectInBaselines(),

@@ -3,7 +3,7 @@ package org.morphogen.bench.round;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.SplittableRandom;
-import org.morphogen.bench.measure.Rounds;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.round.RoundRecords;
@@ -40,9 +40,9 @@ public final class TableBench {
     }
 
     /** Measures so many rounds. */
-    public Rounds run(int rounds) throws Exception {
+    public Iterations run(int rounds) throws Exception {
         Bytes32 master = Sha256.of(new byte[] {1});
-        return Rounds.run(
+        return Iterations.run(
                 WARM_UPS,
                 rounds,
                 () -> Sha256.of(records),

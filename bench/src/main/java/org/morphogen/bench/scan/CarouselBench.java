@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.MemoryReadBaseline;
-import org.morphogen.bench.measure.Rounds;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.carousel.ScanAbort;
@@ -23,7 +23,7 @@ public final class CarouselBench {
     /** Scans of a GiB, of 128 segments each, after which the JVM has compiled the code that runs for each segment. */
     private static final int COMPILING_SCANS = 200;
 
-    private static final Duration MOST_COMPILING = Duration.ofSeconds(8);
+    private static final Duration MAX_COMPILING = Duration.ofSeconds(8);
 
     private CarouselBench() {}
 
@@ -48,7 +48,7 @@ public final class CarouselBench {
     public static void warmUp(Load load, ScanEngine engine) throws InterruptedException, ExecutionException {
         try (RandomMatrix matrix = load.matrix(engine);
                 SingleQueryScans turns = new SingleQueryScans(matrix, load, load.threads(), engine)) {
-            long end = System.nanoTime() + MOST_COMPILING.toNanos();
+            long end = System.nanoTime() + MAX_COMPILING.toNanos();
             for (int scan = 0; scan < COMPILING_SCANS && System.nanoTime() - end < 0; scan++) {
                 turns.scan();
             }
@@ -56,20 +56,20 @@ public final class CarouselBench {
     }
 
     /** Measures complete scans. The baseline is reading the same memory. */
-    public static Rounds run(Load load, ScanEngine engine) throws Exception {
+    public static Iterations run(Load load, ScanEngine engine) throws Exception {
         try (RandomMatrix matrix = load.matrix(engine);
                 SingleQueryScans turns = new SingleQueryScans(matrix, load, load.threads(), engine);
                 MemoryReadBaseline limit = new MemoryReadBaseline(load.threads())) {
-            return Rounds.run(WARM_UPS, load.rounds(), () -> limit.xor(matrix.memory()), turns::scan);
+            return Iterations.run(WARM_UPS, load.rounds(), () -> limit.xor(matrix.memory()), turns::scan);
         }
     }
 
     /** Measures scans with all threads of {@code load}. The baseline is scans with one thread. */
-    public static Rounds threads(Load load, ScanEngine engine) throws Exception {
+    public static Iterations threads(Load load, ScanEngine engine) throws Exception {
         try (RandomMatrix matrix = load.matrix(engine);
                 SingleQueryScans one = new SingleQueryScans(matrix, load, 1, engine);
                 SingleQueryScans all = new SingleQueryScans(matrix, load, load.threads(), engine)) {
-            return Rounds.run(WARM_UPS, load.rounds(), one::scan, all::scan);
+            return Iterations.run(WARM_UPS, load.rounds(), one::scan, all::scan);
         }
     }
 

@@ -4,7 +4,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
-import org.morphogen.bench.measure.Rounds;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
@@ -53,22 +53,22 @@ public final class DpfBench {
     }
 
     /** Measures the expansion of the key. The baseline is the JDK's AES alone. */
-    public static Rounds run(int rounds, KeyExpander expander) throws Exception {
+    public static Iterations run(int rounds, KeyExpander expander) throws Exception {
         DpfBench bench = new DpfBench(expander);
-        return Rounds.run(WARM_UPS, rounds, bench::aesAlone, bench::expand);
+        return Iterations.run(WARM_UPS, rounds, bench::aesAlone, bench::expand);
     }
 
     /**
      * Measures the expansion of the key. The baseline is a complete lookup with three keys over 2^27 rows of 32 bytes,
      * also on one thread. Takes 4 GiB.
      */
-    public static Rounds besideLookup(int rounds, ScanEngine engine) throws Exception {
+    public static Iterations besideLookup(int rounds, ScanEngine engine) throws Exception {
         DpfBench bench = new DpfBench(KeyExpander.create());
         CarouselBench.Load load = new CarouselBench.Load(WAYS, NARROW_ROW_BYTES, 1, LOOKUP_BYTES, 1, rounds);
         try (RandomMatrix matrix = load.matrix(engine);
                 CarouselBench.SingleQueryScans lookup = new CarouselBench.SingleQueryScans(matrix, load, 1, engine)) {
-            Rounds.run(0, WARM_UPS, bench::expand, bench::expand);
-            return Rounds.run(2, rounds, lookup::scan, bench::expand);
+            Iterations.run(0, WARM_UPS, bench::expand, bench::expand);
+            return Iterations.run(2, rounds, lookup::scan, bench::expand);
         }
     }
 

@@ -48,7 +48,7 @@ final class LoadingNode implements AutoCloseable {
                         new Endpoint("127.0.0.1", 0),
                         TlsSettings.NONE,
                         List.of(),
-                        List.of(new PartEndpoint(parts, HeldParts.MOST_AT_ONCE)),
+                        List.of(new PartEndpoint(parts, HeldParts.MAX_AT_ONCE)),
                         Thread::startVirtualThread)
                 .start();
     }

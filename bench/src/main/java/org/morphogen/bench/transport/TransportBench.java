@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.morphogen.bench.endtoend.RandomSnapshot;
 import org.morphogen.bench.endtoend.RandomTable;
-import org.morphogen.bench.measure.Rounds;
+import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.coordinator.transfer.SnapshotEndpoint;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
@@ -60,7 +60,7 @@ public final class TransportBench implements AutoCloseable {
         BindableService files = link.behind(new SnapshotEndpoint(library));
         coordinators.add(start(files, List.of()));
         coordinators.add(start(
-                files, List.of(link.behind(new PartEndpoint(new SnapshotParts(library), SnapshotParts.MOST_AT_ONCE)))));
+                files, List.of(link.behind(new PartEndpoint(new SnapshotParts(library), SnapshotParts.MAX_AT_ONCE)))));
     }
 
     private static Server start(BindableService files, List<BindableService> inside) throws IOException {
@@ -74,8 +74,8 @@ public final class TransportBench implements AutoCloseable {
     }
 
     /** Brings the snapshot to the nodes in both ways, by turns. */
-    public Rounds run(int rounds) throws Exception {
-        return Rounds.run(0, rounds, () -> load(coordinators.getFirst(), false), () -> {
+    public Iterations run(int rounds) throws Exception {
+        return Iterations.run(0, rounds, () -> load(coordinators.getFirst(), false), () -> {
             double matrix = load(coordinators.getLast(), true);
             return sent.add(matrix);
         });

@@ -38,7 +38,7 @@ public record FakeTable(
         List<byte[]> rows,
         List<Entry> entries) {
     private static final int WAYS = 3;
-    private static final int MOST_EVICTIONS = 10_000;
+    private static final int MAX_EVICTIONS = 10_000;
     private static final long NONCES = (1L << 47) - 1;
 
     /** A key and its value. */
@@ -165,7 +165,7 @@ public record FakeTable(
         for (int i = 0; i < entries.size(); i++) {
             int homeless = i + 1;
             for (int step = 0; homeless != 0; step++) {
-                if (step > MOST_EVICTIONS) {
+                if (step > MAX_EVICTIONS) {
                     throw new IllegalStateException("the table is too full");
                 }
                 homeless = settle(owners, homeless, random);

@@ -12,8 +12,8 @@ import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.digest.DigestCollector;
 import org.morphogen.coordinator.digest.RequestedEpoch;
 import org.morphogen.coordinator.generation.GenerationControl;
-import org.morphogen.coordinator.generation.GivenUp;
-import org.morphogen.coordinator.generation.PublicationWish;
+import org.morphogen.coordinator.generation.PublishOptions;
+import org.morphogen.coordinator.generation.PublishStrategy;
 import org.morphogen.coordinator.generation.RebuiltRecords;
 import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.coordinator.saving.SnapshotSaver;
@@ -124,16 +124,16 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         leading()
                 .publish(
                         library.named(request.getSnapshot()),
-                        new PublicationWish(
+                        new PublishOptions(
                                 request.getAgain(), request.getOlder(), givenUp(request), request.getAttempt()))
                 .subscribe(reply);
     }
 
-    private static GivenUp givenUp(PublishRequest request) {
+    private static PublishStrategy givenUp(PublishRequest request) {
         if (request.getPause()) {
-            return GivenUp.EVERYTHING;
+            return PublishStrategy.EVERYTHING;
         }
-        return request.getRolling() ? GivenUp.A_REPLICA : GivenUp.NOTHING;
+        return request.getRolling() ? PublishStrategy.A_REPLICA : PublishStrategy.NOTHING;
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeRecorder implements ServerInterceptor {
     private static final Logger AUDIT = LoggerFactory.getLogger("morphogen.audit");
-    private static final int MOST_CHARACTERS = 500;
+    private static final int MAX_CHARACTERS = 500;
 
     private final String coordinatorId;
     private final ChangeHistory history;
@@ -67,7 +67,7 @@ public final class ChangeRecorder implements ServerInterceptor {
 
     private static String shortened(Object text) {
         String line = text.toString().strip().replaceAll("\\s+", " ");
-        return line.substring(0, Math.min(MOST_CHARACTERS, line.length()));
+        return line.substring(0, Math.min(MAX_CHARACTERS, line.length()));
     }
 
     /** A call that changes something. */

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.ObservedParty;
-import org.morphogen.coordinator.condition.Upkeep;
 import org.morphogen.coordinator.generation.AnsweredGeneration;
 import org.morphogen.coordinator.generation.CommonSnapshots;
 import org.morphogen.coordinator.generation.EpochRecord;
@@ -73,7 +73,7 @@ public record PartyStateReader(
         int replicas,
         Admission admissionRule,
         OtherPartyWatch otherParty,
-        Supplier<Upkeep> upkeep) {
+        Supplier<MaintenanceState> upkeep) {
 
     private static final RecordCodec<GenerationRecord> GENERATION = new RecordCodec<>(GenerationRecord.class);
     private static final RecordCodec<ServingRecord> SERVING = new RecordCodec<>(ServingRecord.class);

@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.feed.PackedBlock;
-import org.morphogen.coordinator.feed.PackedHeader;
+import org.morphogen.coordinator.feed.ArchivedHeader;
+import org.morphogen.coordinator.feed.CompressedBlock;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 
@@ -25,21 +25,21 @@ final class ArchiveFile {
     }
 
     /** A whole packed block, and where it begins. */
-    private record Place(long at, PackedHeader header) {
+    private record Place(long at, ArchivedHeader header) {
         long end() {
             return at + header.bytes();
         }
     }
 
     /** Returns the headers of all blocks, in their order. */
-    List<PackedHeader> headers() throws IOException {
+    List<ArchivedHeader> headers() throws IOException {
         try (RandomAccessFile file = open("r")) {
             return places(file).stream().map(Place::header).toList();
         }
     }
 
     /** Returns the last block that has this parent; empty if there is none. */
-    Optional<PackedBlock> childOf(Bytes32 parentHash) throws IOException {
+    Optional<CompressedBlock> childOf(Bytes32 parentHash) throws IOException {
         try (RandomAccessFile file = open("r")) {
             Optional<Place> last = places(file).reversed().stream()
                     .filter(place -> place.header().parentHash().equals(parentHash))
@@ -49,7 +49,7 @@ final class ArchiveFile {
     }
 
     /** Adds a block, and returns when it is on the disk. If that fails, the file is as before. */
-    void add(PackedBlock block) throws IOException {
+    void add(CompressedBlock block) throws IOException {
         try (RandomAccessFile file = open("rw")) {
             long end = file.length();
             try {
@@ -98,11 +98,11 @@ final class ArchiveFile {
         }
     }
 
-    private static PackedBlock read(RandomAccessFile file, Place place) throws IOException {
+    private static CompressedBlock read(RandomAccessFile file, Place place) throws IOException {
         byte[] bytes = new byte[place.header().bytes()];
         file.seek(place.at());
         file.readFully(bytes);
-        return PackedBlock.parse(bytes);
+        return CompressedBlock.parse(bytes);
     }
 
     /** Finds all blocks. Searches for the next header byte by byte where a file is damaged. */
@@ -110,7 +110,7 @@ final class ArchiveFile {
         List<Place> places = new ArrayList<>();
         long length = file.length();
         long at = 0;
-        while (at + PackedHeader.LENGTH <= length) {
+        while (at + ArchivedHeader.LENGTH <= length) {
             Optional<Place> place = placeAt(file, at).filter(found -> found.end() <= length);
             place.ifPresent(places::add);
             at = place.map(Place::end).orElse(at + 1);
@@ -119,9 +119,9 @@ final class ArchiveFile {
     }
 
     private static Optional<Place> placeAt(RandomAccessFile file, long at) throws IOException {
-        byte[] header = new byte[PackedHeader.LENGTH];
+        byte[] header = new byte[ArchivedHeader.LENGTH];
         file.seek(at);
         file.readFully(header);
-        return PackedHeader.read(header).map(read -> new Place(at, read));
+        return ArchivedHeader.read(header).map(read -> new Place(at, read));
     }
 }

@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.coordinator.feed.ArchivedHeader;
 import org.morphogen.coordinator.feed.BlockRecorder;
-import org.morphogen.coordinator.feed.PackedBlock;
-import org.morphogen.coordinator.feed.PackedHeader;
+import org.morphogen.coordinator.feed.CompressedBlock;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -67,10 +67,10 @@ final class ArchiveFolder {
      * is empty.
      */
     List<BlockInfo> chain() throws IOException {
-        Map<Bytes32, PackedHeader> headers = new HashMap<>();
-        @Nullable PackedHeader last = null;
+        Map<Bytes32, ArchivedHeader> headers = new HashMap<>();
+        @Nullable ArchivedHeader last = null;
         for (ArchiveFile file : newestFiles()) {
-            for (PackedHeader header : file.headers()) {
+            for (ArchivedHeader header : file.headers()) {
                 headers.put(header.block().hash(), header);
                 last = header;
             }
@@ -94,7 +94,7 @@ final class ArchiveFolder {
     }
 
     /** Adds the next block of the chain, or one that replaces another. Returns when it is on the disk. */
-    void add(PackedBlock block) throws IOException {
+    void add(CompressedBlock block) throws IOException {
         long number = block.header().block().number();
         long first = Optional.ofNullable(files.floorKey(number))
                 .filter(before -> !afterGap && before / FILE_BLOCKS == number / FILE_BLOCKS)
@@ -107,7 +107,7 @@ final class ArchiveFolder {
     }
 
     /** Returns the last block that was added after this one; empty if there is none. */
-    Optional<PackedBlock> after(BlockInfo parent) throws IOException {
+    Optional<CompressedBlock> after(BlockInfo parent) throws IOException {
         Map.@Nullable Entry<Long, ArchiveFile> file = files.floorEntry(parent.number() + 1);
         return file == null || parent.number() >= newest.orElse(0)
                 ? Optional.empty()

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.BlockSource;
-import org.morphogen.coordinator.feed.PackedBlock;
+import org.morphogen.coordinator.feed.CompressedBlock;
 import org.morphogen.coordinator.feed.RecordedFile;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -27,7 +27,7 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public final class BlockArchive implements BlockSource {
     /** Most blocks in memory, some megabytes. */
-    private static final int MOST_SHARED = 4;
+    private static final int MAX_SHARED = 4;
 
     private final Path folder;
     private final ArchiveFolder files;
@@ -48,7 +48,7 @@ public final class BlockArchive implements BlockSource {
     public void share(BlockChanges block) {
         synchronized (shared) {
             shared.addFirst(block);
-            if (shared.size() > MOST_SHARED) {
+            if (shared.size() > MAX_SHARED) {
                 shared.removeLast();
             }
         }
@@ -57,15 +57,15 @@ public final class BlockArchive implements BlockSource {
     @Override
     public Optional<BlockChanges> after(BlockInfo parent) {
         return shared(parent)
-                .or(() -> onDisk(() -> files.after(parent)).map(PackedBlock::changes))
+                .or(() -> onDisk(() -> files.after(parent)).map(CompressedBlock::changes))
                 .or(() -> onDisk(() -> recorded(parent)));
     }
 
     /** Returns the same as {@link #after}, packed. */
-    Optional<PackedBlock> packedAfter(BlockInfo parent) {
+    Optional<CompressedBlock> packedAfter(BlockInfo parent) {
         return onDisk(() -> files.after(parent))
                 .or(() ->
-                        shared(parent).or(() -> onDisk(() -> recorded(parent))).map(PackedBlock::of));
+                        shared(parent).or(() -> onDisk(() -> recorded(parent))).map(CompressedBlock::of));
     }
 
     private Optional<BlockChanges> shared(BlockInfo parent) {
@@ -99,7 +99,7 @@ public final class BlockArchive implements BlockSource {
 
     /** Adds the next block of the chain, or one that replaces another. Returns when it is on the disk. */
     void add(BlockChanges block) throws IOException {
-        files.add(PackedBlock.of(block));
+        files.add(CompressedBlock.of(block));
     }
 
     /** Deletes files of blocks that were all added before this time. */

@@ -5,7 +5,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.feed.PackedBlock;
+import org.morphogen.coordinator.feed.CompressedBlock;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
@@ -25,11 +25,11 @@ import org.morphogen.snapshot.BlockInfo;
  * are not limited; all others share a few calls at a time. Thread-safe.
  */
 public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArchiveServiceImplBase {
-    private static final int MOST_PUBLIC_CALLS = 16;
+    private static final int MAX_PUBLIC_CALLS = 16;
     private static final int PART_BYTES = 64 << 10;
 
     private final BlockArchive archive;
-    private final FairShares publicCalls = new FairShares(MOST_PUBLIC_CALLS);
+    private final FairShares publicCalls = new FairShares(MAX_PUBLIC_CALLS);
 
     public BlockArchiveEndpoint(BlockArchive archive) {
         this.archive = archive;
@@ -60,7 +60,7 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
 
     /** @param done runs once, however the call ends */
     private void send(BlockInfo parent, StreamObserver<BlockPart> reply, Runnable done) {
-        Optional<PackedBlock> block;
+        Optional<CompressedBlock> block;
         try {
             block = archive.packedAfter(parent);
         } catch (RuntimeException e) {
@@ -70,8 +70,8 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
         Download.start(reply, parts(block).iterator(), done);
     }
 
-    private static List<BlockPart> parts(Optional<PackedBlock> block) {
-        ByteString bytes = ByteString.copyFrom(block.map(PackedBlock::bytes).orElse(new byte[0]));
+    private static List<BlockPart> parts(Optional<CompressedBlock> block) {
+        ByteString bytes = ByteString.copyFrom(block.map(CompressedBlock::bytes).orElse(new byte[0]));
         List<BlockPart> parts = new ArrayList<>();
         for (int from = 0; from < bytes.size(); from += PART_BYTES) {
             parts.add(BlockPart.newBuilder()

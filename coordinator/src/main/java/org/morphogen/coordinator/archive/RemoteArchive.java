@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.BlockSource;
-import org.morphogen.coordinator.feed.PackedBlock;
+import org.morphogen.coordinator.feed.CompressedBlock;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
@@ -22,7 +22,7 @@ import org.morphogen.transport.Limits;
 final class RemoteArchive implements BlockSource, AutoCloseable {
     private static final Duration REST = Duration.ofSeconds(10);
     /** Most bytes of a packed block: far more than a block's gas can change. */
-    private static final int MOST_BYTES = 64 << 20;
+    private static final int MAX_BYTES = 64 << 20;
 
     private final String name;
     private final ManagedChannel channel;
@@ -48,7 +48,7 @@ final class RemoteArchive implements BlockSource, AutoCloseable {
         }
         return packed.length == 0
                 ? Optional.empty()
-                : Optional.of(PackedBlock.parse(packed).changes());
+                : Optional.of(CompressedBlock.parse(packed).changes());
     }
 
     private byte[] fetch(BlockInfo parent) {
@@ -61,7 +61,7 @@ final class RemoteArchive implements BlockSource, AutoCloseable {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         while (parts.hasNext()) {
             packed.writeBytes(parts.next().getData().toByteArray());
-            if (packed.size() > MOST_BYTES) {
+            if (packed.size() > MAX_BYTES) {
                 throw FailureReason.PARTY_MISBEHAVES.because(name + " sends a block that is too long.");
             }
         }

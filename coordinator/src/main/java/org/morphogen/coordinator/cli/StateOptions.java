@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.readback.SnapshotOrigin;
@@ -74,20 +74,20 @@ final class StateOptions {
     }
 
     /** Returns how the block is known; fails with SETTINGS_INVALID if it is not. */
-    BlockChoice block() {
+    SnapshotBlock block() {
         if (number.isEmpty() != hash.isEmpty()) {
             throw FailureReason.SETTINGS_INVALID.because("block: give --block-number and --block-hash together.");
         }
         if (number.isEmpty()) {
             if (node.isEmpty() && state.filter(Files::isDirectory).isPresent()) {
-                return new BlockChoice.Given(
+                return new SnapshotBlock.Given(
                         SnapshotDirectory.open(state.get()).manifest().block());
             }
             if (node.isEmpty() || state.isEmpty()) {
                 throw FailureReason.SETTINGS_INVALID.because("block: name it with --block-number and --block-hash"
                         + (state.isEmpty() ? "." : ", or name an Ethereum node that knows it with --ethereum-node."));
             }
-            return new BlockChoice.FoundByNode();
+            return new SnapshotBlock.FoundByNode();
         }
         if (stateRoot.isEmpty()) {
             if (state.isEmpty()) {
@@ -95,9 +95,9 @@ final class StateOptions {
             }
             BlockInfo block =
                     OptionCheck.of(() -> BlockInfo.parse(number.get(), lowerCase(hash.get()), Bytes32.ZERO.toString()));
-            return new BlockChoice.WithRootOfState(block.number(), block.hash());
+            return new SnapshotBlock.WithRootOfState(block.number(), block.hash());
         }
-        return OptionCheck.of(() -> new BlockChoice.Given(
+        return OptionCheck.of(() -> new SnapshotBlock.Given(
                 BlockInfo.parse(number.get(), lowerCase(hash.get()), lowerCase(stateRoot.get()))));
     }
 

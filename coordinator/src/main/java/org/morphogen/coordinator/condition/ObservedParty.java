@@ -39,7 +39,7 @@ public record ObservedParty(
         String stalled,
         OptionalLong newestBlock,
         Optional<PartyRecords> records,
-        Upkeep upkeep,
+        MaintenanceState upkeep,
         Optional<ClusterView> lastView,
         Map<String, NodeObservation> nodes,
         NodeAdmission admission) {

@@ -46,7 +46,7 @@ final class ChainFollower implements AutoCloseable {
      */
     private final SharedBlockFeed replayFeed;
 
-    private final EpochLedger ledger;
+    private final EpochRecordStore ledger;
     private final NodesAtHead nodes;
     private final GenerationDeltas deltas;
     private final int windowEpochs;
@@ -72,7 +72,7 @@ final class ChainFollower implements AutoCloseable {
     ChainFollower(
             long generation,
             Supplier<BlockFeed> feeds,
-            EpochLedger ledger,
+            EpochRecordStore ledger,
             NodeCalls calls,
             SnapshotLibrary library,
             int windowEpochs,

@@ -17,7 +17,7 @@ import org.morphogen.coordinator.transfer.SnapshotLibrary;
  */
 public final class ChainFollowers implements AutoCloseable {
     private final Supplier<BlockFeed> feeds;
-    private final EpochLedger ledger;
+    private final EpochRecordStore ledger;
     private final NodeCalls calls;
     private final SnapshotLibrary library;
     private final int windowEpochs;
@@ -34,7 +34,7 @@ public final class ChainFollowers implements AutoCloseable {
      */
     public ChainFollowers(
             Supplier<BlockFeed> feeds,
-            EpochLedger ledger,
+            EpochRecordStore ledger,
             KnownNodes nodes,
             SnapshotLibrary library,
             int party,

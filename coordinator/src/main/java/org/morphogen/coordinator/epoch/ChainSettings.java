@@ -21,7 +21,7 @@ import org.morphogen.coordinator.feed.RecordedFeed;
  * {@code toString} cannot show a password in the node's address. Immutable.
  */
 public final class ChainSettings {
-    private static final int MOST_EPOCHS = 512;
+    private static final int MAX_EPOCHS = 512;
 
     private final List<URI> nodes;
     private final Optional<Path> file;
@@ -34,11 +34,11 @@ public final class ChainSettings {
      * @param spareNodes addresses of others, for when it fails
      * @param file file of recorded blocks. With a node too, the party takes the blocks that the file has from there.
      *     Without both, it follows no chain
-     * @param windowEpochs number of epochs that clients can query, head included; 2 to {@value #MOST_EPOCHS}
+     * @param windowEpochs number of epochs that clients can query, head included; 2 to {@value #MAX_EPOCHS}
      */
     public ChainSettings(Optional<String> node, List<String> spareNodes, Optional<Path> file, int windowEpochs) {
-        if (windowEpochs < 2 || windowEpochs > MOST_EPOCHS) {
-            throw new IllegalArgumentException("windowEpochs: 2 to " + MOST_EPOCHS);
+        if (windowEpochs < 2 || windowEpochs > MAX_EPOCHS) {
+            throw new IllegalArgumentException("windowEpochs: 2 to " + MAX_EPOCHS);
         }
         if (node.isEmpty() && !spareNodes.isEmpty()) {
             throw new IllegalArgumentException("spareEthereumNodes: name the first node as ethereumNode");
@@ -53,7 +53,7 @@ public final class ChainSettings {
 
     /** Returns the settings of a party that follows no chain and stays at its snapshot's block. */
     public static ChainSettings none() {
-        return new ChainSettings(Optional.empty(), List.of(), Optional.empty(), MOST_EPOCHS);
+        return new ChainSettings(Optional.empty(), List.of(), Optional.empty(), MAX_EPOCHS);
     }
 
     /** Whether the settings name a source of new blocks. */

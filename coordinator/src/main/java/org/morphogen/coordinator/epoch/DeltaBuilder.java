@@ -19,8 +19,8 @@ import org.morphogen.coordinator.delta.RowReader;
 import org.morphogen.coordinator.delta.TablePlanner;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.ChangeScope;
+import org.morphogen.coordinator.tries.BlockApplier;
 import org.morphogen.coordinator.tries.ChangedState;
-import org.morphogen.coordinator.tries.StateEditor;
 import org.morphogen.coordinator.tries.StatePlanners;
 import org.morphogen.coordinator.tries.StateTries;
 import org.morphogen.coordinator.tries.TablePieces;
@@ -88,7 +88,7 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
         if (tries.isEmpty()) {
             return build(parent, before, block, rows, Map.of());
         }
-        Optional<ChangedState> state = new StateEditor(
+        Optional<ChangedState> state = new BlockApplier(
                         tries.get().accounts().shape(),
                         tries.get().slots().shape(),
                         new TablePieces(tries.get(), before, rows))

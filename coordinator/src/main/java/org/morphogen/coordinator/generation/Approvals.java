@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 final class Approvals {
     private static final Logger LOG = LoggerFactory.getLogger(Approvals.class);
 
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final Admission rule;
 
-    Approvals(GenerationLedger ledger, Admission rule) {
+    Approvals(GenerationStore ledger, Admission rule) {
         this.ledger = ledger;
         this.rule = rule;
     }

@@ -17,13 +17,13 @@ import org.morphogen.coordinator.placement.ShardRecord;
  */
 final class CatchUpCheck {
     private final long generation;
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final ChainFollowerStatuses statuses;
     private final NearHeadDetector nearHead = new NearHeadDetector();
     /** Since when each node has failed to apply blocks without a break, by node id. */
     private final Map<String, Long> failingSinceNanos = new HashMap<>();
 
-    CatchUpCheck(long generation, GenerationLedger ledger, ChainFollowerStatuses statuses) {
+    CatchUpCheck(long generation, GenerationStore ledger, ChainFollowerStatuses statuses) {
         this.generation = generation;
         this.ledger = ledger;
         this.statuses = statuses;

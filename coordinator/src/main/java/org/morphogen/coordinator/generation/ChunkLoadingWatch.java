@@ -21,7 +21,7 @@ final class ChunkLoadingWatch {
     private final LeaderTimings timings;
     private final BiFunction<String, Long, Optional<String>> refusal;
     private final Map<String, NodeProblem> problems = new HashMap<>();
-    private final Standstill standstill = new Standstill();
+    private final ProgressTimeout standstill = new ProgressTimeout();
 
     /** @param refusal returns why a node refused to load a generation; empty if it did not */
     ChunkLoadingWatch(long generation, LeaderTimings timings, BiFunction<String, Long, Optional<String>> refusal) {

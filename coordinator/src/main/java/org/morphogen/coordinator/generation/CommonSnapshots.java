@@ -29,7 +29,7 @@ public record CommonSnapshots(int party, List<AnsweredGeneration> own, OtherPart
     }
 
     /** Compares the generations in the leader's records with the other party's cluster view. */
-    static CommonSnapshots of(int party, GenerationLedger ledger, OtherPartyView other) {
+    static CommonSnapshots of(int party, GenerationStore ledger, OtherPartyView other) {
         List<AnsweredGeneration> own = Stream.concat(ledger.served().stream(), ledger.superseded().stream())
                 .map(record -> new AnsweredGeneration(record, ledger.window(record.generation())))
                 .toList();

@@ -37,11 +37,11 @@ public final class GenerationControl implements AutoCloseable {
 
     private final LeaderContext context;
     private final LeaderTerm term;
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final NodeInstructions instructions;
     private final ViewPublisher views;
     private final Retirement retirement;
-    private final NodeStandings standings;
+    private final NodeHealthTracker standings;
     private final PlacementKeeper placement;
     private final Approvals approvals;
     private final LeaderLoop loop;
@@ -60,7 +60,7 @@ public final class GenerationControl implements AutoCloseable {
     public GenerationControl(LeaderContext context, LeaderTerm term, Consumer<MorphogenException> onLost) {
         this.context = context;
         this.term = term;
-        this.ledger = GenerationLedger.open(
+        this.ledger = GenerationStore.open(
                 context.client(), context.paths(), new FencedWriter(context.client(), context.paths(), term));
         this.views = new ViewPublisher(ledger, context.view(), context.timings().placementTimeout());
         this.retirement = new Retirement(ledger, context.timings().retiredGrace());
@@ -68,7 +68,7 @@ public final class GenerationControl implements AutoCloseable {
         this.followers = context.chain().isFollowed() ? Optional.of(openFollowers()) : Optional.empty();
         this.instructions = new NodeInstructions(
                 context.paths().party(), term.number(), context.watch(), context.timings(), loop, loop::endTerm);
-        this.standings = new NodeStandings(context.timings(), instructions::refusal, statuses);
+        this.standings = new NodeHealthTracker(context.timings(), instructions::refusal, statuses);
         this.placement = new PlacementKeeper(ledger, context, statuses, standings);
         this.approvals = new Approvals(ledger, context.admission());
         loop.repeat(this::tick, context.timings().tick());
@@ -77,7 +77,7 @@ public final class GenerationControl implements AutoCloseable {
     private ChainFollowers openFollowers() {
         return new ChainFollowers(
                 () -> context.chain().open(context.blocks()).orElseThrow(),
-                new LeaderEpochLedger(loop, ledger, statuses, this::windowChanged),
+                new LeaderEpochRecordStore(loop, ledger, statuses, this::windowChanged),
                 context.watch(),
                 context.library(),
                 context.paths().party(),
@@ -104,7 +104,7 @@ public final class GenerationControl implements AutoCloseable {
      *     generation that the attempt started has failed; REQUEST_INVALID when the snapshot's block is older than the
      *     served one
      */
-    public Broadcast<PublishProgress> publish(SnapshotDirectory snapshot, PublicationWish wish) {
+    public Broadcast<PublishProgress> publish(SnapshotDirectory snapshot, PublishOptions wish) {
         return change(() -> startOrJoin(snapshot, wish));
     }
 
@@ -299,7 +299,7 @@ public final class GenerationControl implements AutoCloseable {
                         + running.record().generation() + ".")));
     }
 
-    private Broadcast<PublishProgress> startOrJoin(SnapshotDirectory snapshot, PublicationWish wish) {
+    private Broadcast<PublishProgress> startOrJoin(SnapshotDirectory snapshot, PublishOptions wish) {
         Optional<GenerationRecord> begun = ledger.begunBy(wish.attempt());
         if (begun.isPresent()) {
             return rejoin(begun.get());
@@ -332,7 +332,7 @@ public final class GenerationControl implements AutoCloseable {
         }
         GenerationRecord record =
                 ledger.stage(nameOf(snapshot), snapshot, wish.attempt(), UnrecordedGenerations.newest(now));
-        if (wish.givenUp() != GivenUp.NOTHING
+        if (wish.givenUp() != PublishStrategy.NOTHING
                 && !new NodeChoice(record.generation(), context.replicas()).haveRoom(now, SizedChunk.of(manifest))) {
             makeRoom(wish.givenUp(), record.generation());
         }
@@ -340,8 +340,8 @@ public final class GenerationControl implements AutoCloseable {
         return publicationOf(record).progress();
     }
 
-    private void makeRoom(GivenUp givenUp, long next) {
-        if (givenUp == GivenUp.EVERYTHING) {
+    private void makeRoom(PublishStrategy givenUp, long next) {
+        if (givenUp == PublishStrategy.EVERYTHING) {
             ledger.putGoal(ledger.goal().pausingFor(next));
         } else if (new ReplicaGoal(ledger, context.replicas()).canRoll()) {
             LOG.info(

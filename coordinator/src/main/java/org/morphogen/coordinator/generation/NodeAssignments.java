@@ -24,7 +24,7 @@ final class NodeAssignments {
     }
 
     /** Takes from the leader's records which chunks each node has to hold. */
-    static NodeAssignments of(GenerationLedger ledger) {
+    static NodeAssignments of(GenerationStore ledger) {
         Map<String, List<NodeAssignment>> byNode = new HashMap<>();
         for (GenerationRecord record : ledger.wanted()) {
             AssignmentRecord assignment = ledger.assignment(record.generation()).orElseThrow();
@@ -117,7 +117,7 @@ final class NodeAssignments {
      * @param failed whether its publication has failed
      */
     private record Recorded(ByteString snapshot, long assignmentVersion, boolean failed) {
-        static Recorded of(GenerationRecord record, GenerationLedger ledger) {
+        static Recorded of(GenerationRecord record, GenerationStore ledger) {
             long version = record.state().isFinal()
                     ? Long.MAX_VALUE
                     : ledger.assignment(record.generation())

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
 import org.morphogen.coordinator.placement.AssignmentRecord;
 import org.morphogen.coordinator.placement.Forecast;
-import org.morphogen.coordinator.placement.NextAssignment;
+import org.morphogen.coordinator.placement.RebalancePlanner;
 import org.morphogen.coordinator.placement.ReplicaRecord;
 import org.morphogen.coordinator.placement.ShardRecord;
 import org.morphogen.coordinator.placement.SizedChunk;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class PlacementKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementKeeper.class);
 
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final SnapshotLibrary library;
     private final LeaderTimings timings;
     private final ReplicaGoal goal;
@@ -36,7 +36,7 @@ final class PlacementKeeper {
     private final BooleanSupplier copying;
     private final boolean followsChain;
     private final ChainFollowerStatuses statuses;
-    private final NodeStandings standings;
+    private final NodeHealthTracker standings;
     private Optional<SizedSnapshot> snapshot = Optional.empty();
     private final Map<Long, Handover> handovers = new HashMap<>();
     private String problem = "";
@@ -48,7 +48,10 @@ final class PlacementKeeper {
     private record Handover(long version, long sinceNanos) {}
 
     PlacementKeeper(
-            GenerationLedger ledger, LeaderContext context, ChainFollowerStatuses statuses, NodeStandings standings) {
+            GenerationStore ledger,
+            LeaderContext context,
+            ChainFollowerStatuses statuses,
+            NodeHealthTracker standings) {
         this.ledger = ledger;
         this.library = context.library();
         this.timings = context.timings();
@@ -99,7 +102,7 @@ final class PlacementKeeper {
                 .flatMap(present -> chunks(present.generation()).map(chunks -> {
                     standings.update(present, now);
                     return Forecast.of(
-                            new NextAssignment(
+                            new RebalancePlanner(
                                     chunks, standings.nodes(present, now, drain, lose), goal.of(present.generation())),
                             present);
                 }))
@@ -116,7 +119,7 @@ final class PlacementKeeper {
         boolean mayShare =
                 ledger.staging().isEmpty() && !goal.isRolling() && !standings.isAnyAway() && quiet.getAsBoolean();
         chunks(present.generation())
-                .flatMap(chunks -> new NextAssignment(
+                .flatMap(chunks -> new RebalancePlanner(
                                 chunks,
                                 standings.nodes(present, now, Set.of(), Set.of()),
                                 goal.of(present.generation()),

@@ -28,7 +28,7 @@ final class Publication {
     private static final int MAX_READERS = 64;
 
     private final GenerationRecord record;
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final SnapshotLibrary library;
     private final int party;
     private final OtherPartyWatch otherParty;
@@ -53,7 +53,7 @@ final class Publication {
     Publication(
             GenerationRecord record,
             LeaderContext context,
-            GenerationLedger ledger,
+            GenerationStore ledger,
             NodeInstructions instructions,
             ChainFollowerStatuses statuses) {
         this.record = record;
@@ -72,7 +72,7 @@ final class Publication {
         reportProgress(0, 0, "");
     }
 
-    private static Phase phase(long generation, GenerationLedger ledger) {
+    private static Phase phase(long generation, GenerationStore ledger) {
         if (ledger.windowRecord(generation).isPresent()) {
             return Phase.CATCHING_UP;
         }

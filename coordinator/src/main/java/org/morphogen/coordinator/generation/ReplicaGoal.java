@@ -6,7 +6,7 @@ package org.morphogen.coordinator.generation;
  *
  * @param usual number of replicas that the settings ask for
  */
-record ReplicaGoal(GenerationLedger ledger, int usual) {
+record ReplicaGoal(GenerationStore ledger, int usual) {
     /** Whether a generation takes the place of another one replica by replica now. */
     boolean isRolling() {
         long rolling = ledger.goal().rolling();

@@ -17,13 +17,13 @@ final class Retirement {
     /** Longest time that clients get to move to a newer generation once both parties answer it. */
     private static final Duration LONGEST_MOVE = Duration.ofMinutes(1);
 
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final Duration grace;
     private final Map<Long, Long> supersededSinceNanos = new HashMap<>();
     private final Map<Long, Long> neededNanos = new HashMap<>();
     private final Map<Long, GenerationNeed.Kind> kept = new HashMap<>();
 
-    Retirement(GenerationLedger ledger, Duration grace) {
+    Retirement(GenerationStore ledger, Duration grace) {
         this.ledger = ledger;
         this.grace = grace;
     }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param generation number of the next generation
  */
-record ServicePause(GenerationLedger ledger, long generation, NodeChoice nodes) {
+record ServicePause(GenerationStore ledger, long generation, NodeChoice nodes) {
     private static final Logger LOG = LoggerFactory.getLogger(ServicePause.class);
 
     /**

@@ -20,7 +20,7 @@ final class UnrecordedGenerations {
      * Generation numbers from here on are ignored. Real numbers are far smaller, so this one must be an error of a
      * node, and must not determine the number of the next generation.
      */
-    private static final long MOST_GENERATION = 1L << 60;
+    private static final long MAX_GENERATION = 1L << 60;
 
     private final Set<String> reported = new HashSet<>();
 
@@ -63,7 +63,7 @@ final class UnrecordedGenerations {
                 .flatMap(observation -> observation.status().stream())
                 .flatMap(status -> status.getGenerationsList().stream())
                 .mapToLong(GenerationStatus::getGeneration)
-                .filter(generation -> generation < MOST_GENERATION)
+                .filter(generation -> generation < MAX_GENERATION)
                 .max()
                 .orElse(0);
     }

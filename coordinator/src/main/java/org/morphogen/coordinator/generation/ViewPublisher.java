@@ -40,7 +40,7 @@ final class ViewPublisher {
     private static final String REPLACING = "its nodes replace all of their data";
     private static final String LOST = "it has nothing to answer from until its operator publishes a snapshot";
 
-    private final GenerationLedger ledger;
+    private final GenerationStore ledger;
     private final ServedView served;
     private final Duration registrationTimeout;
     private boolean begun;
@@ -51,7 +51,7 @@ final class ViewPublisher {
     /**
      * @param registrationTimeout how long a new leader waits for nodes to register before it writes the cluster view
      */
-    ViewPublisher(GenerationLedger ledger, ServedView served, Duration registrationTimeout) {
+    ViewPublisher(GenerationStore ledger, ServedView served, Duration registrationTimeout) {
         this.registrationTimeout = registrationTimeout;
         this.ledger = ledger;
         this.served = served;

@@ -74,7 +74,7 @@ import org.morphogen.server.cluster.ClusterIdHeader;
 import org.morphogen.server.grpc.ServerName;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.Upload;
 
@@ -108,7 +108,7 @@ public final class NodeLink implements AutoCloseable {
             BooleanSupplier mustBeNamed) {
         this.clusterHeader = ClusterIdHeader.sending(cluster);
         this.registration = registration;
-        this.channel = GrpcTransport.channel(Endpoint.parse(registration.endpoint()), tls, executor);
+        this.channel = GrpcChannels.channel(Endpoint.parse(registration.endpoint()), tls, executor);
         this.name = new ServerName(registration.nodeId(), mustBeNamed);
         this.checked = ClientInterceptors.intercept(channel, name);
     }

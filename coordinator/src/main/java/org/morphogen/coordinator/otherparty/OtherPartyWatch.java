@@ -17,7 +17,7 @@ import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,7 +102,7 @@ public final class OtherPartyWatch implements AutoCloseable {
      * @param node host:port from the other party's view
      */
     public AnswerRows query(String node, QueryRequest request) {
-        ManagedChannel channel = GrpcTransport.channel(
+        ManagedChannel channel = GrpcChannels.channel(
                 Endpoint.parse(node), settings.orElseThrow().tls(), Thread::startVirtualThread);
         try {
             return QueryCall.send("Node " + node + " of party " + (1 - party), channel, request, QUERY_DEADLINE)
@@ -122,7 +122,7 @@ public final class OtherPartyWatch implements AutoCloseable {
 
     private static void requireUsable(OtherPartySettings named, Endpoint coordinator) {
         try {
-            GrpcTransport.channel(coordinator, named.tls(), Thread::startVirtualThread)
+            GrpcChannels.channel(coordinator, named.tls(), Thread::startVirtualThread)
                     .shutdownNow();
         } catch (MorphogenException e) {
             throw e.reason()
@@ -153,7 +153,7 @@ public final class OtherPartyWatch implements AutoCloseable {
     }
 
     private ClusterView read(Endpoint coordinator, OtherPartySettings named) {
-        ManagedChannel channel = GrpcTransport.channel(coordinator, named.tls(), Thread::startVirtualThread);
+        ManagedChannel channel = GrpcChannels.channel(coordinator, named.tls(), Thread::startVirtualThread);
         try {
             ClusterView view = ClusterViewServiceGrpc.newBlockingStub(channel)
                     .withMaxInboundMessageSize(MAX_VIEW_BYTES)

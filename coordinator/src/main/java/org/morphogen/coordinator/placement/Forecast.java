@@ -24,7 +24,7 @@ public record Forecast(List<Step> steps, String problem) {
     public static final Forecast NOTHING = new Forecast(List.of(), "");
 
     /** More steps than any party needs; a plan that does not end is cut off there. */
-    private static final int MOST_STEPS = 1000;
+    private static final int MAX_STEPS = 1000;
 
     public Forecast {
         steps = List.copyOf(steps);
@@ -40,7 +40,7 @@ public record Forecast(List<Step> steps, String problem) {
     public record Step(Map<String, List<SizedChunk>> copies, Set<String> releasing, int fewestReplicas) {}
 
     /** Goes through all steps as if each node that is not lost had at once what it is told to hold. */
-    public static Forecast of(NextAssignment next, AssignmentRecord present) {
+    public static Forecast of(RebalancePlanner next, AssignmentRecord present) {
         Map<String, Set<ChunkId>> loaded = new HashMap<>();
         present.replicas()
                 .map(ReplicaRecord::nodeId)
@@ -51,7 +51,7 @@ public record Forecast(List<Step> steps, String problem) {
         List<Step> steps = new ArrayList<>();
         AssignmentRecord at = present.withoutFormer();
         for (Optional<AssignmentRecord> then = next.after(at, ready, true);
-                then.isPresent() && steps.size() < MOST_STEPS;
+                then.isPresent() && steps.size() < MAX_STEPS;
                 then = next.after(at, ready, true)) {
             Step step = step(next, at, then.get(), ready);
             step.copies()
@@ -64,7 +64,7 @@ public record Forecast(List<Step> steps, String problem) {
     }
 
     private static Step step(
-            NextAssignment next, AssignmentRecord from, AssignmentRecord to, BiPredicate<String, ShardRecord> ready) {
+            RebalancePlanner next, AssignmentRecord from, AssignmentRecord to, BiPredicate<String, ShardRecord> ready) {
         Map<String, List<SizedChunk>> copies = new TreeMap<>();
         Set<String> releasing = new TreeSet<>();
         Set<String> nodes = to.holders().map(ReplicaRecord::nodeId).collect(Collectors.toSet());
@@ -94,7 +94,7 @@ public record Forecast(List<Step> steps, String problem) {
     }
 
     /** Tells of chunks that no node has any more. */
-    private static String lost(NextAssignment next, AssignmentRecord present) {
+    private static String lost(RebalancePlanner next, AssignmentRecord present) {
         long lost = present.shards().stream()
                 .filter(shard ->
                         shard.replicas().stream().map(ReplicaRecord::nodeId).noneMatch(next::isThere))
@@ -103,7 +103,7 @@ public record Forecast(List<Step> steps, String problem) {
         return lost == 0 ? "" : "The rows of %d chunks would be lost, since no other node has them. ".formatted(lost);
     }
 
-    private static String problem(NextAssignment next, AssignmentRecord rest) {
+    private static String problem(RebalancePlanner next, AssignmentRecord rest) {
         long lacking = rest.shards().stream()
                 .filter(shard -> shard.replicas().stream()
                                 .filter(replica -> next.isInUse(replica.nodeId()))

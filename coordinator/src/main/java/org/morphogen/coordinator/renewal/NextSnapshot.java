@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
@@ -70,7 +70,7 @@ record NextSnapshot(Manifest now) {
     static SnapshotPlan plan(SnapshotDirectory saved) {
         Manifest before = saved.manifest();
         return new SnapshotPlan(
-                new BlockChoice.Given(before.block()),
+                new SnapshotBlock.Given(before.block()),
                 Optional.of(new StatePlan(
                         new SnapshotOrigin(saved),
                         Optional.empty(),

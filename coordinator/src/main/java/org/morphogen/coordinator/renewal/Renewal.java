@@ -14,8 +14,8 @@ import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.coordinator.generation.GenerationControl;
-import org.morphogen.coordinator.generation.GivenUp;
-import org.morphogen.coordinator.generation.PublicationWish;
+import org.morphogen.coordinator.generation.PublishOptions;
+import org.morphogen.coordinator.generation.PublishStrategy;
 import org.morphogen.coordinator.renewal.CopiedBlock.Fate;
 import org.morphogen.coordinator.saving.SnapshotTarget;
 import org.morphogen.epoch.DeltaCodec;
@@ -46,7 +46,7 @@ public final class Renewal implements AutoCloseable {
     /** Nodes that get other chunks can go back a few blocks only, so there is little time to copy one. */
     private static final Duration FIRST_PAUSE_WHILE_SAVING = Duration.ofSeconds(2);
 
-    private static final int MOST_DOUBLINGS = 4;
+    private static final int MAX_DOUBLINGS = 4;
 
     /** How long others wait for the copies that a renewal makes. */
     private static final Duration LONGEST_COPYING = Duration.ofHours(1);
@@ -167,7 +167,7 @@ public final class Renewal implements AutoCloseable {
         if (status.getPhase() != Phase.SAVING) {
             return PAUSE_AFTER_FAILURE;
         }
-        Duration longer = FIRST_PAUSE_WHILE_SAVING.multipliedBy(1L << Math.min(failures - 1, MOST_DOUBLINGS));
+        Duration longer = FIRST_PAUSE_WHILE_SAVING.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
         return longer.compareTo(PAUSE_AFTER_FAILURE) < 0 ? longer : PAUSE_AFTER_FAILURE;
     }
 
@@ -337,7 +337,7 @@ public final class Renewal implements AutoCloseable {
         context.control()
                 .get()
                 .ifPresent((GenerationControl leading) ->
-                        leading.publish(next, new PublicationWish(false, false, GivenUp.A_REPLICA, attempt)));
+                        leading.publish(next, new PublishOptions(false, false, PublishStrategy.A_REPLICA, attempt)));
     }
 
     private void report(long block, Phase phase, String step, long done, long total) {

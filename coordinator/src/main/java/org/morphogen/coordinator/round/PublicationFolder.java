@@ -9,10 +9,10 @@ import org.morphogen.failure.FailureReason;
 
 /** Where publications are while a coordinator passes them on: a limited number at once. Thread-safe. */
 public final class PublicationFolder {
-    private static final int MOST_FILES = 64;
+    private static final int MAX_FILES = 64;
 
     private final Path path;
-    private final Semaphore free = new Semaphore(MOST_FILES);
+    private final Semaphore free = new Semaphore(MAX_FILES);
 
     /** Creates the object, and removes what a process that has ended had not passed on yet. */
     public PublicationFolder(Path path) {
@@ -33,7 +33,7 @@ public final class PublicationFolder {
     PublicationFile create(long mostBytes) {
         if (!free.tryAcquire()) {
             throw FailureReason.BUSY.because(
-                    "This coordinator passes on " + MOST_FILES + " publications already. Try again later.");
+                    "This coordinator passes on " + MAX_FILES + " publications already. Try again later.");
         }
         try {
             return new PublicationFile(path, mostBytes, free::release);

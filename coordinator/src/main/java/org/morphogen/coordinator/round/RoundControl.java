@@ -30,8 +30,8 @@ public final class RoundControl implements AutoCloseable {
 
     private final RoundContext context;
     private final Consumer<MorphogenException> onLost;
-    private final RoundLedger ledger;
-    private final HomeCalls homes;
+    private final RoundStore ledger;
+    private final RoundReplicaClient homes;
     private final Map<RoundId, RoundKeeper> keepers = new ConcurrentHashMap<>();
 
     /**
@@ -42,9 +42,9 @@ public final class RoundControl implements AutoCloseable {
     public RoundControl(RoundContext context, LeaderTerm term, Consumer<MorphogenException> onLost) {
         this.context = context;
         this.onLost = onLost;
-        this.ledger = RoundLedger.open(
+        this.ledger = RoundStore.open(
                 context.client(), context.paths(), new FencedWriter(context.client(), context.paths(), term));
-        this.homes = new HomeCalls(context.nodes(), term.number(), context.folder());
+        this.homes = new RoundReplicaClient(context.nodes(), term.number(), context.folder());
         ledger.all().forEach(round -> keeper(round.roundId()));
     }
 

@@ -28,8 +28,8 @@ final class RoundKeeper implements Runnable {
     private static final long PAUSE_MILLIS = 1_000;
 
     private final RoundId id;
-    private final RoundLedger ledger;
-    private final HomeCalls homes;
+    private final RoundStore ledger;
+    private final RoundReplicaClient homes;
     private final RoundContext context;
     private final Consumer<MorphogenException> onLost;
     private final Semaphore changes = new Semaphore(0);
@@ -42,8 +42,8 @@ final class RoundKeeper implements Runnable {
 
     RoundKeeper(
             RoundId id,
-            RoundLedger ledger,
-            HomeCalls homes,
+            RoundStore ledger,
+            RoundReplicaClient homes,
             RoundContext context,
             Consumer<MorphogenException> onLost) {
         this.id = id;

@@ -57,7 +57,7 @@ public record RoundReader(ZooKeeperMirror mirror, ClusterPaths paths, KnownNodes
                 .setState(round.state())
                 .addAllLeftOut(round.leftOut())
                 .setEnds(round.ends());
-        round.publications().forEach(publication -> message.addPublications(HomeCalls.message(publication)));
+        round.publications().forEach(publication -> message.addPublications(RoundReplicaClient.message(publication)));
         round.table().ifPresent(table -> message.setTable(info(table)));
         round.homes()
                 .forEach(home -> message.addHomes(RoundHome.newBuilder()

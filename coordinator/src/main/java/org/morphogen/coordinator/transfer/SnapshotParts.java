@@ -21,19 +21,19 @@ import org.morphogen.snapshot.TableManifest;
 /**
  * The parts of the chunks in this coordinator's snapshots. Manifests state only digests of whole chunks, so those of
  * parts are computed when they are first asked for: one chunk after another, some tenths of a second for each GiB. The
- * newest {@value #MOST_KEPT} chunks' are kept, at most 8 KiB each. Thread-safe.
+ * newest {@value #MAX_KEPT} chunks' are kept, at most 8 KiB each. Thread-safe.
  */
 public final class SnapshotParts implements PartStore {
     /** Most parts that a coordinator sends at once. */
-    public static final int MOST_AT_ONCE = 8;
+    public static final int MAX_AT_ONCE = 8;
 
-    private static final int MOST_KEPT = 1024;
+    private static final int MAX_KEPT = 1024;
 
     private final SnapshotLibrary library;
     private final Map<Bytes32, PartList> known = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes32, PartList> eldest) {
-            return size() > MOST_KEPT;
+            return size() > MAX_KEPT;
         }
     };
 

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.feed.Address;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.Chains;
@@ -22,7 +22,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustSettings;
 
@@ -48,7 +48,7 @@ class BlockArchiveEndpointTest {
                 .start();
         Endpoint at = new Endpoint("127.0.0.1", server.getPort());
         try (RemoteArchives remote =
-                new RemoteArchives(to -> GrpcTransport.channel(to, TrustSettings.NONE, Thread::startVirtualThread))) {
+                new RemoteArchives(to -> GrpcChannels.channel(to, TrustSettings.NONE, Thread::startVirtualThread))) {
             BlockSource source = remote.of(List.of(at)).getFirst();
 
             assertThat(source.after(FIRST)).contains(large);
@@ -71,7 +71,7 @@ class BlockArchiveEndpointTest {
                     byte[] word = new byte[Bytes32.LENGTH];
                     random.nextBytes(word);
                     return new SlotChange(
-                            Address.of(new byte[Address.LENGTH]),
+                            AccountAddress.of(new byte[AccountAddress.LENGTH]),
                             Bytes32.parse("%064x".formatted(number)),
                             Optional.of(Bytes32.of(word)));
                 })

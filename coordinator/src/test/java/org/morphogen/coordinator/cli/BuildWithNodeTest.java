@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.building.state.MadeState;
-import org.morphogen.coordinator.building.state.MadeState.Entry;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.building.state.SyntheticState.Entry;
 import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.FakeEthereumNode;
 import org.morphogen.hash.Bytes32;
@@ -24,7 +24,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 /** Builds a snapshot from an export without code, as geth writes it; an Ethereum node tells the block and the code. */
 class BuildWithNodeTest {
     /** Has more codes than one request asks for. */
-    private static final MadeState STATE = MadeState.random(14, 700, 50);
+    private static final SyntheticState STATE = SyntheticState.random(14, 700, 50);
 
     /** The block of the state is further from the newest than one request for headers reaches. */
     private static final int NUMBER = 40;
@@ -52,7 +52,7 @@ class BuildWithNodeTest {
 
     @BeforeEach
     void start() throws IOException {
-        Files.write(export(), MadeState.export(STATE.accountEntries(), STATE.slotEntries()));
+        Files.write(export(), SyntheticState.export(STATE.accountEntries(), STATE.slotEntries()));
         node = new FakeEthereumNode();
         node.serve(chainUpTo(NEWEST));
         STATE.codeEntries().forEach(code -> node.hasCode(hash(code), code.value()));
@@ -77,7 +77,7 @@ class BuildWithNodeTest {
     @Test
     void nodeIsAskedOnlyForCodeThatTheFileLacks() throws IOException {
         List<Entry> codes = STATE.codeEntries();
-        Path file = Files.write(folder.resolve("code.rlp"), MadeState.export(codes.subList(3, codes.size())));
+        Path file = Files.write(folder.resolve("code.rlp"), SyntheticState.export(codes.subList(3, codes.size())));
 
         assertAsExpected(build("--code", file));
         assertThat(node.callsOf("debug_dbGet")).isEqualTo(3);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.building.state.MadeState;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -31,7 +31,8 @@ class StateOfSnapshotTest {
     @BeforeEach
     void build() throws IOException {
         Path genesis = Files.writeString(
-                folder.resolve("genesis.json"), MadeState.random(3, 100, 50).genesis());
+                folder.resolve("genesis.json"),
+                SyntheticState.random(3, 100, 50).genesis());
         Outcome built = SnapshotMain.run(
                 "build", "--out", first(), "--state", genesis, "--block-number", 7, "--block-hash", HASH);
         assertThat(built.exitCode()).as(built.err()).isZero();

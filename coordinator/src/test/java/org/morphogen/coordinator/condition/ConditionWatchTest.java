@@ -206,7 +206,7 @@ class ConditionWatchTest {
                 stalled,
                 OptionalLong.of(newestBlock),
                 Optional.empty(),
-                Upkeep.NONE,
+                MaintenanceState.NONE,
                 Optional.empty(),
                 Map.of("n1", node),
                 NodeAdmission.OPEN);

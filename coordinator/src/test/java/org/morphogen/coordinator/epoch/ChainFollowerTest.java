@@ -113,7 +113,7 @@ class ChainFollowerTest {
         int[] left = {2};
         party.ledger().beforePublish(window -> {
             if (left[0]-- > 0) {
-                FakeEpochLedger.failure().of(window);
+                FakeEpochRecordStore.failure().of(window);
             }
         });
 
@@ -134,7 +134,7 @@ class ChainFollowerTest {
         int[] left = {1};
         party.ledger().afterPublish(window -> {
             if (left[0]-- > 0) {
-                FakeEpochLedger.failure().of(window);
+                FakeEpochRecordStore.failure().of(window);
             }
         });
 

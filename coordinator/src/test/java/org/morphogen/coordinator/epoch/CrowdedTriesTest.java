@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.addressing.TableAddressing;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.SlotChange;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.hash.Bytes32;
@@ -48,7 +48,7 @@ class CrowdedTriesTest {
         chain.putAccount(number(1), 1);
         FollowedTables tables = new FollowedTables(chain, folder.resolve("first"));
         SortedMap<String, List<String>> before = tables.contents();
-        List<Address> chosen =
+        List<AccountAddress> chosen =
                 chosen(tables.manifest().table(table).orElseThrow().addressing());
 
         for (String digit : List.of("a", "b")) {
@@ -66,7 +66,7 @@ class CrowdedTriesTest {
     }
 
     /** Searches for contracts whose piece with the empty prefix has all its rows among the first of their way. */
-    private static List<Address> chosen(TableAddressing addressing) {
+    private static List<AccountAddress> chosen(TableAddressing addressing) {
         return LongStream.iterate(0, tried -> tried + 1)
                 .mapToObj(ScriptedChain::address)
                 .filter(contract ->
@@ -75,20 +75,20 @@ class CrowdedTriesTest {
                 .toList();
     }
 
-    private static byte[] topKey(Address contract) {
+    private static byte[] topKey(AccountAddress contract) {
         return PieceKey.group(TrieId.storageOf(contract.hash()), Nibbles.NONE).bytes();
     }
 
-    private void writeAndProve(FollowedTables tables, List<Address> contracts, int slots, Bytes32 word) {
+    private void writeAndProve(FollowedTables tables, List<AccountAddress> contracts, int slots, Bytes32 word) {
         List<SlotChange> writes = new ArrayList<>();
-        for (Address contract : contracts) {
+        for (AccountAddress contract : contracts) {
             LongStream.range(0, slots)
                     .forEach(slot -> writes.add(new SlotChange(contract, number(slot), Optional.of(word))));
         }
         tables.follow(chain.next(
                 contracts.stream().map(contract -> balance(contract, 1)).toList(), writes));
 
-        for (Address contract : contracts) {
+        for (AccountAddress contract : contracts) {
             assertThat(tables.provenSlot(contract, number(0)).orElseThrow()).isEqualTo(Rlp.number(word.bytes()));
             assertThat(tables.provenSlot(contract, number(slots))).isEmpty();
         }

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.SlotChange;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.epoch.OverflowEntry;
@@ -34,8 +34,8 @@ import org.morphogen.trie.TrieBuilder;
  */
 class DeepBranchesTest {
     private static final int LEVELS = 8;
-    private static final Address ACCOUNT = address(1);
-    private static final Address CONTRACT = address(2);
+    private static final AccountAddress ACCOUNT = address(1);
+    private static final AccountAddress CONTRACT = address(2);
     private static final Bytes32 SLOT = number(5);
     /** The weight of an account that has one wei and nothing else. */
     private static final int ACCOUNT_WEIGHT = 37;

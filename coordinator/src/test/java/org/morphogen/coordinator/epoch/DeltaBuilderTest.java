@@ -19,9 +19,9 @@ import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.TablePlan;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.delta.RowPlace;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
 import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.BalanceCredit;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.ChangeScope;
@@ -95,7 +95,7 @@ class DeltaBuilderTest {
     /** Accounts stand under the hash of their address; the row says whether there is code, and has its seal. */
     @Test
     void anAccountHasASealedRowUnderItsHash() {
-        Address address = address(3);
+        AccountAddress address = address(3);
         AccountValue contract = new AccountValue(BigInteger.TEN, 1, Keccak256.of(new byte[] {1}));
 
         DeltaPiece piece = pieces(block(List.of(new AccountChange(address, Optional.of(contract))), List.of()))
@@ -115,7 +115,7 @@ class DeltaBuilderTest {
     /** An account in the overflow gets ether that is only known as a credit. */
     @Test
     void creditsReachAccountsInTheOverflow() {
-        Address address = address(3);
+        AccountAddress address = address(3);
         Overflow before = Overflow.of(List.of(entry(address, new BasicAccount(BigInteger.TWO, 5, true))))
                 .orElseThrow();
         BlockChanges block = block(List.of(), List.of(new BalanceCredit(address, BigInteger.TEN)));
@@ -155,7 +155,7 @@ class DeltaBuilderTest {
                 .orElseThrow();
     }
 
-    private OverflowEntry entry(Address address, BasicAccount account) {
+    private OverflowEntry entry(AccountAddress address, BasicAccount account) {
         byte[] key = address.hash().bytes();
         byte[] row = new byte[SCHEMA.rowBytes()];
         SCHEMA.encode(addressing.tag(key), account, row, 0);
@@ -202,11 +202,11 @@ class DeltaBuilderTest {
         return new BlockChanges(BLOCK, BLOCK.hash(), accounts, List.of(), credits);
     }
 
-    private static Address address(int number) {
-        byte[] address = new byte[Address.LENGTH];
+    private static AccountAddress address(int number) {
+        byte[] address = new byte[AccountAddress.LENGTH];
         address[0] = (byte) (number >> 16);
         address[1] = (byte) (number >> 8);
         address[2] = (byte) number;
-        return Address.of(address);
+        return AccountAddress.of(address);
     }
 }

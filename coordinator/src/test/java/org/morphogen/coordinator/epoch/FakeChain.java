@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
 import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.BlockFeed;
 import org.morphogen.coordinator.feed.ChangeScope;
@@ -28,7 +28,7 @@ import org.morphogen.trie.AccountLeaf;
  */
 final class FakeChain implements BlockFeed {
     private final BlockInfo base;
-    private final List<Address> accounts;
+    private final List<AccountAddress> accounts;
     private final long seed;
     private final List<BlockChanges> blocks = new ArrayList<>();
     private int branch;
@@ -39,7 +39,7 @@ final class FakeChain implements BlockFeed {
     private Optional<MorphogenException> failure = Optional.empty();
 
     /** @param accounts accounts in the state of the base block */
-    FakeChain(BlockInfo base, List<Address> accounts, long seed) {
+    FakeChain(BlockInfo base, List<AccountAddress> accounts, long seed) {
         this.base = base;
         this.accounts = List.copyOf(accounts);
         this.seed = seed;
@@ -158,7 +158,7 @@ final class FakeChain implements BlockFeed {
         long number = parent.number() + 1;
         BlockInfo block = new BlockInfo(number, word(1, number), word(2, number));
         Random random = new Random(seed * 1_000_003 + branch * 10_007L + number);
-        Map<Address, Optional<AccountValue>> changes = new TreeMap<>();
+        Map<AccountAddress, Optional<AccountValue>> changes = new TreeMap<>();
         for (int i = 0; i < 4; i++) {
             changes.put(accounts.get(random.nextInt(accounts.size())), value(random));
         }
@@ -188,9 +188,9 @@ final class FakeChain implements BlockFeed {
         return Optional.of(new AccountValue(new BigInteger(80, random), random.nextInt(1000), code(random)));
     }
 
-    private static Address newAddress(Random random) {
-        byte[] bytes = new byte[Address.LENGTH];
+    private static AccountAddress newAddress(Random random) {
+        byte[] bytes = new byte[AccountAddress.LENGTH];
         random.nextBytes(bytes);
-        return Address.of(bytes);
+        return AccountAddress.of(bytes);
     }
 }

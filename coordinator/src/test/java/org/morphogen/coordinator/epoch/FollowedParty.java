@@ -32,7 +32,7 @@ import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.coordinator.delta.RowPlace;
-import org.morphogen.coordinator.feed.Address;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.BlockFeed;
 import org.morphogen.coordinator.membership.KnownNodes;
@@ -73,7 +73,7 @@ final class FollowedParty implements AutoCloseable {
     private SnapshotLibrary library;
     private final SnapshotDirectory snapshot;
     private final FakeChain chain;
-    private final FakeEpochLedger ledger;
+    private final FakeEpochRecordStore ledger;
     private final SortedMap<String, FakeNode> nodes = new TreeMap<>();
     private final Map<String, NodeLink> links = new ConcurrentSkipListMap<>();
     private final AssignmentRecord assignment;
@@ -121,7 +121,7 @@ final class FollowedParty implements AutoCloseable {
             capacities.add(new NodeCapacity(node.nodeId(), node.registration().endpoint(), roomBytes));
         }
         this.assignment = new AssignmentRecord(GENERATION, 1, Placement.place(capacities, chunks, 2));
-        this.ledger = new FakeEpochLedger(snapshot.digest(), Epoch.base(0, snapshot.digest(), base), assignment);
+        this.ledger = new FakeEpochRecordStore(snapshot.digest(), Epoch.base(0, snapshot.digest(), base), assignment);
         nodes.values().forEach(this::load);
     }
 
@@ -138,7 +138,7 @@ final class FollowedParty implements AutoCloseable {
         return chain;
     }
 
-    FakeEpochLedger ledger() {
+    FakeEpochRecordStore ledger() {
         return ledger;
     }
 
@@ -316,20 +316,20 @@ final class FollowedParty implements AutoCloseable {
         nodes.values().forEach(FakeNode::close);
     }
 
-    private static List<Address> accounts(long seed) {
+    private static List<AccountAddress> accounts(long seed) {
         Random random = new Random(seed);
-        List<Address> accounts = new ArrayList<>();
+        List<AccountAddress> accounts = new ArrayList<>();
         for (int i = 0; i < ACCOUNTS; i++) {
-            byte[] bytes = new byte[Address.LENGTH];
+            byte[] bytes = new byte[AccountAddress.LENGTH];
             random.nextBytes(bytes);
-            accounts.add(Address.of(bytes));
+            accounts.add(AccountAddress.of(bytes));
         }
         return accounts;
     }
 
-    private static SnapshotDirectory build(Path folder, List<Address> accounts) {
+    private static SnapshotDirectory build(Path folder, List<AccountAddress> accounts) {
         StringBuilder lines = new StringBuilder("address,balance\n");
-        for (Address account : accounts) {
+        for (AccountAddress account : accounts) {
             lines.append("0x").append(HexFormat.of().formatHex(account.bytes())).append(",7\n");
         }
         try {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
@@ -18,7 +18,7 @@ import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.table.MasterSeed;
-import org.morphogen.coordinator.feed.Address;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.tries.StateTries;
 import org.morphogen.coordinator.tries.TablePieces;
@@ -56,7 +56,7 @@ final class FollowedTables {
     /** Builds a snapshot of the state in a file, always with the same seeds. */
     static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out) {
         SnapshotPlan plan = new SnapshotPlan(
-                new BlockChoice.Given(block),
+                new SnapshotBlock.Given(block),
                 Optional.of(new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), true)),
                 List.of(),
                 Optional.of(new MasterSeed("5a".repeat(32))),
@@ -96,12 +96,12 @@ final class FollowedTables {
     }
 
     /** Returns an account as its proof against the state root shows it. */
-    Optional<AccountLeaf> provenAccount(Address address) {
+    Optional<AccountLeaf> provenAccount(AccountAddress address) {
         return proven(TrieId.WORLD, epoch.block().stateRoot(), address.hash()).map(AccountLeaf::ofTrieValue);
     }
 
     /** Returns the value in a slot of an account that exists, as their proofs show it. */
-    Optional<byte[]> provenSlot(Address address, Bytes32 slot) {
+    Optional<byte[]> provenSlot(AccountAddress address, Bytes32 slot) {
         Bytes32 root = provenAccount(address).orElseThrow().storageRoot();
         return proven(TrieId.storageOf(address.hash()), root, Keccak256.of(slot.bytes()));
     }

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.feed.Address;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.SlotChange;
 import org.morphogen.epoch.Delta;
@@ -28,7 +28,7 @@ import org.morphogen.hash.Keccak256;
 class FullestBlockTest {
     private static final long SEED = 14;
     /** A write costs at least 5000 gas, and this allows for blocks of 120 million. */
-    private static final int MOST_WRITES = 120_000_000 / 5000;
+    private static final int MAX_WRITES = 120_000_000 / 5000;
     /** Mainnet's tries are deeper: up to eight more branches change, each in one hash, its weight and its seal. */
     private static final int BYTES_OF_DEEPER_BRANCHES = 8 * 64;
     /** One short word and 47 long ones need a branch, but are one group as soon as a second word is short. */
@@ -39,7 +39,7 @@ class FullestBlockTest {
 
     private static final int SHORT = 1;
     private static final int LONG = Bytes32.LENGTH;
-    private static final Address LARGE = address(0);
+    private static final AccountAddress LARGE = address(0);
 
     @TempDir
     private Path folder;
@@ -51,7 +51,7 @@ class FullestBlockTest {
     @Test
     void writesOfAnyLengthFitIntoADeltaThatEveryNodeTakes() throws IOException {
         FollowedTables tables = tables(50_000);
-        long room = USUAL_DELTA_BYTES / MOST_WRITES - BYTES_OF_DEEPER_BRANCHES;
+        long room = USUAL_DELTA_BYTES / MAX_WRITES - BYTES_OF_DEEPER_BRANCHES;
 
         long sameLength = bytesPerWrite(tables, Optional.of(LONG));
         long otherLength = bytesPerWrite(tables, Optional.of(SHORT));
@@ -79,7 +79,7 @@ class FullestBlockTest {
         assertThat(tables.manifest().matrixBytes()).isGreaterThan(USUAL_DELTA_BYTES);
 
         BuiltDelta.Whole built =
-                tables.follow(block(MOST_WRITES, i -> new SlotChange(LARGE, number(i), Optional.of(word(SHORT)))));
+                tables.follow(block(MAX_WRITES, i -> new SlotChange(LARGE, number(i), Optional.of(word(SHORT)))));
 
         assertThat(built.delta().entryBytes()).as("seed %d", SEED).isLessThan(USUAL_DELTA_BYTES);
     }
@@ -96,7 +96,7 @@ class FullestBlockTest {
 
             assertThat(built.changes().get("slot-groups")).hasSizeGreaterThan(writes * 13);
             long bytesPerWrite = built.delta().entryBytes() / writes + BYTES_OF_DEEPER_BRANCHES;
-            assertThat(bytesPerWrite * MOST_WRITES).as("seed %d", SEED).isLessThan(Delta.MAX_BYTES);
+            assertThat(bytesPerWrite * MAX_WRITES).as("seed %d", SEED).isLessThan(Delta.MAX_BYTES);
         }
     }
 
@@ -133,7 +133,7 @@ class FullestBlockTest {
         return new FollowedTables(chain, folder.resolve("first"));
     }
 
-    private void putContract(Address contract, int slots, int shortWords) {
+    private void putContract(AccountAddress contract, int slots, int shortWords) {
         Bytes32 key = contract.hash();
         chain.putAccount(key, 1);
         for (int slot = 0; slot < slots; slot++) {

@@ -40,7 +40,7 @@ class LeaderFailoverTest {
 
     @Test
     void aBlockThatEveryNodeTookAndNobodyPublishedIsMadeAgain() throws InterruptedException {
-        party.ledger().beforePublish(FakeEpochLedger.stuck(reached));
+        party.ledger().beforePublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         Epoch unpublished = party.node(0).epochs(GENERATION).head();
@@ -60,7 +60,7 @@ class LeaderFailoverTest {
     void aBlockThatSomeNodesTookIsMadeAgain() throws InterruptedException {
         party.node(1).epochControl().beforeApply(FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
         party.node(3).epochControl().beforeApply(FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
-        party.ledger().beforePublish(FakeEpochLedger.stuck(reached));
+        party.ledger().beforePublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         party.stopLeader();
@@ -76,7 +76,7 @@ class LeaderFailoverTest {
 
     @Test
     void aBlockThatIsReplacedBeforeTheNextLeaderIsForgotten() throws InterruptedException {
-        party.ledger().beforePublish(FakeEpochLedger.stuck(reached));
+        party.ledger().beforePublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         party.stopLeader();
@@ -91,7 +91,7 @@ class LeaderFailoverTest {
 
     @Test
     void aPublishedBlockWhoseLeaderNeverKnewGoesOn() throws InterruptedException {
-        party.ledger().afterPublish(FakeEpochLedger.stuck(reached));
+        party.ledger().afterPublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         party.stopLeader();
@@ -146,7 +146,7 @@ class LeaderFailoverTest {
 
     @Test
     void aLeaderThatGoesBetweenTheShorterWindowAndTheNodesLeavesTheNextOneToUndo() throws InterruptedException {
-        party.ledger().afterPublish(FakeEpochLedger.stuck(reached));
+        party.ledger().afterPublish(FakeEpochRecordStore.stuck(reached));
         party.chain().reorganise(2, 3);
         reached.await();
         assertThat(party.ledger().head().number()).isEqualTo(2);
@@ -167,7 +167,7 @@ class LeaderFailoverTest {
         party.node(3).epochControl().beforeRewind(never::await);
         party.ledger().beforePublish(window -> {
             if (window.size() == 5) {
-                FakeEpochLedger.stuck(reached).of(window);
+                FakeEpochRecordStore.stuck(reached).of(window);
             }
         });
         party.chain().reorganise(1, 2);
@@ -193,7 +193,7 @@ class LeaderFailoverTest {
         int[] left = {1};
         party.ledger().beforePublish(window -> {
             if (left[0]-- > 0) {
-                FakeEpochLedger.failure().of(window);
+                FakeEpochRecordStore.failure().of(window);
             }
         });
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.ContractCode;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -25,7 +25,7 @@ import org.morphogen.trie.TrieKind;
 final class PlainState {
     static final Comparator<Bytes32> ORDER = Comparator.comparing(Bytes32::bytes, Arrays::compareUnsigned);
 
-    private final SortedMap<Address, Account> accounts = new TreeMap<>();
+    private final SortedMap<AccountAddress, Account> accounts = new TreeMap<>();
 
     /** An account with its code and its slots that are not zero. */
     record Account(long nonce, BigInteger balance, ContractCode code, SortedMap<Bytes32, Bytes32> slots) {
@@ -51,7 +51,7 @@ final class PlainState {
         return copy;
     }
 
-    SortedMap<Address, Account> accounts() {
+    SortedMap<AccountAddress, Account> accounts() {
         return accounts;
     }
 

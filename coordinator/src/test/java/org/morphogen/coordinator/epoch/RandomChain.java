@@ -12,8 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.morphogen.coordinator.epoch.PlainState.Account;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.BalanceCredit;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.ContractCode;
@@ -82,10 +82,10 @@ final class RandomChain {
         return block.changes(head(), parent);
     }
 
-    private Address address() {
-        byte[] bytes = new byte[Address.LENGTH];
+    private AccountAddress address() {
+        byte[] bytes = new byte[AccountAddress.LENGTH];
         random.nextBytes(bytes);
-        return Address.of(bytes);
+        return AccountAddress.of(bytes);
     }
 
     private Bytes32 word() {
@@ -117,16 +117,16 @@ final class RandomChain {
     /** Collects the changes of one block as a feed reports them. */
     private final class Block {
         private final PlainState state;
-        private final SortedMap<Address, Boolean> accounts = new TreeMap<>();
-        private final SortedMap<Address, SortedSet<Bytes32>> slots = new TreeMap<>();
-        private final SortedMap<Address, BigInteger> credits = new TreeMap<>();
+        private final SortedMap<AccountAddress, Boolean> accounts = new TreeMap<>();
+        private final SortedMap<AccountAddress, SortedSet<Bytes32>> slots = new TreeMap<>();
+        private final SortedMap<AccountAddress, BigInteger> credits = new TreeMap<>();
 
         Block(PlainState state) {
             this.state = state;
         }
 
         void change() {
-            Address any = random.nextInt(4) == 0 ? address() : anyAddress();
+            AccountAddress any = random.nextInt(4) == 0 ? address() : anyAddress();
             Optional<Account> known = Optional.ofNullable(state.accounts().get(any));
             switch (random.nextInt(12)) {
                 case 0, 1, 2 -> set(any, known.orElseGet(() -> account(0)).with(new BigInteger(80, random)));
@@ -142,26 +142,26 @@ final class RandomChain {
             }
         }
 
-        private Address anyAddress() {
-            List<Address> all = List.copyOf(state.accounts().keySet());
+        private AccountAddress anyAddress() {
+            List<AccountAddress> all = List.copyOf(state.accounts().keySet());
             return all.get(random.nextInt(all.size()));
         }
 
-        private Address anyContract() {
-            List<Address> all = state.accounts().entrySet().stream()
+        private AccountAddress anyContract() {
+            List<AccountAddress> all = state.accounts().entrySet().stream()
                     .filter(account -> !account.getValue().slots().isEmpty())
                     .map(Map.Entry::getKey)
                     .toList();
             return all.isEmpty() ? anyAddress() : all.get(random.nextInt(all.size()));
         }
 
-        private void set(Address address, Account account) {
+        private void set(AccountAddress address, Account account) {
             state.accounts().put(address, account);
             accounts.putIfAbsent(address, false);
         }
 
         /** Creates a contract where there is none, as Ethereum demands. */
-        private void create(Address address, int slotCount) {
+        private void create(AccountAddress address, int slotCount) {
             Optional<Account> old = Optional.ofNullable(state.accounts().get(address));
             if (old.isEmpty()) {
                 Account made = account(slotCount);
@@ -170,14 +170,14 @@ final class RandomChain {
             }
         }
 
-        private void delete(Address address) {
+        private void delete(AccountAddress address) {
             Account old = state.accounts().remove(address);
             if (old != null) {
                 accounts.put(address, true);
             }
         }
 
-        private void credit(Address address) {
+        private void credit(AccountAddress address) {
             BigInteger wei = GWEI.multiply(BigInteger.valueOf(1 + random.nextInt(99)));
             Account old = state.accounts()
                     .getOrDefault(address, new Account(0, BigInteger.ZERO, NO_CODE, new TreeMap<>(PlainState.ORDER)));
@@ -186,14 +186,14 @@ final class RandomChain {
         }
 
         private void writeMany() {
-            Address contract = anyContract();
+            AccountAddress contract = anyContract();
             for (int i = random.nextInt(15); i >= 0; i--) {
                 write(contract, random.nextBoolean() ? word() : anySlot(contract), Optional.of(value()));
             }
         }
 
         void rewrite(int count) {
-            Map.Entry<Address, Account> largest = state.accounts().entrySet().stream()
+            Map.Entry<AccountAddress, Account> largest = state.accounts().entrySet().stream()
                     .max(Comparator.comparingInt(
                             account -> account.getValue().slots().size()))
                     .orElseThrow();
@@ -208,18 +208,18 @@ final class RandomChain {
         }
 
         private void clearMany() {
-            Address contract = anyContract();
+            AccountAddress contract = anyContract();
             for (int i = random.nextInt(60); i >= 0; i--) {
                 write(contract, anySlot(contract), Optional.empty());
             }
         }
 
-        private Bytes32 anySlot(Address contract) {
+        private Bytes32 anySlot(AccountAddress contract) {
             List<Bytes32> all = List.copyOf(account(contract).slots().keySet());
             return all.isEmpty() ? word() : all.get(random.nextInt(all.size()));
         }
 
-        private Account account(Address address) {
+        private Account account(AccountAddress address) {
             return Optional.ofNullable(state.accounts().get(address)).orElseThrow();
         }
 
@@ -227,12 +227,12 @@ final class RandomChain {
             return RandomChain.this.account(slotCount);
         }
 
-        private void write(Address address, Bytes32 slot, Optional<Bytes32> word) {
+        private void write(AccountAddress address, Bytes32 slot, Optional<Bytes32> word) {
             state.accounts().put(address, account(address).with(slot, word));
             touch(address, slot);
         }
 
-        private void touch(Address address, Bytes32 slot) {
+        private void touch(AccountAddress address, Bytes32 slot) {
             slots.computeIfAbsent(address, _ -> new TreeSet<>(PlainState.ORDER)).add(slot);
         }
 

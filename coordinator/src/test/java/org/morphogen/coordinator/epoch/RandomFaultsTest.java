@@ -90,8 +90,10 @@ class RandomFaultsTest {
                     party.chain().recover();
                 }
             }
-            case 10 -> party.ledger().beforePublish(random.nextBoolean() ? FakeEpochLedger.failure() : window -> {});
-            case 11 -> party.ledger().afterPublish(random.nextBoolean() ? FakeEpochLedger.failure() : window -> {});
+            case 10 ->
+                party.ledger().beforePublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
+            case 11 ->
+                party.ledger().afterPublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
             default -> throw new AssertionError();
         }
     }

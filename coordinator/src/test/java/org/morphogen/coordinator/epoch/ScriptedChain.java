@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.morphogen.coordinator.building.state.MadeState;
-import org.morphogen.coordinator.building.state.MadeState.Entry;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.building.state.SyntheticState.Entry;
+import org.morphogen.coordinator.feed.AccountAddress;
 import org.morphogen.coordinator.feed.AccountChange;
 import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.Address;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.SlotChange;
 import org.morphogen.hash.Bytes32;
@@ -31,7 +31,7 @@ final class ScriptedChain {
     private long number;
 
     /** Returns the change after which an account exists and has this balance. */
-    static AccountChange balance(Address address, long wei) {
+    static AccountChange balance(AccountAddress address, long wei) {
         return new AccountChange(
                 address, Optional.of(new AccountValue(BigInteger.valueOf(wei), 0, AccountLeaf.NO_CODE)));
     }
@@ -42,8 +42,8 @@ final class ScriptedChain {
     }
 
     /** Returns the number as an address. */
-    static Address address(long value) {
-        return Address.of(endingWith(value, Address.LENGTH));
+    static AccountAddress address(long value) {
+        return AccountAddress.of(endingWith(value, AccountAddress.LENGTH));
     }
 
     private static byte[] endingWith(long value, int length) {
@@ -119,9 +119,9 @@ final class ScriptedChain {
     /** Returns the newest state as geth exports it. */
     byte[] export() {
         List<Entry> entries = new ArrayList<>();
-        accountLeaves().forEach((key, leaf) -> entries.add(new Entry(MadeState.key('a', key), leaf)));
+        accountLeaves().forEach((key, leaf) -> entries.add(new Entry(SyntheticState.key('a', key), leaf)));
         storage.forEach((account, slots) ->
-                slots.forEach((key, value) -> entries.add(new Entry(MadeState.key('o', account, key), value))));
-        return MadeState.export(entries);
+                slots.forEach((key, value) -> entries.add(new Entry(SyntheticState.key('o', account, key), value))));
+        return SyntheticState.export(entries);
     }
 }

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestSnapshots;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -36,10 +36,10 @@ class NextSnapshotTest {
     @BeforeAll
     static void build() throws IOException {
         Path export = Files.write(
-                folder.resolve("export"), MadeState.random(5, 200, 1000).export());
+                folder.resolve("export"), SyntheticState.random(5, 200, 1000).export());
         state = SnapshotBuilder.build(
                         new SnapshotPlan(
-                                new BlockChoice.WithRootOfState(BLOCK, Bytes32.parse("ab".repeat(32))),
+                                new SnapshotBlock.WithRootOfState(BLOCK, Bytes32.parse("ab".repeat(32))),
                                 Optional.of(new StatePlan(
                                         TableInput.file(export), Optional.empty(), Optional.empty(), true)),
                                 List.of(),

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.epoch.DeltaCodec;
@@ -50,7 +50,7 @@ class RenewalTest {
     @BeforeEach
     void copyTheBlock() throws IOException {
         Path export = Files.write(
-                folder.resolve("export"), MadeState.random(5, 50, 100).export());
+                folder.resolve("export"), SyntheticState.random(5, 50, 100).export());
         served = build(export, "now", 500);
         chain = new Windows(build(export, ".copied-" + DUE, DUE).manifest().block());
         SnapshotLibrary library = new SnapshotLibrary(snapshots());
@@ -78,7 +78,7 @@ class RenewalTest {
     private SnapshotDirectory build(Path export, String name, long block) {
         return SnapshotBuilder.build(
                         new SnapshotPlan(
-                                new BlockChoice.WithRootOfState(block, Bytes32.parse("ab".repeat(32))),
+                                new SnapshotBlock.WithRootOfState(block, Bytes32.parse("ab".repeat(32))),
                                 Optional.of(new StatePlan(
                                         TableInput.file(export), Optional.empty(), Optional.empty(), true)),
                                 List.of(),

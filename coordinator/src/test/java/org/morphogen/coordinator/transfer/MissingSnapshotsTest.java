@@ -19,7 +19,7 @@ import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** A coordinator takes snapshots from another one, over the network. */
@@ -101,7 +101,7 @@ class MissingSnapshotsTest {
                 new SnapshotLibrary(folder.resolve("ours")),
                 () -> List.of(served),
                 () -> List.of(new Endpoint("127.0.0.1", port)),
-                to -> GrpcTransport.channel(to, TlsSettings.NONE, Thread::startVirtualThread))) {
+                to -> GrpcChannels.channel(to, TlsSettings.NONE, Thread::startVirtualThread))) {
             missing.tryAll();
         }
     }

@@ -39,7 +39,7 @@ import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
@@ -69,7 +69,7 @@ class SnapshotEndpointTest {
                         List.of(),
                         Thread::startVirtualThread)
                 .start();
-        channel = GrpcTransport.channel(
+        channel = GrpcChannels.channel(
                 new Endpoint("127.0.0.1", server.getPort()), TlsSettings.NONE, Thread::startVirtualThread);
     }
 

@@ -22,7 +22,7 @@ import org.morphogen.coordinator.TestParty;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.WatchViewRequest;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 class WatchTest {
@@ -51,8 +51,8 @@ class WatchTest {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.awaitView("c1", _ -> true);
         List<ManagedChannel> channels = IntStream.range(0, WATCHERS / WATCHERS_A_CONNECTION)
-                .mapToObj(_ ->
-                        GrpcTransport.channel(coordinator.endpoint(), TlsSettings.NONE, Thread::startVirtualThread))
+                .mapToObj(
+                        _ -> GrpcChannels.channel(coordinator.endpoint(), TlsSettings.NONE, Thread::startVirtualThread))
                 .toList();
         try {
             List<Watcher> watchers = IntStream.range(0, WATCHERS)

@@ -60,8 +60,8 @@ public final class CertificatesCommand {
                             })
                     List<String> holders) {
         List<Holder> wanted = holders.stream().map(Holder::parse).toList();
-        PartyAuthority authority = PartyAuthority.in(
-                folder, party + " " + UUID.randomUUID().toString().substring(0, UNIQUE));
+        PartyCa authority =
+                PartyCa.in(folder, party + " " + UUID.randomUUID().toString().substring(0, UNIQUE));
         for (Holder holder : wanted) {
             if (authority.hasIssued(holder)) {
                 out().println(holder.name()
@@ -87,7 +87,7 @@ public final class CertificatesCommand {
                     Path folder,
             @Parameters(arity = "0..*", paramLabel = "NAME", description = "Whose certificates to replace.")
                     List<String> names) {
-        PartyAuthority authority = PartyAuthority.existing(folder);
+        PartyCa authority = PartyCa.existing(folder);
         List<String> known = authority.names();
         List<String> asked = names == null ? List.of() : names;
         asked.stream().filter(name -> !known.contains(name)).findFirst().ifPresent(name -> {
@@ -105,11 +105,11 @@ public final class CertificatesCommand {
         return ExitCode.OK;
     }
 
-    private static boolean endsSoon(PartyAuthority authority, String name) {
+    private static boolean endsSoon(PartyCa authority, String name) {
         return authority.end(name).orElseThrow().isBefore(Instant.now().plus(SOON));
     }
 
-    private void say(PartyAuthority authority, String name, PartyAuthority.CertificateFiles files) {
+    private void say(PartyCa authority, String name, PartyCa.CertificateFiles files) {
         out().println(name + ": " + files.certificate() + ", " + files.key() + "; valid until "
                 + authority.end(name).orElseThrow().atZone(ZoneOffset.UTC).toLocalDate());
         out().flush();

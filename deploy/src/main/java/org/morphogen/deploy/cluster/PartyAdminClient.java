@@ -20,7 +20,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.RenewRequest;
 import org.morphogen.protocol.v1.StatusRequest;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
@@ -39,7 +39,7 @@ public final class PartyAdminClient implements AutoCloseable {
     /** Creates a client for the party's coordinator; sends nothing yet. */
     public PartyAdminClient(LocalParty party) {
         this.party = party;
-        this.channel = GrpcTransport.channel(party.coordinator(), TlsSettings.NONE, executor);
+        this.channel = GrpcChannels.channel(party.coordinator(), TlsSettings.NONE, executor);
     }
 
     /** Waits until the party has a leader and this many live, reachable nodes. */

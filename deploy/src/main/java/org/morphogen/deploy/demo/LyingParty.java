@@ -34,10 +34,10 @@ import org.morphogen.protocol.v1.SnapshotServiceGrpc;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.protocol.v1.WayRows;
 import org.morphogen.server.grpc.GrpcServers;
-import org.morphogen.server.web.WebDoor;
-import org.morphogen.server.web.WebDoorSettings;
+import org.morphogen.server.web.WebSocketServer;
+import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.TlsSettings;
 
@@ -50,7 +50,7 @@ final class LyingParty implements AutoCloseable {
     private final Supplier<Endpoint> freeEndpoint;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private final List<Server> servers = new ArrayList<>();
-    private final List<WebDoor> doors = new ArrayList<>();
+    private final List<WebSocketServer> doors = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
     /** The lying node that stands before each honest one, by the honest node's endpoint. */
     private final Map<String, Doors> nodes = new HashMap<>();
@@ -85,7 +85,7 @@ final class LyingParty implements AutoCloseable {
     }
 
     private synchronized ManagedChannel connect(Endpoint honest) {
-        ManagedChannel channel = GrpcTransport.channel(honest, TlsSettings.NONE, executor);
+        ManagedChannel channel = GrpcChannels.channel(honest, TlsSettings.NONE, executor);
         channels.add(channel);
         return channel;
     }
@@ -102,8 +102,8 @@ final class LyingParty implements AutoCloseable {
                             List.of(),
                             executor)
                     .start());
-            WebDoor door = WebDoor.open(
-                    new WebDoorSettings(freeEndpoint.get(), Optional.empty(), List.of()),
+            WebSocketServer door = WebSocketServer.open(
+                    new WebSocketSettings(freeEndpoint.get(), Optional.empty(), List.of()),
                     Optional.empty(),
                     party,
                     services,

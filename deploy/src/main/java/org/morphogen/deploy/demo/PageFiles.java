@@ -9,7 +9,7 @@ import org.morphogen.failure.MorphogenException;
 
 /** Finds the files of the demo's page: a release has them, a clone makes them with npm. */
 final class PageFiles {
-    private static final int MOST_SECONDS = 180;
+    private static final int MAX_SECONDS = 180;
 
     private PageFiles() {}
 
@@ -43,8 +43,8 @@ final class PageFiles {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("npm took more than " + MOST_SECONDS + " s");
+            if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException("npm took more than " + MAX_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
                 throw new IOException(Files.readString(log).strip());

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.zip.GZIPInputStream;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.TablePlan;
@@ -102,7 +102,7 @@ public final class MainnetGenesis {
      */
     public static SnapshotPlan statePlan(BlockInfo block, Path genesis, OptionalInt chunkRows) {
         return new SnapshotPlan(
-                new BlockChoice.Given(block),
+                new SnapshotBlock.Given(block),
                 Optional.of(new StatePlan(TableInput.file(genesis), Optional.empty(), Optional.empty(), true)),
                 List.of(),
                 Optional.empty(),

@@ -20,11 +20,11 @@ import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.memory.MachineMemory;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.server.grpc.GrpcServers;
-import org.morphogen.server.web.WebDoor;
+import org.morphogen.server.web.WebSocketServer;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Expiry;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -84,21 +84,21 @@ final class CheckCommand implements Callable<Integer> {
             case NodeSettings node ->
                 found(
                         () -> GrpcServers.check(Role.NODE, node.listen(), node.tls(), node.clients()),
-                        () -> node.web().ifPresent(web -> WebDoor.check(web, node.clients())),
+                        () -> node.web().ifPresent(web -> WebSocketServer.check(web, node.clients())),
                         () -> ZooKeeperConnection.check(node.zookeeper()),
                         () -> checkMemory(node));
             case CoordinatorSettings coordinator ->
                 found(
                         () -> GrpcServers.check(
                                 Role.COORDINATOR, coordinator.listen(), coordinator.tls(), coordinator.clients()),
-                        () -> coordinator.web().ifPresent(web -> WebDoor.check(web, coordinator.clients())),
+                        () -> coordinator.web().ifPresent(web -> WebSocketServer.check(web, coordinator.clients())),
                         () -> ZooKeeperConnection.check(coordinator.zookeeper()),
-                        () -> coordinator.otherParty().ifPresent(other -> GrpcTransport.checkClient(other.tls())));
+                        () -> coordinator.otherParty().ifPresent(other -> GrpcChannels.checkClient(other.tls())));
             case ClientSettings client ->
                 found(
-                        () -> GrpcTransport.checkClient(client.party0().tls()),
-                        () -> GrpcTransport.checkClient(client.party1().tls()));
-            case AdminSettings admin -> found(() -> GrpcTransport.checkClient(admin.tls()));
+                        () -> GrpcChannels.checkClient(client.party0().tls()),
+                        () -> GrpcChannels.checkClient(client.party1().tls()));
+            case AdminSettings admin -> found(() -> GrpcChannels.checkClient(admin.tls()));
             default -> throw new IllegalArgumentException(settings.getClass().getName());
         };
     }

@@ -23,7 +23,7 @@ final class LookupKeyParser {
     private static final String INPUT = "-";
 
     /** Maximum number of bytes that are read from standard input; enough for some 20,000 addresses. */
-    private static final int MOST_INPUT_BYTES = 1 << 20;
+    private static final int MAX_INPUT_BYTES = 1 << 20;
 
     private LookupKeyParser() {}
 
@@ -45,10 +45,10 @@ final class LookupKeyParser {
 
     private static List<String> read(InputStream input) {
         try {
-            byte[] bytes = input.readNBytes(MOST_INPUT_BYTES + 1);
-            if (bytes.length > MOST_INPUT_BYTES) {
+            byte[] bytes = input.readNBytes(MAX_INPUT_BYTES + 1);
+            if (bytes.length > MAX_INPUT_BYTES) {
                 throw FailureReason.REQUEST_INVALID.because(
-                        "Standard input has more than " + MOST_INPUT_BYTES + " bytes of keys. Ask in several calls.");
+                        "Standard input has more than " + MAX_INPUT_BYTES + " bytes of keys. Ask in several calls.");
             }
             return new String(bytes, StandardCharsets.UTF_8)
                     .lines()

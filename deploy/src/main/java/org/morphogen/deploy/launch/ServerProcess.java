@@ -22,7 +22,7 @@ final class ServerProcess {
     /** Waits until the process is asked to end, and then closes the server. */
     void run(Termination termination, Runnable close) {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> closeQuietly(close), "shutdown"));
-        ServiceManager.ready();
+        SystemdNotifier.ready();
         endWithOwner();
         try {
             termination.await();
@@ -45,7 +45,7 @@ final class ServerProcess {
     }
 
     private static void closeQuietly(Runnable close) {
-        ServiceManager.stopping();
+        SystemdNotifier.stopping();
         try {
             close.run();
         } catch (RuntimeException e) {

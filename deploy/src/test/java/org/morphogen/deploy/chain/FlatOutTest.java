@@ -47,12 +47,12 @@ class FlatOutTest {
     private static final GeneratedChain.Plan BLOCK = new GeneratedChain.Plan(1350, 75, 75);
     private static final int BLOCK_MILLIS = 100;
     /** Limits how far the parties may fall behind: new blocks wait for them. */
-    private static final int MOST_BLOCKS_BEHIND = 100;
+    private static final int MAX_BLOCKS_BEHIND = 100;
 
     private static final int CLIENTS = 3;
     private static final int NODES = 2;
-    private static final int MOST_KEYS = 24;
-    private static final int MOST_BLOCKS_BACK = 12;
+    private static final int MAX_KEYS = 24;
+    private static final int MAX_BLOCKS_BACK = 12;
 
     @TempDir
     private Path folder;
@@ -141,7 +141,7 @@ class FlatOutTest {
     }
 
     private void awaitRoom(MorphogenClient client) throws InterruptedException {
-        while (chain.last().info().number() - client.newest().block().number() > MOST_BLOCKS_BEHIND) {
+        while (chain.last().info().number() - client.newest().block().number() > MAX_BLOCKS_BEHIND) {
             count("waits for parties", 1);
             Thread.sleep(BLOCK_MILLIS);
         }
@@ -150,12 +150,12 @@ class FlatOutTest {
     private void ask(MorphogenClient client, SplittableRandom random) {
         while (!over.get()) {
             long newest = client.newest().block().number();
-            List<String> texts = chain.some(random, 1 + random.nextInt(MOST_KEYS), newest);
+            List<String> texts = chain.some(random, 1 + random.nextInt(MAX_KEYS), newest);
             List<Address> addresses = texts.stream().map(Address::parse).toList();
             boolean older = random.nextInt(4) == 0;
             List<LookupOutcome> answers;
             if (older) {
-                long chosen = Math.max(chain.base().info().number(), newest - random.nextInt(MOST_BLOCKS_BACK));
+                long chosen = Math.max(chain.base().info().number(), newest - random.nextInt(MAX_BLOCKS_BACK));
                 answers = client.atBlock(chosen).lookupAll(Progress.TABLE, addresses);
                 assertThat(answers).allMatch(answer -> answer.asOf().block().number() == chosen);
             } else {

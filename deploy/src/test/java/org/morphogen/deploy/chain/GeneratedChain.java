@@ -23,7 +23,7 @@ final class GeneratedChain {
     private static final int ADDRESS_BYTES = 20;
 
     /** Most blocks that are kept, with the content of the accounts after them. */
-    private static final int MOST_BLOCKS = 400;
+    private static final int MAX_BLOCKS = 400;
     /** Number of newest blocks whose changed accounts {@link #some} prefers. */
     private static final int RECENT_BLOCKS = 8;
 
@@ -122,7 +122,7 @@ final class GeneratedChain {
                 last().info().hash(),
                 changes);
         add(next);
-        if (blocks.size() > MOST_BLOCKS) {
+        if (blocks.size() > MAX_BLOCKS) {
             forget(blocks.removeFirst());
         }
         return next;

@@ -47,9 +47,9 @@ class PartyCrashIT {
     private static final int ACCOUNTS = 2_000;
     private static final GeneratedChain.Plan BLOCK = new GeneratedChain.Plan(30, 5, 5);
     private static final int NODES = 2;
-    private static final int MOST_BLOCKS = 5;
+    private static final int MAX_BLOCKS = 5;
     private static final int DEEPEST_REORGANISATION = 5;
-    private static final int MOST_MILLIS = 500;
+    private static final int MAX_MILLIS = 500;
     private static final int ADDRESSES = 40;
     private static final int WINDOW = 64;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -181,9 +181,9 @@ class PartyCrashIT {
                 coordinator = startCoordinator();
             }
             case BUILT, SENT, APPLIED, PUBLISHED -> {
-                coordinator.writeLine(kind.step.orElseThrow() + " " + (1 + random.nextInt(MOST_BLOCKS)));
+                coordinator.writeLine(kind.step.orElseThrow() + " " + (1 + random.nextInt(MAX_BLOCKS)));
                 sometimesReorganise();
-                grow(MOST_BLOCKS);
+                grow(MAX_BLOCKS);
                 coordinator.awaitHalt(what);
                 sometimesReorganise();
                 coordinator = startCoordinator();
@@ -200,7 +200,7 @@ class PartyCrashIT {
             case COORDINATOR -> {
                 sometimesReorganise();
                 grow();
-                Thread.sleep(random.nextInt(MOST_MILLIS));
+                Thread.sleep(random.nextInt(MAX_MILLIS));
                 coordinator.kill();
                 sometimesReorganise();
                 coordinator = startCoordinator();
@@ -208,10 +208,10 @@ class PartyCrashIT {
             case ZOOKEEPER, ZOOKEEPER_AGAIN -> {
                 sometimesReorganise();
                 grow();
-                Thread.sleep(random.nextInt(MOST_MILLIS));
+                Thread.sleep(random.nextInt(MAX_MILLIS));
                 zooKeeper.kill();
                 grow();
-                Thread.sleep(random.nextInt(MOST_MILLIS));
+                Thread.sleep(random.nextInt(MAX_MILLIS));
                 zooKeeper = startZooKeeper();
             }
         }
@@ -219,7 +219,7 @@ class PartyCrashIT {
     }
 
     private void grow() {
-        grow(1 + random.nextInt(MOST_BLOCKS));
+        grow(1 + random.nextInt(MAX_BLOCKS));
     }
 
     private void grow(int blocks) {

@@ -38,7 +38,7 @@ import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.cluster.ClusterIdHeader;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** Publishes a generated chain's first block, waits for its later blocks, and compares what the nodes hold. */
@@ -142,7 +142,7 @@ final class Progress {
     }
 
     private static Map<String, String> digests(Endpoint node, PartyStatus status) {
-        ManagedChannel channel = GrpcTransport.channel(node, TlsSettings.NONE, Thread::startVirtualThread);
+        ManagedChannel channel = GrpcChannels.channel(node, TlsSettings.NONE, Thread::startVirtualThread);
         try {
             ServedGeneration serving = status.getView().getServing();
             Epoch head = DeltaCodec.read(serving.getHead());

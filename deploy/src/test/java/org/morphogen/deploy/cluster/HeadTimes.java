@@ -14,7 +14,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** Records when each block first became the head in a party's view. Thread-safe. */
@@ -23,7 +23,7 @@ final class HeadTimes implements AutoCloseable {
     private final Map<Bytes32, CompletableFuture<Long>> nanos = new ConcurrentHashMap<>();
 
     HeadTimes(Endpoint coordinator) {
-        this.channel = GrpcTransport.channel(coordinator, TlsSettings.NONE, Thread::startVirtualThread);
+        this.channel = GrpcChannels.channel(coordinator, TlsSettings.NONE, Thread::startVirtualThread);
         ClusterViewServiceGrpc.newStub(channel).watch(WatchViewRequest.getDefaultInstance(), new Views());
     }
 

@@ -24,7 +24,7 @@ final class LiveTraffic {
     static final int SLOTS = 5;
 
     private static final int SENDERS = 150;
-    private static final int MOST_TRANSACTIONS = 12;
+    private static final int MAX_TRANSACTIONS = 12;
     private static final BigInteger RICH = BigInteger.TEN.pow(21);
 
     /** Creation code that installs the 20 bytes after it as the contract's code. */
@@ -101,7 +101,7 @@ final class LiveTraffic {
 
     /** Makes a block with at least one random transaction. */
     Mined mine() {
-        int transactions = 1 + random.nextInt(MOST_TRANSACTIONS);
+        int transactions = 1 + random.nextInt(MAX_TRANSACTIONS);
         for (int i = 0; i < transactions; i++) {
             send();
         }

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.SnapshotVerifier;
@@ -57,7 +57,7 @@ record SavedPieces(SnapshotDirectory snapshot) {
 
     private SavedPieces builtAnew(BlockInfo block, Path folder) {
         StatePlan state = new StatePlan(new SnapshotOrigin(snapshot), Optional.empty(), Optional.empty(), false);
-        SnapshotPlan plan = SnapshotPlan.ofState(new BlockChoice.Given(block), state);
+        SnapshotPlan plan = SnapshotPlan.ofState(new SnapshotBlock.Given(block), state);
         return new SavedPieces(
                 SnapshotBuilder.build(plan, folder, BuildListener.SILENT).snapshot());
     }

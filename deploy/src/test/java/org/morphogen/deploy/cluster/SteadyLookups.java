@@ -34,7 +34,7 @@ final class SteadyLookups implements AutoCloseable {
      * On a slow machine, blocks wait for parties that are further behind than this. The parties answer for 64 blocks: at
      * Ethereum's pace 13 minutes, here one and a half.
      */
-    private static final long MOST_BEHIND = 32;
+    private static final long MAX_BEHIND = 32;
 
     private final UnevenParties parties;
     private final Anvil chain;
@@ -80,7 +80,7 @@ final class SteadyLookups implements AutoCloseable {
     private void mine(MorphogenClient client) {
         while (mining) {
             attempt("a block", () -> {
-                if (chain.head().number() - client.newest().block().number() > MOST_BEHIND) {
+                if (chain.head().number() - client.newest().block().number() > MAX_BEHIND) {
                     waits.incrementAndGet();
                 } else {
                     changed = List.copyOf(traffic.touched(traffic.mine().block()));

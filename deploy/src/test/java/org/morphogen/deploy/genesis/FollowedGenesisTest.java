@@ -21,8 +21,8 @@ import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.RecordedFeed;
+import org.morphogen.coordinator.tries.BlockApplier;
 import org.morphogen.coordinator.tries.ChangedState;
-import org.morphogen.coordinator.tries.StateEditor;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
@@ -47,7 +47,7 @@ class FollowedGenesisTest {
         try (RecordedFeed feed = new RecordedFeed(ContractBlocks.write(folder.resolve("blocks.jsonl")))) {
             while (feed.next(applied, ChangeScope.ACCOUNTS_AND_SLOTS, Duration.ZERO)
                     instanceof FeedStep.Append(BlockChanges block)) {
-                ChangedState state = new StateEditor(SHAPE, SHAPE, keys -> read(pieces, keys))
+                ChangedState state = new BlockApplier(SHAPE, SHAPE, keys -> read(pieces, keys))
                         .apply(block, applied.getLast().stateRoot())
                         .orElseThrow();
 

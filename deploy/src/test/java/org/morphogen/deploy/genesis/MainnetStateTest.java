@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.building.BlockChoice;
 import org.morphogen.coordinator.building.BuildReport;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
@@ -33,7 +33,7 @@ class MainnetStateTest {
         // The given state root is compared with the one that comes out.
         BuildReport report = SnapshotBuilder.build(
                 SnapshotPlan.ofState(
-                        new BlockChoice.Given(MainnetGenesis.BLOCK),
+                        new SnapshotBlock.Given(MainnetGenesis.BLOCK),
                         new StatePlan(TableInput.file(genesis), Optional.empty(), Optional.empty(), false)),
                 folder.resolve("snapshot"),
                 BuildListener.SILENT);

@@ -23,8 +23,8 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.node.NodeSettings;
-import org.morphogen.server.grpc.ClientDoorSettings;
-import org.morphogen.server.web.WebDoorSettings;
+import org.morphogen.server.grpc.ClientListenerSettings;
+import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
@@ -77,7 +77,7 @@ class DeploymentFilesTest {
         assertThat(web(settings).advertise()).contains(new Endpoint(kind + "-3.party.example", 8443));
     }
 
-    private static ClientDoorSettings clients(Record settings) {
+    private static ClientListenerSettings clients(Record settings) {
         return switch (settings) {
             case CoordinatorSettings coordinator -> coordinator.clients().orElseThrow();
             case NodeSettings node -> node.clients().orElseThrow();
@@ -85,7 +85,7 @@ class DeploymentFilesTest {
         };
     }
 
-    private static WebDoorSettings web(Record settings) {
+    private static WebSocketSettings web(Record settings) {
         return switch (settings) {
             case CoordinatorSettings coordinator -> coordinator.web().orElseThrow();
             case NodeSettings node -> node.web().orElseThrow();

@@ -35,7 +35,7 @@ import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.ProvenAccount;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
@@ -56,7 +56,7 @@ import org.morphogen.settings.ByteSize;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 import picocli.CommandLine;
 
@@ -147,7 +147,7 @@ class EarlierReleaseIT {
 
     /** Returns the recorded blocks as a coordinator sends them to the other party, a line each. */
     private String archivedBlocks(LocalParty party) throws IOException {
-        ManagedChannel channel = GrpcTransport.channel(party.coordinator(), TlsSettings.NONE, Runnable::run);
+        ManagedChannel channel = GrpcChannels.channel(party.coordinator(), TlsSettings.NONE, Runnable::run);
         try {
             StringBuilder lines = new StringBuilder();
             for (BlockInfo parent : chain.blocks().subList(0, BLOCKS_BEFORE)) {
@@ -200,7 +200,7 @@ class EarlierReleaseIT {
     void record() throws Exception {
         Path genesis = Files.writeString(folder.resolve("genesis.json"), chain.genesis());
         SnapshotPlan plan = SnapshotPlan.ofState(
-                new BlockChoice.Given(chain.first()),
+                new SnapshotBlock.Given(chain.first()),
                 new StatePlan(TableInput.file(genesis), Optional.empty(), Optional.empty(), true));
         List<Queue<QueryRequest>> sent = List.of(new ConcurrentLinkedQueue<>(), new ConcurrentLinkedQueue<>());
         Files.createDirectory(folder.resolve("backups"));

@@ -17,7 +17,7 @@ import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** What a client sent to a party's node, and what came back, kept in a file. */
@@ -27,7 +27,7 @@ record RecordedQueries(List<QueryRequest> requests, List<QueryAnswer> answers) {
     /** Sends these requests to a node again. */
     static RecordedQueries ask(Endpoint node, List<QueryRequest> requests) throws Exception {
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-        ManagedChannel channel = GrpcTransport.channel(node, TlsSettings.NONE, executor);
+        ManagedChannel channel = GrpcChannels.channel(node, TlsSettings.NONE, executor);
         try {
             List<QueryAnswer> answers = new ArrayList<>();
             for (QueryRequest request : requests) {

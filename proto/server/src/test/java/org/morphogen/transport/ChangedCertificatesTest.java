@@ -62,8 +62,8 @@ final class ChangedCertificatesTest {
         try (EchoServer running = new EchoServer(obeying)) {
             Files.writeString(certificate(server), "-----BEGIN CERTIFICATE-----\nbroken\n-----END CERTIFICATE-----\n");
             Files.write(members, new byte[0]);
-            LiveFiles.checkAll();
-            LiveFiles.checkAll();
+            ReloadingFiles.checkAll();
+            ReloadingFiles.checkAll();
             assertThat(running.callPartyOnly(client, DATA)).isEqualTo(DATA);
             replace(server, authority.issue("elsewhere", "127.0.0.9"));
             assertThatThrownBy(() -> running.callOpen(client)).hasMessageContaining("for another name or address");
@@ -75,10 +75,10 @@ final class ChangedCertificatesTest {
         try (EchoServer running = new EchoServer(server)) {
             TlsSettings next = authority.issue("elsewhere", "127.0.0.9");
             move(certificate(next), certificate(server));
-            LiveFiles.checkAll();
+            ReloadingFiles.checkAll();
             assertThat(running.callPartyOnly(client, DATA)).isEqualTo(DATA);
             move(key(next), key(server));
-            LiveFiles.checkAll();
+            ReloadingFiles.checkAll();
             assertThatThrownBy(() -> running.callOpen(client)).hasMessageContaining("for another name or address");
         }
     }
@@ -94,14 +94,14 @@ final class ChangedCertificatesTest {
                 Optional.of(members),
                 false);
         try (EchoServer running = new EchoServer(obeying)) {
-            ManagedChannel open = GrpcTransport.channel(running.endpoint(), client, Runnable::run);
+            ManagedChannel open = GrpcChannels.channel(running.endpoint(), client, Runnable::run);
             try {
                 var calls = NodeControlServiceGrpc.newBlockingStub(open);
                 assertThat(calls.readRows(ReadRowsRequest.getDefaultInstance()).getWaysCount())
                         .isEqualTo(1);
                 Authority next = new Authority(folder, "next");
                 move(next.certificateFile(), members);
-                LiveFiles.checkAll();
+                ReloadingFiles.checkAll();
                 assertThatThrownBy(() -> calls.readRows(ReadRowsRequest.getDefaultInstance()))
                         .hasMessageContaining("does not count here");
             } finally {
@@ -125,14 +125,14 @@ final class ChangedCertificatesTest {
                 Optional.of(members),
                 false);
         try (EchoServer running = new EchoServer(obeying)) {
-            ManagedChannel open = GrpcTransport.channel(running.endpoint(), client, Runnable::run);
+            ManagedChannel open = GrpcChannels.channel(running.endpoint(), client, Runnable::run);
             try {
                 var calls = NodeControlServiceGrpc.newBlockingStub(open);
                 assertThat(calls.readRows(ReadRowsRequest.getDefaultInstance()).getWaysCount())
                         .isEqualTo(1);
                 replace(client, next.issue("renewed", ADDRESS));
                 move(next.certificateFile(), members);
-                LiveFiles.checkAll();
+                ReloadingFiles.checkAll();
                 assertThat(calls.readRows(ReadRowsRequest.getDefaultInstance()).getWaysCount())
                         .isEqualTo(1);
             } finally {
@@ -186,7 +186,7 @@ final class ChangedCertificatesTest {
     private static void replace(TlsSettings old, TlsSettings next) throws Exception {
         move(certificate(next), certificate(old));
         move(key(next), key(old));
-        LiveFiles.checkAll();
+        ReloadingFiles.checkAll();
     }
 
     private static void move(Path from, Path to) throws Exception {

@@ -63,10 +63,10 @@ final class EncryptedKeyTest {
             TlsSettings next = encrypted(authority.issue("elsewhere", "127.0.0.9"), "another one");
             Files.move(file(next.certificate()), file(settings.certificate()), StandardCopyOption.REPLACE_EXISTING);
             Files.move(file(next.privateKey()), file(settings.privateKey()), StandardCopyOption.REPLACE_EXISTING);
-            LiveFiles.checkAll();
+            ReloadingFiles.checkAll();
             assertThat(server.callPartyOnly(client, DATA)).isEqualTo(DATA);
             Files.writeString(passphraseFile, "another one");
-            LiveFiles.checkAll();
+            ReloadingFiles.checkAll();
             assertThat(failure(() -> server.callOpen(client)))
                     .hasMessageContaining("its certificate is for another name or address");
         }
@@ -90,7 +90,7 @@ final class EncryptedKeyTest {
         Files.delete(passphraseFile);
         assertThat(failure(() -> new EchoServer(settings)))
                 .hasMessageContaining("tls.passphraseFile: " + passphraseFile + " cannot be read: it is not there");
-        assertThat(failure(() -> GrpcTransport.checkClient(settings))).hasMessageContaining("tls.passphraseFile");
+        assertThat(failure(() -> GrpcChannels.checkClient(settings))).hasMessageContaining("tls.passphraseFile");
     }
 
     /** The resource was made with {@code openssl pkcs8 -topk8 -v2 aes-256-cbc}, and its pass phrase is "for tests". */

@@ -33,7 +33,7 @@ final class StrictServer implements AutoCloseable {
     /** Makes any call; fails with the exceptions that the project's clients see. */
     void call(TlsSettings client) {
         ManagedChannel channel =
-                GrpcTransport.channel(new Endpoint("127.0.0.1", server.getPort()), client, Runnable::run);
+                GrpcChannels.channel(new Endpoint("127.0.0.1", server.getPort()), client, Runnable::run);
         try {
             ClusterViewServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(60, TimeUnit.SECONDS)

@@ -108,7 +108,7 @@ final class TransportTlsTest {
         assertThat(failure(FailureReason.UNAVAILABLE, () -> server.callOpen(publicTrust)))
                 .hasMessageContaining("the authority of its certificate is not known to Java");
         // With plain text, opening this channel would fail.
-        GrpcTransport.channel(new Endpoint("192.0.2.1", 7000), publicTrust, Runnable::run)
+        GrpcChannels.channel(new Endpoint("192.0.2.1", 7000), publicTrust, Runnable::run)
                 .shutdownNow();
     }
 

@@ -34,7 +34,7 @@ public final class Carousel implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final List<Thread> workers = new ArrayList<>();
     // The carousel's lock guards all fields below.
-    private final Rings rings;
+    private final BankRings rings;
     private final Set<ActiveScan> active = new LinkedHashSet<>();
     private final ScanCounters counters = new ScanCounters();
     private long lastCheckNanos;
@@ -51,7 +51,7 @@ public final class Carousel implements AutoCloseable {
     }
 
     Carousel(int threads, ScanEngine engine, MemoryBanks banks, LongSupplier nanoTime) {
-        this.rings = new Rings(banks.count());
+        this.rings = new BankRings(banks.count());
         this.nanoTime = nanoTime;
         this.lastCheckNanos = nanoTime.getAsLong();
         for (int worker = 0; worker < threads; worker++) {

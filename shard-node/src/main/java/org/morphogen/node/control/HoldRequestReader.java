@@ -5,8 +5,8 @@ import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.generation.AssignedChunks;
 import org.morphogen.node.generation.HeldShard;
-import org.morphogen.node.generation.NodeAssignment;
 import org.morphogen.protocol.v1.ChunkRef;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.HoldRequest;
@@ -14,15 +14,15 @@ import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
 
 /**
- * Converts a leader's request to hold chunks into a {@link NodeAssignment}. Fails with REQUEST_INVALID, naming the
+ * Converts a leader's request to hold chunks into a {@link AssignedChunks}. Fails with REQUEST_INVALID, naming the
  * field that is wrong.
  */
 final class HoldRequestReader {
     private HoldRequestReader() {}
 
-    static NodeAssignment read(HoldRequest request) {
+    static AssignedChunks read(HoldRequest request) {
         try {
-            return new NodeAssignment(
+            return new AssignedChunks(
                     request.getParty(),
                     request.getGeneration(),
                     DeltaCodec.snapshotDigest(request.getSnapshotDigest()),

@@ -2,9 +2,9 @@ package org.morphogen.node.control;
 
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.node.epoch.KnownEpoch;
+import org.morphogen.node.generation.AssignedChunks;
 import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.generation.HeldGenerations;
-import org.morphogen.node.generation.NodeAssignment;
 import org.morphogen.protocol.v1.InventoryItem;
 import org.morphogen.protocol.v1.NodeInventory;
 import org.morphogen.server.cluster.ClusterId;
@@ -25,7 +25,7 @@ final class InventoryBuilder {
     }
 
     private static InventoryItem item(HeldGeneration held) {
-        NodeAssignment assignment = held.assignment();
+        AssignedChunks assignment = held.assignment();
         InventoryItem.Builder item = InventoryItem.newBuilder()
                 .setGeneration(assignment.generation())
                 .setSnapshotDigest(DeltaCodec.bytes(assignment.snapshot()))

@@ -215,7 +215,7 @@ public final class CudaDriver implements AutoCloseable {
      * @param gridY number of blocks, 1 to 65,535
      * @param threads threads of a block, at most 1,024
      * @param sharedBytes dynamic shared memory of a block
-     * @param parameters the struct's bytes, at most {@value LaunchParameters#MOST_BYTES}; copied before this method
+     * @param parameters the struct's bytes, at most {@value LaunchParameters#MAX_BYTES}; copied before this method
      *     returns
      */
     public void launch(
@@ -592,9 +592,9 @@ public final class CudaDriver implements AutoCloseable {
      * through five words behind it, and copies the struct.
      */
     private static final class LaunchParameters {
-        static final int MOST_BYTES = 4096;
-        private static final int SIZE_AT = MOST_BYTES;
-        private static final int WORDS_AT = MOST_BYTES + 16;
+        static final int MAX_BYTES = 4096;
+        private static final int SIZE_AT = MAX_BYTES;
+        private static final int WORDS_AT = MAX_BYTES + 16;
         private static final int WORDS = 5;
         private static final int BUFFER_POINTER = 1;
         private static final int BUFFER_SIZE = 2;
@@ -613,8 +613,8 @@ public final class CudaDriver implements AutoCloseable {
 
         void set(MemorySegment parameters) {
             long bytes = parameters.byteSize();
-            if (bytes > MOST_BYTES) {
-                throw new IllegalArgumentException("a kernel takes at most " + MOST_BYTES + " bytes of parameters");
+            if (bytes > MAX_BYTES) {
+                throw new IllegalArgumentException("a kernel takes at most " + MAX_BYTES + " bytes of parameters");
             }
             MemorySegment.copy(parameters, 0, memory, 0, bytes);
             memory.set(ValueLayout.JAVA_LONG, SIZE_AT, bytes);

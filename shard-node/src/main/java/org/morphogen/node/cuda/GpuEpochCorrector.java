@@ -20,14 +20,14 @@ final class GpuEpochCorrector implements AutoCloseable {
      * Maximum number of stretches in one upload to the GPU. A stretch is the run of delta entries that corrects one
      * query, and each query has a key of its own.
      */
-    private static final int MOST_STRETCHES = SegmentKeyBatch.MAX_KEYS;
+    private static final int MAX_STRETCHES = SegmentKeyBatch.MAX_KEYS;
 
-    private static final int STRETCHES_BYTES = MOST_STRETCHES * STRETCH_BYTES;
+    private static final int STRETCHES_BYTES = MAX_STRETCHES * STRETCH_BYTES;
     /**
      * Maximum number of selection masks that a block of GPU threads keeps: one for each pair of a delta entry and a
      * key.
      */
-    private static final int MOST_MASKS = 4096;
+    private static final int MAX_MASKS = 4096;
 
     private final CudaDriver driver;
     private final GpuProperties facts;
@@ -133,7 +133,7 @@ final class GpuEpochCorrector implements AutoCloseable {
             }
             driver.copyToDevice(buffer.device(), buffer.pinned(diffsAt + (long) count * rowBytes), stream);
             int spread = (mostEntries + facts.multiprocessors() - 1) / facts.multiprocessors();
-            int blockEntries = Math.clamp(spread, 1, MOST_MASKS / mostKeys);
+            int blockEntries = Math.clamp(spread, 1, MAX_MASKS / mostKeys);
             int sharedBytes = ScanLaunchConfig.TABLE_BYTES + blockEntries * mostKeys * Integer.BYTES;
             MemorySegment struct = arguments
                     .begin()

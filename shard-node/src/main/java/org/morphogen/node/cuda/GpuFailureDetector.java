@@ -19,7 +19,7 @@ final class GpuFailureDetector {
      */
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final int MOST_FAILURES = 8;
+    private static final int MAX_FAILURES = 8;
 
     private final LongSupplier nanoTime;
     private final AtomicLong last = new AtomicLong();
@@ -53,8 +53,8 @@ final class GpuFailureDetector {
 
     /** Returns why the GPU seems to work no longer; empty while it works. */
     Optional<String> problem() {
-        if (failures.get() >= MOST_FAILURES) {
-            return Optional.of("has failed " + MOST_FAILURES + " times in a row, the last time with " + failure);
+        if (failures.get() >= MAX_FAILURES) {
+            return Optional.of("has failed " + MAX_FAILURES + " times in a row, the last time with " + failure);
         }
         long now = nanoTime.getAsLong();
         return beginnings.values().stream().anyMatch(begin -> now - begin > LONGEST_NANOS)

@@ -17,7 +17,7 @@ final class GpuRows implements ChunkRows {
     /** Number of rows that the GPU converts together from or to plain rows. */
     private static final int GROUP_ROWS = 32;
 
-    private static final int MOST_BLOCKS = 1 << 12;
+    private static final int MAX_BLOCKS = 1 << 12;
 
     private final Gpu gpu;
     private final int rowBytes;
@@ -190,7 +190,7 @@ final class GpuRows implements ChunkRows {
     }
 
     private static int blocks(long threads) {
-        return Math.clamp((threads + ScanLaunchConfig.THREADS - 1) / ScanLaunchConfig.THREADS, 1, MOST_BLOCKS);
+        return Math.clamp((threads + ScanLaunchConfig.THREADS - 1) / ScanLaunchConfig.THREADS, 1, MAX_BLOCKS);
     }
 
     @Override

@@ -63,8 +63,8 @@ final class GpuSegmentScanner implements AutoCloseable {
         sendKeys(batch, height);
         driver.zero(sums.device(), sumBytes, stream);
         corrections.run(batch, height, keys.device(), sums.device());
-        for (int first = 0; first < batch.count(); first += ScanLaunchConfig.MOST_KEYS) {
-            launchScan(batch, rows, height, first, Math.min(ScanLaunchConfig.MOST_KEYS, batch.count() - first));
+        for (int first = 0; first < batch.count(); first += ScanLaunchConfig.MAX_KEYS) {
+            launchScan(batch, rows, height, first, Math.min(ScanLaunchConfig.MAX_KEYS, batch.count() - first));
         }
         driver.copyToHost(sums.pinned(sumBytes), sums.device(), stream);
         driver.zero(keys.device(), keysBytes, stream);

@@ -15,7 +15,7 @@ package org.morphogen.node.cuda;
 record ScanLaunchConfig(
         String kernel, int blockWords, int tileHeight, int stretchTiles, int gridX, int gridY, int sharedBytes) {
     /** Maximum number of keys with which a GPU scans a segment at once. */
-    static final int MOST_KEYS = 64;
+    static final int MAX_KEYS = 64;
 
     /** Number of threads of a block in every GPU kernel; see {@code platform.cuh}. */
     static final int THREADS = 256;
@@ -29,9 +29,9 @@ record ScanLaunchConfig(
     /** Least shared memory that a block of GPU threads needs beside the AES tables. */
     private static final int LEAST_ROOM_BYTES = 8 << 10;
 
-    private static final int MOST_BLOCK_WORDS = 64;
+    private static final int MAX_BLOCK_WORDS = 64;
     private static final int WARPS = 8;
-    private static final int MOST_STRETCH_TILES = 8;
+    private static final int MAX_STRETCH_TILES = 8;
     /**
      * Least number of tiles (parts of a segment) for each block of GPU threads that runs at once, so that all blocks
      * end at about the same time.
@@ -45,7 +45,7 @@ record ScanLaunchConfig(
     /**
      * Returns how to divide the scan of a segment on this GPU.
      *
-     * @param keys number of keys to scan with, 1 to {@value #MOST_KEYS}
+     * @param keys number of keys to scan with, 1 to {@value #MAX_KEYS}
      * @param rowWords 32-bit words of a row, a multiple of 4
      * @param height levels of the DPF tree from the segment's node to the leaves
      * @param leaves leaves of the segment that have rows, 1 to 2^height
@@ -55,7 +55,7 @@ record ScanLaunchConfig(
         int blocks = blocks(gpu, variant.blocks, keys, rowWords);
         int room = room(gpu, blocks);
         int blockWords = blockWords(keys, rowWords, room / 8 * 3);
-        int stretchTiles = Math.clamp(room / 8 / (keys * NODE_BYTES), 1, MOST_STRETCH_TILES);
+        int stretchTiles = Math.clamp(room / 8 / (keys * NODE_BYTES), 1, MAX_STRETCH_TILES);
         int fixedBytes = keys * (blockWords * Integer.BYTES + stretchTiles * NODE_BYTES);
         int gridY = (rowWords + blockWords - 1) / blockWords;
         int atOnce = gpu.multiprocessors() * blocks;
@@ -101,7 +101,7 @@ record ScanLaunchConfig(
                     return variant;
                 }
             }
-            throw new IllegalArgumentException("keys: " + keys + " is not in 1 to " + MOST_KEYS);
+            throw new IllegalArgumentException("keys: " + keys + " is not in 1 to " + MAX_KEYS);
         }
     }
 
@@ -110,7 +110,7 @@ record ScanLaunchConfig(
      * shared memory otherwise.
      */
     private static int blocks(GpuProperties gpu, int most, int keys, int rowWords) {
-        int sums = Math.min(rowWords, MOST_BLOCK_WORDS) * Integer.BYTES;
+        int sums = Math.min(rowWords, MAX_BLOCK_WORDS) * Integer.BYTES;
         int least = Math.max(LEAST_ROOM_BYTES, keys * (sums + ((1 << LEAST_TILE_HEIGHT) + 2) * NODE_BYTES));
         int blocks = most;
         while (blocks > 1 && room(gpu, blocks) < least) {
@@ -133,7 +133,7 @@ record ScanLaunchConfig(
      * such that all its threads have equal work and the row's last block is not much smaller.
      */
     private static int blockWords(int keys, int rowWords, int roomBytes) {
-        int most = Math.clamp(roomBytes / (keys * Integer.BYTES), 4, MOST_BLOCK_WORDS);
+        int most = Math.clamp(roomBytes / (keys * Integer.BYTES), 4, MAX_BLOCK_WORDS);
         if (rowWords <= most) {
             return rowWords;
         }

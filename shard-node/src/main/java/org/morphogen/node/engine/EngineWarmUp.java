@@ -7,7 +7,7 @@ import org.morphogen.node.layout.SlicedLayout;
 
 /** Runs a scan engine until the JVM has compiled its code, so that a node's first queries are as fast as later ones. */
 final class EngineWarmUp {
-    private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int ROUNDS = 1500;
     private static final int TILES = 2;
     private static final int[] ROW_BYTES = {32, 256, 48};
@@ -22,7 +22,7 @@ final class EngineWarmUp {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment zeros = arena.allocate((long) TILES * SlicedLayout.TILE_ROWS * 256, 64);
             SelectionBits none = new SelectionBits(KEYS[2], TILES * SlicedLayout.TILE_GROUPS);
-            for (int round = 0; round < ROUNDS && System.nanoTime() - start < MOST_NANOS; round++) {
+            for (int round = 0; round < ROUNDS && System.nanoTime() - start < MAX_NANOS; round++) {
                 for (int rowBytes : ROW_BYTES) {
                     scan(kernel, zeros.asSlice(0, (long) TILES * SlicedLayout.TILE_ROWS * rowBytes), none, rowBytes);
                 }

@@ -29,7 +29,7 @@ final class VectorKernel implements ScanKernel {
      */
     private static final int FETCH_BYTES = 256 << 10;
 
-    private static final int MOST_OCTETS_AT_ONCE = 16;
+    private static final int MAX_OCTETS_AT_ONCE = 16;
 
     private final SingleKeyScan keySweep;
     private final boolean lookups;
@@ -65,7 +65,7 @@ final class VectorKernel implements ScanKernel {
             sums = new byte[sumBytes];
         }
         Arrays.fill(sums, 0, sumBytes, (byte) 0);
-        int tableBytes = Math.min(octets, MOST_OCTETS_AT_ONCE) * EightKeyLookupTables.TILE_BYTES;
+        int tableBytes = Math.min(octets, MAX_OCTETS_AT_ONCE) * EightKeyLookupTables.TILE_BYTES;
         if (tables.length < tableBytes) {
             tables = new byte[tableBytes];
         }
@@ -104,8 +104,8 @@ final class VectorKernel implements ScanKernel {
     }
 
     private void tile(long at, int groups, SelectionBits selection, int bitsAt) {
-        for (int first = 0; first < octets; first += MOST_OCTETS_AT_ONCE) {
-            octets(at, groups, selection, bitsAt, first, Math.min(octets, first + MOST_OCTETS_AT_ONCE));
+        for (int first = 0; first < octets; first += MAX_OCTETS_AT_ONCE) {
+            octets(at, groups, selection, bitsAt, first, Math.min(octets, first + MAX_OCTETS_AT_ONCE));
         }
         for (int column = 0; octetKeys < keys && column < rowBytes; column += SlicedLayout.BLOCK_ROW_BYTES) {
             singles(at + (long) column * OCTET * groups, column * OCTET, groups, selection, bitsAt);

@@ -88,7 +88,7 @@ final class GenerationLoader implements AutoCloseable {
     }
 
     private void run() {
-        NodeAssignment assignment = held.assignment();
+        AssignedChunks assignment = held.assignment();
         boolean tidy = removeLeftovers();
         try (SnapshotSources sources = SnapshotSources.open(
                 assignment.snapshot(), assignment.sources(), settings.tls(), settings.executor())) {

@@ -17,7 +17,7 @@ import org.morphogen.snapshot.ChunkId;
  * @param wantsReplica whether this node needs rows that only another replica has
  */
 public record GenerationProgress(
-        NodeAssignment assignment,
+        AssignedChunks assignment,
         boolean manifestKnown,
         List<ChunkId> missing,
         long bytesWanted,

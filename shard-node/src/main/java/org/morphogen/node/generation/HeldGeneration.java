@@ -47,13 +47,13 @@ public final class HeldGeneration {
     private final RowMemory memory;
     private final Supplier<Optional<String>> fault;
     private volatile boolean logDamaged;
-    private volatile NodeAssignment assignment;
+    private volatile AssignedChunks assignment;
     private volatile @Nullable Manifest manifest;
     private volatile @Nullable EpochStore store;
     private boolean dropped;
 
     HeldGeneration(
-            NodeAssignment assignment, RowMemory memory, Supplier<Optional<String>> fault, DonorReplicas donors) {
+            AssignedChunks assignment, RowMemory memory, Supplier<Optional<String>> fault, DonorReplicas donors) {
         this.donors = donors;
         this.assignment = assignment;
         this.memory = memory;
@@ -61,7 +61,7 @@ public final class HeldGeneration {
     }
 
     /** Returns which chunks of the generation this node must hold. */
-    public NodeAssignment assignment() {
+    public AssignedChunks assignment() {
         return assignment;
     }
 
@@ -116,7 +116,7 @@ public final class HeldGeneration {
      */
     public GenerationProgress progress() {
         Optional<String> broken = fault.get();
-        NodeAssignment assigned = assignment;
+        AssignedChunks assigned = assignment;
         Manifest tables = manifest;
         List<ChunkId> ready = new ArrayList<>();
         List<ChunkId> missing = new ArrayList<>();
@@ -211,12 +211,12 @@ public final class HeldGeneration {
     }
 
     /** Takes note of a newer version of the assignment, in which other nodes' chunks have changed. Loading goes on. */
-    synchronized void renumber(NodeAssignment changed) {
+    synchronized void renumber(AssignedChunks changed) {
         assignment = changed;
     }
 
     /** Changes which chunks are assigned to this node, and releases those that no longer are. */
-    synchronized void change(NodeAssignment changed) {
+    synchronized void change(AssignedChunks changed) {
         problems.clear();
         Set<ChunkId> surplus = new HashSet<>(loaded.keySet());
         changed.chunks().forEach(surplus::remove);

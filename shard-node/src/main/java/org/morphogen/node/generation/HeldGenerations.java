@@ -47,7 +47,7 @@ public final class HeldGenerations implements AutoCloseable {
     private final DataDirectory directory;
     private final LoadingSettings settings;
     private final Supplier<Optional<String>> fault;
-    private final LeaderTerm term;
+    private final TermFence term;
     private final OwnCluster cluster;
     private final Map<Long, HeldGeneration> generations = new ConcurrentSkipListMap<>();
     private final Map<Long, GenerationLoader> loaders = new HashMap<>();
@@ -66,7 +66,7 @@ public final class HeldGenerations implements AutoCloseable {
         this.directory = directory;
         this.settings = settings;
         this.fault = fault;
-        this.term = LeaderTerm.open(directory.termFile());
+        this.term = TermFence.open(directory.termFile());
         this.cluster = new OwnCluster(directory, term);
     }
 
@@ -78,7 +78,7 @@ public final class HeldGenerations implements AutoCloseable {
         for (long generation : directory.generations()) {
             GenerationFolder folder = directory.generation(generation);
             try {
-                Optional<NodeAssignment> assignment = NodeAssignmentFile.read(folder.assignmentFile());
+                Optional<AssignedChunks> assignment = NodeAssignmentFile.read(folder.assignmentFile());
                 if (assignment.isPresent()
                         && assignment.get().party() == party
                         && assignment.get().generation() == generation) {
@@ -101,7 +101,7 @@ public final class HeldGenerations implements AutoCloseable {
      * the chunks fit into memory can be checked here only if the manifest is known or a coordinator sends it within
      * seconds; otherwise {@link #progress} reports the problem later.
      */
-    public void hold(long callersTerm, NodeAssignment assignment) {
+    public void hold(long callersTerm, AssignedChunks assignment) {
         synchronized (this) {
             if (!changes(callersTerm, assignment)) {
                 return;
@@ -129,7 +129,7 @@ public final class HeldGenerations implements AutoCloseable {
      * Begins a new generation with the chunks that a failed publication of the same snapshot has left; deletes all
      * others.
      */
-    private void takeWhatFailed(GenerationFolder folder, NodeAssignment assignment) {
+    private void takeWhatFailed(GenerationFolder folder, AssignedChunks assignment) {
         GenerationFolder failed = directory.failed();
         if (ManifestLoader.kept(failed, assignment.snapshot()).isPresent()) {
             folder.takeFrom(failed, assignment.chunks());
@@ -373,7 +373,7 @@ public final class HeldGenerations implements AutoCloseable {
      * Whether {@code assignment} differs from what is assigned to this node now. Fails if the leader may not change the
      * assignment in this way.
      */
-    private boolean changes(long callersTerm, NodeAssignment assignment) {
+    private boolean changes(long callersTerm, AssignedChunks assignment) {
         requireOpen();
         requireParty(assignment.party());
         term.accept(callersTerm);
@@ -391,7 +391,7 @@ public final class HeldGenerations implements AutoCloseable {
         }
     }
 
-    private static void checkChange(NodeAssignment old, NodeAssignment assignment) {
+    private static void checkChange(AssignedChunks old, AssignedChunks assignment) {
         if (!assignment.sameMatrix(old)) {
             throw invalid("snapshot_digest or base_epoch: generation " + assignment.generation()
                     + " is held with other values");
@@ -405,7 +405,7 @@ public final class HeldGenerations implements AutoCloseable {
         }
     }
 
-    private Optional<Manifest> knownManifest(NodeAssignment assignment) {
+    private Optional<Manifest> knownManifest(AssignedChunks assignment) {
         return find(assignment.generation()).flatMap(HeldGeneration::manifest);
     }
 
@@ -413,7 +413,7 @@ public final class HeldGenerations implements AutoCloseable {
      * Downloads the manifest of a generation that this node does not know yet; empty if no coordinator sends it soon.
      * This takes seconds, so do not hold a lock.
      */
-    private Optional<byte[]> pullUnknownManifest(NodeAssignment assignment) {
+    private Optional<byte[]> pullUnknownManifest(AssignedChunks assignment) {
         if (knownManifest(assignment).isPresent() || assignment.sources().isEmpty()) {
             return Optional.empty();
         }
@@ -427,7 +427,7 @@ public final class HeldGenerations implements AutoCloseable {
         }
     }
 
-    private void checkAgainst(Manifest manifest, NodeAssignment assignment) {
+    private void checkAgainst(Manifest manifest, AssignedChunks assignment) {
         ManifestChunkLookup.requireListed(manifest, assignment.chunks());
         List<Long> assignedBytes =
                 new ArrayList<>(ManifestChunkLookup.bytesOfEach(manifest, assignment.chunks(), settings.memory()));
@@ -441,7 +441,7 @@ public final class HeldGenerations implements AutoCloseable {
         settings.memory().budget().requireRoomFor(assignedBytes);
     }
 
-    private void apply(NodeAssignment assignment) {
+    private void apply(AssignedChunks assignment) {
         HeldGeneration held = generations.get(assignment.generation());
         if (held == null) {
             begin(assignment);
@@ -452,7 +452,7 @@ public final class HeldGenerations implements AutoCloseable {
         }
     }
 
-    private void begin(NodeAssignment assignment) {
+    private void begin(AssignedChunks assignment) {
         HeldGeneration held = new HeldGeneration(assignment, settings.memory(), fault, new DonorReplicas(cluster::id));
         generations.put(assignment.generation(), held);
         load(held);

@@ -18,7 +18,7 @@ import org.morphogen.snapshot.ManifestCodec;
  * Loads the manifest of a generation's snapshot: from the node's disk if it is there, else from the coordinators that
  * serve the snapshot.
  */
-record ManifestLoader(NodeAssignment assignment, GenerationFolder folder, SnapshotSources sources) {
+record ManifestLoader(AssignedChunks assignment, GenerationFolder folder, SnapshotSources sources) {
     private static final Duration LONGEST_PULL = Duration.ofSeconds(60);
 
     /**

@@ -14,7 +14,7 @@ import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
 
 /**
- * The content of the file {@code held.json}, in which a node stores the {@link NodeAssignment} of a generation.
+ * The content of the file {@code held.json}, in which a node stores the {@link AssignedChunks} of a generation.
  *
  * @param epochDigest digest of the snapshot's epoch; empty if it is the snapshot's own
  * @param overflow digest of the keys that have no row in that epoch; empty if all have one
@@ -39,7 +39,7 @@ record NodeAssignmentFile(
      * Reads which chunks are assigned to this node from {@code file}; empty if there is no file. Fails with
      * STORAGE_FAILED if the file is damaged.
      */
-    static Optional<NodeAssignment> read(Path file) {
+    static Optional<AssignedChunks> read(Path file) {
         return FILE.read(file).map(held -> held.toAssignment(file));
     }
 
@@ -47,7 +47,7 @@ record NodeAssignmentFile(
      * Writes to {@code file} which chunks are assigned to this node. The file survives a crash once this method
      * returns.
      */
-    static void write(Path file, NodeAssignment assignment) {
+    static void write(Path file, AssignedChunks assignment) {
         Epoch base = assignment.base();
         FILE.write(
                 file,
@@ -66,12 +66,12 @@ record NodeAssignmentFile(
                         assignment.shards()));
     }
 
-    private NodeAssignment toAssignment(Path file) {
+    private AssignedChunks toAssignment(Path file) {
         try {
             if (!format.equals(FORMAT)) {
                 throw new IllegalArgumentException("format: '" + format + "' is not " + FORMAT);
             }
-            return new NodeAssignment(
+            return new AssignedChunks(
                     party,
                     generation,
                     snapshot,

@@ -14,7 +14,7 @@ public final class OwnCluster {
     private static final JsonRecordFile<Belonging> FILE = new JsonRecordFile<>(Belonging.class);
 
     private final DataDirectory directory;
-    private final LeaderTerm term;
+    private final TermFence term;
     private Optional<ClusterId> id;
 
     private record Belonging(String clusterId) {}
@@ -23,7 +23,7 @@ public final class OwnCluster {
      * Reads the node's cluster from disk. Fails with STORAGE_FAILED if the file is damaged, since a wrong guess could
      * cost the node its rows.
      */
-    OwnCluster(DataDirectory directory, LeaderTerm term) {
+    OwnCluster(DataDirectory directory, TermFence term) {
         this.directory = directory;
         this.term = term;
         this.id = read(directory);

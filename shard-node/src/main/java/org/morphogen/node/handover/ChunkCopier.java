@@ -18,7 +18,7 @@ import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.protocol.v1.CopyRequest;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,7 +122,7 @@ public final class ChunkCopier {
                 .setFromEpoch(arrival.oldest())
                 .setChunk(CopyReceiver.chunk(target.chunk()))
                 .build();
-        ManagedChannel channel = GrpcTransport.channel(donor, tls, executor);
+        ManagedChannel channel = GrpcChannels.channel(donor, tls, executor);
         Channel calls = ClientInterceptors.intercept(channel, donors.statingCluster());
         try (CopyReceiver call = CopyReceiver.start(calls, "Replica " + donor + ", chunk " + target.chunk(), request)) {
             Epoch epoch = call.epoch(target.bytes(), arrival);

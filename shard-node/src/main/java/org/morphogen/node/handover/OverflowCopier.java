@@ -13,7 +13,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
@@ -46,7 +46,7 @@ public record OverflowCopier(long generation, DonorReplicas donors, TlsSettings 
                 .setEpoch(at.number())
                 .setEpochMark(ByteString.copyFrom(at.mark()))
                 .build();
-        ManagedChannel channel = GrpcTransport.channel(donor, tls, executor);
+        ManagedChannel channel = GrpcChannels.channel(donor, tls, executor);
         try {
             Overflow overflow = Overflow.decode(QueryServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(Limits.UNARY_DEADLINE.toNanos(), TimeUnit.NANOSECONDS)

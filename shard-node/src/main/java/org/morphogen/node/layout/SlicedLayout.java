@@ -34,7 +34,7 @@ public record SlicedLayout(int rowBytes, int rows) {
 
     private static final int LINE_BYTES = 64;
     private static final int LEAST_ROWS = 128;
-    private static final int MOST_ROW_BYTES = 4096;
+    private static final int MAX_ROW_BYTES = 4096;
     private static final long BYTE = 0xFFL;
     /** The lowest bit of each byte. */
     private static final long FIRST_BITS = 0x0101010101010101L;
@@ -48,7 +48,7 @@ public record SlicedLayout(int rowBytes, int rows) {
     private static final ValueLayout.OfLong WORD = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     public SlicedLayout {
-        if (rowBytes < 16 || rowBytes > MOST_ROW_BYTES || rowBytes % 16 != 0) {
+        if (rowBytes < 16 || rowBytes > MAX_ROW_BYTES || rowBytes % 16 != 0) {
             throw new IllegalArgumentException("rowBytes: " + rowBytes + " is not a multiple of 16 from 16 to 4096");
         }
         if (rows < LEAST_ROWS || rows % LEAST_ROWS != 0) {

@@ -32,7 +32,7 @@ public final class ArrivingChunk implements AutoCloseable {
     private final BitSet fromCoordinators = new BitSet();
     private final BitSet fromNodes = new BitSet();
     /** What other nodes have or will have soon, so that coordinators need not send it again. */
-    private final Map<PartGiver, BitSet> elsewhere = new HashMap<>();
+    private final Map<PartSource, BitSet> elsewhere = new HashMap<>();
 
     private Optional<IOException> diskFailure = Optional.empty();
     private RuntimeException failure = FailureReason.UNAVAILABLE.because("Downloading was stopped.");
@@ -145,7 +145,7 @@ public final class ArrivingChunk implements AutoCloseable {
     }
 
     /** Takes note of what another node has and will have soon; of nothing, if it does not answer. */
-    synchronized void note(PartGiver node, PartList theirs) {
+    synchronized void note(PartSource node, PartList theirs) {
         BitSet claimed = BitSet.valueOf(theirs.getPresent().toByteArray());
         claimed.or(BitSet.valueOf(theirs.getComing().toByteArray()));
         elsewhere.put(node, claimed);

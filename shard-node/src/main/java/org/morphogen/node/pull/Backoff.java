@@ -12,7 +12,7 @@ public record Backoff(Duration first, Duration longest) {
     /** The pauses that a shard node uses. */
     public static final Backoff STANDARD = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(15));
 
-    private static final int MOST_DOUBLINGS = 20;
+    private static final int MAX_DOUBLINGS = 20;
 
     public Backoff {
         if (first.toMillis() < 1 || longest.compareTo(first) < 0) {
@@ -22,7 +22,7 @@ public record Backoff(Duration first, Duration longest) {
 
     /** Returns the pause after {@code failures} failures in a row; {@code failures} is at least 1. */
     public Duration after(int failures) {
-        Duration wait = first.multipliedBy(1L << Math.min(MOST_DOUBLINGS, failures - 1));
+        Duration wait = first.multipliedBy(1L << Math.min(MAX_DOUBLINGS, failures - 1));
         return wait.compareTo(longest) < 0 ? wait : longest;
     }
 }

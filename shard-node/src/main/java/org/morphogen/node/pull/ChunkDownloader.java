@@ -73,7 +73,7 @@ public final class ChunkDownloader {
      * wrong, the bytes may come from another coordinator or an earlier run, so this coordinator gets a second attempt
      * from the start.
      */
-    private Path download(SnapshotSource source, Target target) {
+    private Path download(SnapshotPeer source, Target target) {
         long present = 0;
         try (UnfinishedFile part = opener.open(target.part())) {
             for (int i = 0; i < DOWNLOADS_PER_SOURCE; i++) {
@@ -92,7 +92,7 @@ public final class ChunkDownloader {
                 .misbehaves(source.name(), "sent bytes that do not have the checksum which the manifest states");
     }
 
-    private void complete(SnapshotSource source, Target target, UnfinishedFile part) throws IOException {
+    private void complete(SnapshotPeer source, Target target, UnfinishedFile part) throws IOException {
         if (part.length() > target.parts().bytes()) {
             part.clear();
         }

@@ -14,7 +14,7 @@ import org.morphogen.snapshot.ChunkId;
  */
 public final class HeldParts implements PartStore {
     /** Most parts that a node sends at once; few, so that queries are hardly slowed down. */
-    public static final int MOST_AT_ONCE = 4;
+    public static final int MAX_AT_ONCE = 4;
 
     private final Copies copies;
     private final SendingPace pace;

@@ -30,11 +30,11 @@ final class PartDownloader {
     /** Requests that a coordinator gets at once for a chunk, so that it need not wait for the next one. */
     private static final int REQUESTS_EACH = 2;
     /** Requests to coordinators for all chunks together, since each takes 8 MiB of memory. */
-    private static final int MOST_REQUESTS = 8;
+    private static final int MAX_REQUESTS = 8;
     /** The same for requests to other nodes. */
-    private static final int MOST_NODE_REQUESTS = 4;
+    private static final int MAX_NODE_REQUESTS = 4;
     /** A process that fails so many times in a row is not asked again in this attempt to download a chunk. */
-    private static final int MOST_FAILURES = 3;
+    private static final int MAX_FAILURES = 3;
     /** Time after which a node that had nothing new is asked again. */
     private static final Duration BETWEEN_LISTS = Duration.ofMillis(200);
 
@@ -43,8 +43,8 @@ final class PartDownloader {
     private final SnapshotSources sources;
     private final UnfinishedFile.Opener opener;
     private final Map<ChunkId, ArrivingChunk> arriving;
-    private final Semaphore requests = new Semaphore(MOST_REQUESTS, true);
-    private final Semaphore nodeRequests = new Semaphore(MOST_NODE_REQUESTS, true);
+    private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
+    private final Semaphore nodeRequests = new Semaphore(MAX_NODE_REQUESTS, true);
 
     PartDownloader(SnapshotSources sources, UnfinishedFile.Opener opener, Map<ChunkId, ArrivingChunk> arriving) {
         this.sources = sources;
@@ -75,8 +75,8 @@ final class PartDownloader {
      */
     private Optional<byte[]> digests(ChunkDownloader.Target target) throws InterruptedException {
         List<MorphogenException> failures = new ArrayList<>();
-        List<PartGiver> coordinators = sources.coordinators();
-        for (PartGiver giver : coordinators) {
+        List<PartSource> coordinators = sources.coordinators();
+        for (PartSource giver : coordinators) {
             try {
                 Optional<PartList> list = giver.list(target.chunk(), SnapshotSources.LONGEST_CALL);
                 if (list.isPresent()) {
@@ -119,7 +119,7 @@ final class PartDownloader {
                 exchanging.execute(() -> exchange(sources.node(node), target, chunk, coordinatorsGive));
             }
             try (ExecutorService fetching = Executors.newVirtualThreadPerTaskExecutor()) {
-                for (PartGiver giver : sources.coordinators()) {
+                for (PartSource giver : sources.coordinators()) {
                     for (int i = 0; i < REQUESTS_EACH; i++) {
                         fetching.execute(() -> untilInterrupted(() -> fetchFromCoordinator(giver, target, chunk)));
                     }
@@ -131,7 +131,7 @@ final class PartDownloader {
 
     /** Takes from another node what it has, and lets coordinators give the rest once the node does not any more. */
     private void exchange(
-            PartGiver node, ChunkDownloader.Target target, ArrivingChunk chunk, AtomicBoolean coordinatorsGive) {
+            PartSource node, ChunkDownloader.Target target, ArrivingChunk chunk, AtomicBoolean coordinatorsGive) {
         try {
             untilInterrupted(() -> fetchFromNode(node, target, chunk, coordinatorsGive));
         } finally {
@@ -148,10 +148,10 @@ final class PartDownloader {
     }
 
     /** Fetches parts from a coordinator until none is missing, or the coordinator has failed too often. */
-    private void fetchFromCoordinator(PartGiver giver, ChunkDownloader.Target target, ArrivingChunk chunk)
+    private void fetchFromCoordinator(PartSource giver, ChunkDownloader.Target target, ArrivingChunk chunk)
             throws InterruptedException {
         int failures = 0;
-        while (failures < MOST_FAILURES) {
+        while (failures < MAX_FAILURES) {
             OptionalInt part = chunk.nextFromCoordinator();
             if (part.isEmpty()) {
                 return;
@@ -175,10 +175,10 @@ final class PartDownloader {
      *     from them will have no more than it has
      */
     private void fetchFromNode(
-            PartGiver node, ChunkDownloader.Target target, ArrivingChunk chunk, AtomicBoolean coordinatorsGive)
+            PartSource node, ChunkDownloader.Target target, ArrivingChunk chunk, AtomicBoolean coordinatorsGive)
             throws InterruptedException {
         int failures = 0;
-        while (failures < MOST_FAILURES && !chunk.isOver()) {
+        while (failures < MAX_FAILURES && !chunk.isOver()) {
             try {
                 boolean last = !coordinatorsGive.get();
                 Optional<PartList> theirs = node.list(target.chunk(), node.patience());
@@ -205,7 +205,7 @@ final class PartDownloader {
 
     /** Fetches one part, checks it, and writes it to disk. */
     private static void fetch(
-            PartGiver giver, Semaphore permits, ChunkDownloader.Target target, ArrivingChunk chunk, int part)
+            PartSource giver, Semaphore permits, ChunkDownloader.Target target, ArrivingChunk chunk, int part)
             throws InterruptedException {
         try {
             permits.acquire();

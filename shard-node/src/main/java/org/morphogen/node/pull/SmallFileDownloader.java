@@ -37,7 +37,7 @@ public final class SmallFileDownloader {
     }
 
     private static byte[] fetch(
-            SnapshotSources sources, SnapshotSource source, RequestedFile file, Bytes32 sha256, Duration longest) {
+            SnapshotSources sources, SnapshotPeer source, RequestedFile file, Bytes32 sha256, Duration longest) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             source.fetch(sources.snapshot(), file, 0, longest, data -> append(data, out));

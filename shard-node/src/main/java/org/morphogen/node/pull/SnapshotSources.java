@@ -10,7 +10,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /**
@@ -25,16 +25,13 @@ public final class SnapshotSources implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Bytes32 snapshot;
-    private final List<SnapshotSource> sources;
-    private final Map<Endpoint, SnapshotSource> nodes = new ConcurrentHashMap<>();
-    private final Function<Endpoint, SnapshotSource> opener;
+    private final List<SnapshotPeer> sources;
+    private final Map<Endpoint, SnapshotPeer> nodes = new ConcurrentHashMap<>();
+    private final Function<Endpoint, SnapshotPeer> opener;
     private final Duration patience;
 
     private SnapshotSources(
-            Bytes32 snapshot,
-            List<Endpoint> coordinators,
-            Function<Endpoint, SnapshotSource> opener,
-            Duration patience) {
+            Bytes32 snapshot, List<Endpoint> coordinators, Function<Endpoint, SnapshotPeer> opener, Duration patience) {
         this.snapshot = snapshot;
         this.sources = coordinators.stream().map(opener).toList();
         this.opener = opener;
@@ -51,7 +48,7 @@ public final class SnapshotSources implements AutoCloseable {
         return new SnapshotSources(
                 snapshot,
                 endpoints,
-                endpoint -> new SnapshotSource(endpoint, () -> GrpcTransport.channel(endpoint, tls, executor)),
+                endpoint -> new SnapshotPeer(endpoint, () -> GrpcChannels.channel(endpoint, tls, executor)),
                 patience);
     }
 
@@ -61,12 +58,12 @@ public final class SnapshotSources implements AutoCloseable {
     }
 
     /** Returns another node as one that gives parts of chunks. */
-    PartGiver node(Endpoint endpoint) {
+    PartSource node(Endpoint endpoint) {
         return nodes.computeIfAbsent(endpoint, opener).parts(snapshot, patience);
     }
 
     /** Returns the coordinators as processes that give parts of chunks. */
-    List<PartGiver> coordinators() {
+    List<PartSource> coordinators() {
         return sources.stream().map(source -> source.parts(snapshot, patience)).toList();
     }
 
@@ -78,7 +75,7 @@ public final class SnapshotSources implements AutoCloseable {
     <T> T tryEach(Attempt<T> attempt) {
         MorphogenException last =
                 FailureReason.UNAVAILABLE.because("No coordinator is known to serve " + snapshot.brief() + ".");
-        for (SnapshotSource source : sources) {
+        for (SnapshotPeer source : sources) {
             try {
                 return attempt.with(source);
             } catch (MorphogenException e) {
@@ -94,13 +91,13 @@ public final class SnapshotSources implements AutoCloseable {
 
     @Override
     public void close() {
-        sources.forEach(SnapshotSource::close);
-        nodes.values().forEach(SnapshotSource::close);
+        sources.forEach(SnapshotPeer::close);
+        nodes.values().forEach(SnapshotPeer::close);
     }
 
     /** An attempt to download something from one coordinator. */
     @FunctionalInterface
     interface Attempt<T> {
-        T with(SnapshotSource source);
+        T with(SnapshotPeer source);
     }
 }

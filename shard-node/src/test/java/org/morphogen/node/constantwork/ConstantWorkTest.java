@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ConstantWorkTest {
     private static final int CANNOT_TRACE = 77;
-    private static final int MOST_SECONDS = 300;
+    private static final int MAX_SECONDS = 300;
 
     @TempDir
     private Path folder;
@@ -64,9 +64,9 @@ class ConstantWorkTest {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .redirectOutput(folder.resolve("ways").toFile())
                 .start();
-        boolean ended = process.waitFor(MOST_SECONDS, TimeUnit.SECONDS);
+        boolean ended = process.waitFor(MAX_SECONDS, TimeUnit.SECONDS);
         process.destroyForcibly();
-        assertThat(ended).as("followed within %d s", MOST_SECONDS).isTrue();
+        assertThat(ended).as("followed within %d s", MAX_SECONDS).isTrue();
         String output = Files.readString(folder.resolve("ways"));
         int status = process.exitValue();
         assumeTrue(status != CANNOT_TRACE, "the system does not let a process be followed");

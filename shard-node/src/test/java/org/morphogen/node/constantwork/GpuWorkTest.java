@@ -16,10 +16,10 @@ import org.morphogen.node.cuda.NeedsHostGpu;
 import org.morphogen.node.cuda.TestGpus;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.query.QueryLimits;
@@ -43,7 +43,7 @@ class GpuWorkTest {
 
     @Test
     void isTheSameForAnyQuery() {
-        MadeSnapshot snapshot = MadeSnapshot.make(folder.resolve("snapshot"), SEED, TABLE);
+        SyntheticSnapshot snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, TABLE);
         Chain chain = new Chain(snapshot, new SplittableRandom(SEED));
         try (TestGpus gpus = TestGpus.open(1);
                 SnapshotServer server = new SnapshotServer(snapshot.folder());
@@ -86,7 +86,7 @@ class GpuWorkTest {
     }
 
     /** Returns rows at the ends of the table and of its chunks, equal rows, and rows far apart. */
-    private List<List<Long>> asked(MadeSnapshot snapshot) {
+    private List<List<Long>> asked(SyntheticSnapshot snapshot) {
         long last = table(snapshot).rowsPerWay() - 1;
         List<List<Long>> asked =
                 new ArrayList<>(List.of(rows(0), rows(last), rows(255), rows(256), List.of(0L, 300L, last)));
@@ -100,11 +100,11 @@ class GpuWorkTest {
         return IntStream.range(0, KEYS).mapToObj(key -> row).toList();
     }
 
-    private static TableManifest table(MadeSnapshot snapshot) {
+    private static TableManifest table(SyntheticSnapshot snapshot) {
         return snapshot.manifest().tables().getFirst();
     }
 
-    private void ask(QueryClient client, MadeSnapshot snapshot, Epoch epoch, List<Long> rows) {
+    private void ask(QueryClient client, SyntheticSnapshot snapshot, Epoch epoch, List<Long> rows) {
         TestQuery question = new TestQuery(snapshot, table(snapshot), List.of(rows, rows)).at(epoch);
         assertThat(client.ask(question.to(0, ++queryId).build()).hasRows()).isTrue();
     }

@@ -25,8 +25,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.fixture.Chain;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.handover.ChunkSender;
 import org.morphogen.node.handover.SendingPace;
@@ -54,7 +54,7 @@ class EpochControlTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private TableManifest table;
     private Chain chain;
     private Holder node;
@@ -62,7 +62,7 @@ class EpochControlTest {
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", 32, 3, 384, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", 32, 3, 384, 256));
         table = snapshot.manifest().tables().getFirst();
         chain = new Chain(snapshot, new SplittableRandom(SEED));
         node = new Holder(0, folder.resolve("node"), 1 << 20);

@@ -35,7 +35,7 @@ import org.morphogen.node.memory.ChunkMemory;
 class CudaAnswersTest {
     private static final long SEED = 77_001;
     private static final Path VECTORS = Path.of("../proto/src/test/resources/vectors/dpf-vectors.json");
-    private static final int MOST_VECTOR_ROWS = 1 << 17;
+    private static final int MAX_VECTOR_ROWS = 1 << 17;
     private static final int[] WIDTHS = {16, 32, 48, 64, 80, 96, 112, 128, 144, 256, 272, 1008, 1024, 2064, 4096};
     private static final int[] FEW_ROWS = {128, 1024 + 384};
     private static final int[] ROWS = {128, 384, 1024 + 896, 4096 + 128};
@@ -131,13 +131,13 @@ class CudaAnswersTest {
 
     @Test
     void publishedVectors() throws IOException {
-        checkVectors(0, MOST_VECTOR_ROWS, 17);
+        checkVectors(0, MAX_VECTOR_ROWS, 17);
     }
 
     @Test
     @Tag("long")
     void theLargestPublishedVectors() throws IOException {
-        checkVectors(MOST_VECTOR_ROWS + 1, Long.MAX_VALUE, 4);
+        checkVectors(MAX_VECTOR_ROWS + 1, Long.MAX_VALUE, 4);
     }
 
     private void checkVectors(long leastRows, long mostRows, int count) throws IOException {

@@ -20,11 +20,11 @@ import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.query.QueryLimits;
@@ -40,7 +40,7 @@ import org.morphogen.snapshot.TableManifest;
 class CudaNodeTest {
     private static final long SEED = Long.getLong("morphogen.seed", 20261126);
     private static final int WINDOW = 4;
-    private static final int MOST_ROWS = 12;
+    private static final int MAX_ROWS = 12;
 
     @TempDir
     private Path folder;
@@ -77,8 +77,8 @@ class CudaNodeTest {
         }
     }
 
-    private MadeSnapshot snapshot() {
-        return MadeSnapshot.make(
+    private SyntheticSnapshot snapshot() {
+        return SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 SEED,
                 new TableSpec("narrow", 32, 3, 640, 256),
@@ -86,7 +86,7 @@ class CudaNodeTest {
                 new TableSpec("wide", 256, 1, 384, 256));
     }
 
-    private static void load(MadeSnapshot snapshot, Party... parties) {
+    private static void load(SyntheticSnapshot snapshot, Party... parties) {
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
             for (int party = 0; party < parties.length; party++) {
                 parties[party].node.holder().generations().hold(1, snapshot.assignment(party, 1, server.endpoint()));
@@ -95,7 +95,7 @@ class CudaNodeTest {
         }
     }
 
-    private static void apply(MadeSnapshot snapshot, Delta delta, Party... parties) {
+    private static void apply(SyntheticSnapshot snapshot, Delta delta, Party... parties) {
         for (Party party : parties) {
             party.store().apply(delta, new HashSet<>(snapshot.chunkIds()));
         }
@@ -103,7 +103,7 @@ class CudaNodeTest {
 
     @Test
     void followsTheChainAndAnswersEveryEpochOfItsWindow() {
-        MadeSnapshot snapshot = snapshot();
+        SyntheticSnapshot snapshot = snapshot();
         Chain chain = new Chain(snapshot, random);
         try (TestGpus gpus = TestGpus.open(1);
                 Party cuda = new Party(0, gpus.engine());
@@ -111,7 +111,7 @@ class CudaNodeTest {
             load(snapshot, cuda, scalar);
             assertAnswers(snapshot, chain, chain.head(), cuda, scalar);
             for (int block = 0; block < WINDOW + 2; block++) {
-                apply(snapshot, chain.next(MOST_ROWS), cuda, scalar);
+                apply(snapshot, chain.next(MAX_ROWS), cuda, scalar);
             }
             // Some of the deltas may not be merged yet.
             assertAnswers(snapshot, chain, chain.head(), cuda, scalar);
@@ -123,34 +123,34 @@ class CudaNodeTest {
             cuda.store().rewind(fork.digest());
             scalar.store().rewind(fork.digest());
             assertAnswers(snapshot, chain, fork, cuda, scalar);
-            apply(snapshot, chain.next(MOST_ROWS), cuda, scalar);
+            apply(snapshot, chain.next(MAX_ROWS), cuda, scalar);
             assertAnswersAllOfTheWindow(snapshot, chain, cuda, scalar);
         }
     }
 
     @Test
     void isTheSameAfterARestartFromDisk() {
-        MadeSnapshot snapshot = snapshot();
+        SyntheticSnapshot snapshot = snapshot();
         Chain chain = new Chain(snapshot, random);
         try (Party scalar = new Party(1, new ScalarEngine())) {
             try (TestGpus gpus = TestGpus.open(1);
                     Party cuda = new Party(0, gpus.engine())) {
                 load(snapshot, cuda, scalar);
                 for (int block = 0; block < 2 * WINDOW; block++) {
-                    apply(snapshot, chain.next(MOST_ROWS), cuda, scalar);
+                    apply(snapshot, chain.next(MAX_ROWS), cuda, scalar);
                 }
             }
             try (TestGpus gpus = TestGpus.open(2);
                     Party cuda = new Party(0, gpus.engine())) {
                 cuda.node.holder().awaitComplete(1);
                 assertAnswersAllOfTheWindow(snapshot, chain, cuda, scalar);
-                apply(snapshot, chain.next(MOST_ROWS), cuda, scalar);
+                apply(snapshot, chain.next(MAX_ROWS), cuda, scalar);
                 assertAnswers(snapshot, chain, chain.head(), cuda, scalar);
             }
         }
     }
 
-    private void assertAnswersAllOfTheWindow(MadeSnapshot snapshot, Chain chain, Party cuda, Party scalar) {
+    private void assertAnswersAllOfTheWindow(SyntheticSnapshot snapshot, Chain chain, Party cuda, Party scalar) {
         List<Epoch> window =
                 cuda.store().epochs().window().stream().map(KnownEpoch::epoch).toList();
         assertThat(window)
@@ -167,7 +167,7 @@ class CudaNodeTest {
         snapshot.manifest().tables().forEach(table -> assertReads(chain, table, window.getLast(), cuda));
     }
 
-    private void assertAnswers(MadeSnapshot snapshot, Chain chain, Epoch epoch, Party cuda, Party scalar) {
+    private void assertAnswers(SyntheticSnapshot snapshot, Chain chain, Epoch epoch, Party cuda, Party scalar) {
         for (TableManifest table : snapshot.manifest().tables()) {
             List<List<Long>> rows = IntStream.range(0, table.ways())
                     .mapToObj(way ->

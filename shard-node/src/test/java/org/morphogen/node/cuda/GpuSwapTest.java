@@ -12,10 +12,10 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.fixture.Fault;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.query.QueryLimits;
@@ -31,15 +31,15 @@ class GpuSwapTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot old;
-    private MadeSnapshot next;
+    private SyntheticSnapshot old;
+    private SyntheticSnapshot next;
     private SnapshotServer oldSource;
     private SnapshotServer nextSource;
 
     @BeforeEach
     void start() {
-        old = MadeSnapshot.make(folder.resolve("old"), 1, TABLE);
-        next = MadeSnapshot.make(folder.resolve("young"), 2, TABLE);
+        old = SyntheticSnapshot.make(folder.resolve("old"), 1, TABLE);
+        next = SyntheticSnapshot.make(folder.resolve("young"), 2, TABLE);
         oldSource = new SnapshotServer(old.folder());
         nextSource = new SnapshotServer(next.folder());
     }
@@ -64,13 +64,13 @@ class GpuSwapTest {
         node.holder().generations().hold(1, next.assignment(0, 2, nextSource.endpoint()));
     }
 
-    private static void assertAnswers(QueryNode node, MadeSnapshot snapshot, long generation) {
+    private static void assertAnswers(QueryNode node, SyntheticSnapshot snapshot, long generation) {
         assertThat(ask(node, snapshot, generation).hasRows())
                 .as("generation %d", generation)
                 .isTrue();
     }
 
-    private static QueryAnswer ask(QueryNode node, MadeSnapshot snapshot, long generation) {
+    private static QueryAnswer ask(QueryNode node, SyntheticSnapshot snapshot, long generation) {
         TableManifest table = snapshot.manifest().tables().getFirst();
         try (QueryClient client = new QueryClient(node.endpoint())) {
             return client.ask(TestQuery.oneRow(snapshot, table, 300)

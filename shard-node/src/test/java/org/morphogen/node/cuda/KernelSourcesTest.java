@@ -30,7 +30,7 @@ class KernelSourcesTest {
                     + "(\\d+) bytes spill loads.*?Used (\\d+) registers",
             Pattern.DOTALL);
     /** Most bytes that a thread may spill. Spilled values are written and read again at least once for every tile. */
-    private static final int MOST_SPILLED_BYTES = 16;
+    private static final int MAX_SPILLED_BYTES = 16;
 
     @TempDir
     Path folder;
@@ -86,7 +86,7 @@ class KernelSourcesTest {
         assertThat(kernels)
                 .allSatisfy(kernel -> assertThat(Integer.parseInt(kernel.group(2)))
                         .as(kernel.group(1))
-                        .isLessThanOrEqualTo(MOST_SPILLED_BYTES));
+                        .isLessThanOrEqualTo(MAX_SPILLED_BYTES));
     }
 
     /** The tests on the processor cannot check this, since they never run two threads at the same time. */

@@ -28,11 +28,11 @@ import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.generation.HeldGeneration;
@@ -59,7 +59,7 @@ class LostGpuTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private Chain chain;
     private SnapshotServer server;
     private TestGpus gpus;
@@ -70,7 +70,7 @@ class LostGpuTest {
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", ROW_BYTES, 2, 384, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", ROW_BYTES, 2, 384, 256));
         chain = new Chain(snapshot, new SplittableRandom(SEED));
         server = new SnapshotServer(snapshot.folder());
         open();

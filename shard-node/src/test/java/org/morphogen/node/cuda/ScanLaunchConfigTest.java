@@ -27,7 +27,7 @@ class ScanLaunchConfigTest {
     @ParameterizedTest
     @MethodSource("gpus")
     void everyPassFitsTheGpuAndCoversAllRows(GpuProperties gpu) {
-        for (int keys = 1; keys <= ScanLaunchConfig.MOST_KEYS; keys++) {
+        for (int keys = 1; keys <= ScanLaunchConfig.MAX_KEYS; keys++) {
             for (int rowBytes = 16; rowBytes <= 32 << 10; rowBytes += rowBytes < 512 ? 16 : 2032) {
                 for (int height = 0; height <= 19; height++) {
                     check(gpu, keys, rowBytes / 16 * 4, height, 1 << height);

@@ -16,7 +16,7 @@ final class WarmKernelMain {
     /** Rounds of {@link #SCANS} scans. By then everything is compiled. */
     private static final int ROUNDS = 200;
     /** Limit for all scans of a round. A kernel that keeps one vector as an object allocates more than 256 KiB. */
-    private static final long MOST_BYTES = 16 << 10;
+    private static final long MAX_BYTES = 16 << 10;
 
     private WarmKernelMain() {}
 
@@ -25,7 +25,7 @@ final class WarmKernelMain {
             for (int rowBytes : new int[] {32, 48, 256}) {
                 for (int keys : new int[] {1, 8, 33, 128}) {
                     long bytes = allocated(engine.newKernel(), keys, rowBytes);
-                    if (bytes >= MOST_BYTES) {
+                    if (bytes >= MAX_BYTES) {
                         System.out.printf(
                                 "garbage: %s, %d keys, rows of %d bytes, %d bytes%n", engine, keys, rowBytes, bytes);
                     }
@@ -44,7 +44,7 @@ final class WarmKernelMain {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment tiles = arena.allocate(layout.bytes(), 64);
             long least = Long.MAX_VALUE;
-            for (int round = 0; round < ROUNDS && least >= MOST_BYTES; round++) {
+            for (int round = 0; round < ROUNDS && least >= MAX_BYTES; round++) {
                 least = Math.min(least, scans(kernel, tiles, selection, sums));
             }
             return least;

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.snapshot.ChunkId;
 
@@ -19,7 +19,7 @@ final class CrashScript {
     private static final int MAX_ROWS = 24;
     private static final int ONE_REWIND_IN = 8;
 
-    private final MadeSnapshot snapshot;
+    private final SyntheticSnapshot snapshot;
     private final SplittableRandom random;
     private final Chain chain;
     private int done;
@@ -27,7 +27,7 @@ final class CrashScript {
 
     /** Creates the snapshot in a new folder. */
     CrashScript(Path folder, long seed) {
-        this.snapshot = MadeSnapshot.make(
+        this.snapshot = SyntheticSnapshot.make(
                 folder,
                 seed,
                 new TableSpec("narrow", 32, 3, 1280, 256),
@@ -53,7 +53,7 @@ final class CrashScript {
         }
     }
 
-    MadeSnapshot snapshot() {
+    SyntheticSnapshot snapshot() {
         return snapshot;
     }
 

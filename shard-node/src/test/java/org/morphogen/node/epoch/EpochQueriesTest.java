@@ -17,10 +17,10 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.engine.ScalarEngine;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.query.QueryLimits;
@@ -42,14 +42,14 @@ class EpochQueriesTest {
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final EpochSettings settings = new EpochSettings(WINDOW, 64 << 20, 64 << 20, CrashPointListener.NONE);
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private Chain chain;
     private List<QueryNode> nodes;
     private List<QueryClient> clients;
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 SEED,
                 new TableSpec("narrow", 32, 3, 1280, 256),

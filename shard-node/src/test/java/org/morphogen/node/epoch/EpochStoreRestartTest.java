@@ -27,8 +27,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.fixture.Chain;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.generation.GenerationProgress;
 import org.morphogen.snapshot.ChunkId;
@@ -44,13 +44,13 @@ class EpochStoreRestartTest {
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private EpochSettings settings = new EpochSettings(WINDOW, 64 << 20, 64 << 20, CrashPointListener.NONE);
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private Chain chain;
     private Holder node;
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 SEED,
                 new TableSpec("narrow", 32, 3, 1280, 256),

@@ -26,8 +26,8 @@ import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.fixture.Chain;
 import org.morphogen.node.fixture.Holder;
 import org.morphogen.node.fixture.Latches;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkMemory;
@@ -46,14 +46,14 @@ class HeldChunksTest {
     private Path folder;
 
     private volatile CrashPointListener watch = CrashPointListener.NONE;
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private SnapshotServer server;
     private Chain chain;
     private Holder node;
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 SEED,
                 new TableSpec("narrow", 32, 3, 1280, 256),

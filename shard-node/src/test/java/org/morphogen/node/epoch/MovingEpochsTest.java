@@ -31,10 +31,10 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.node.query.QueryLimits;
@@ -59,14 +59,14 @@ class MovingEpochsTest {
     private static final List<String> WANTED = List.of("right at the head", "right before it", "digests");
 
     private final Map<String, Integer> outcomes = new ConcurrentHashMap<>();
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private Chain chain;
     private HistoryModel history;
     private List<QueryNode> nodes;
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), SEED, tables().toArray(TableSpec[]::new));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, tables().toArray(TableSpec[]::new));
         chain = new Chain(snapshot, new SplittableRandom(SEED));
         history = new HistoryModel(chain, WINDOW);
         nodes = IntStream.range(0, 2).mapToObj(this::node).toList();

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.fixture.FullDisk;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SmallDisk;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 
 class FullDiskTest {
@@ -24,15 +24,15 @@ class FullDiskTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot small;
-    private MadeSnapshot large;
+    private SyntheticSnapshot small;
+    private SyntheticSnapshot large;
     private SnapshotServer smallServer;
     private SnapshotServer largeServer;
 
     @BeforeEach
     void serveSnapshots() {
-        small = MadeSnapshot.make(folder.resolve("small"), 5, new TableSpec("t", 32, 1, 128, 128));
-        large = MadeSnapshot.make(folder.resolve("large"), 6, new TableSpec("t", 1024, 1, 2048, 1024));
+        small = SyntheticSnapshot.make(folder.resolve("small"), 5, new TableSpec("t", 32, 1, 128, 128));
+        large = SyntheticSnapshot.make(folder.resolve("large"), 6, new TableSpec("t", 1024, 1, 2048, 1024));
         smallServer = new SnapshotServer(small.folder());
         largeServer = new SnapshotServer(large.folder());
     }

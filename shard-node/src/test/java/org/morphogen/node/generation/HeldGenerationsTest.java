@@ -20,8 +20,8 @@ import org.morphogen.node.epoch.EpochSpan;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.fixture.Fault;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.memory.ChunkLease;
 import org.morphogen.snapshot.ChunkId;
@@ -34,13 +34,13 @@ class HeldGenerationsTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private SnapshotServer server;
     private Holder node;
 
     @BeforeEach
     void startNode() {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 4,
                 new TableSpec("a", 32, 3, 640, 256),
@@ -232,10 +232,11 @@ class HeldGenerationsTest {
 
     @Test
     void refusesAssignmentsThatContradictTheCurrentOne() {
-        NodeAssignment assignment = snapshot.assignment(0, 1, 3, snapshot.chunkIds(), server.endpoint());
+        AssignedChunks assignment = snapshot.assignment(0, 1, 3, snapshot.chunkIds(), server.endpoint());
         node.generations().hold(TERM, assignment);
         List<ChunkId> fewer = snapshot.chunkIds().subList(0, 2);
-        MadeSnapshot other = MadeSnapshot.make(folder.resolve("other"), 9, new TableSpec("a", 32, 3, 640, 256));
+        SyntheticSnapshot other =
+                SyntheticSnapshot.make(folder.resolve("other"), 9, new TableSpec("a", 32, 3, 640, 256));
 
         assertRefused(
                 FailureReason.REQUEST_INVALID,

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.engine.ScalarEngine;
 import org.morphogen.node.fixture.FileParts;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.query.QueryLimits;
 import org.morphogen.snapshot.ChunkId;
@@ -32,7 +32,7 @@ class HeldPartsTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private FileParts firstParts;
     private FileParts secondParts;
     private SnapshotServer firstCoordinator;
@@ -42,8 +42,8 @@ class HeldPartsTest {
 
     @BeforeEach
     void start() {
-        snapshot =
-                MadeSnapshot.make(folder.resolve("snapshot"), 4, new TableSpec("t", ROW_BYTES, 1, PARTS * 1024, 8192));
+        snapshot = SyntheticSnapshot.make(
+                folder.resolve("snapshot"), 4, new TableSpec("t", ROW_BYTES, 1, PARTS * 1024, 8192));
         firstParts = new FileParts(snapshot.folder(), ROW_BYTES);
         secondParts = new FileParts(snapshot.folder(), ROW_BYTES);
         firstCoordinator = new SnapshotServer(snapshot.folder(), firstParts);
@@ -133,7 +133,8 @@ class HeldPartsTest {
         a.holder().awaitComplete(1);
         a.holder().generations().dropFailed(1, 0, 1);
         assertThat(a.holder().directory().failed().path()).exists();
-        MadeSnapshot other = MadeSnapshot.make(folder.resolve("other"), 5, new TableSpec("t", 64, 1, 1024, 1024));
+        SyntheticSnapshot other =
+                SyntheticSnapshot.make(folder.resolve("other"), 5, new TableSpec("t", 64, 1, 1024, 1024));
 
         try (SnapshotServer server = new SnapshotServer(other.folder())) {
             a.holder().generations().hold(1, other.assignment(0, 2, server.endpoint()));
@@ -146,7 +147,7 @@ class HeldPartsTest {
     @Test
     void theOtherNodesAreKnownAfterARestart() {
         hold(a, firstCoordinator, b, 1);
-        NodeAssignment before = a.holder().progress(1).assignment();
+        AssignedChunks before = a.holder().progress(1).assignment();
         a.close();
         a = node("a");
 
@@ -162,13 +163,13 @@ class HeldPartsTest {
     }
 
     private void hold(QueryNode node, SnapshotServer coordinator, QueryNode other, int place) {
-        NodeAssignment alone = snapshot.assignment(0, 1, coordinator.endpoint());
+        AssignedChunks alone = snapshot.assignment(0, 1, coordinator.endpoint());
         HeldShard shard = new HeldShard(alone.chunks(), List.of(other.endpoint().toString()), place);
         node.holder()
                 .generations()
                 .hold(
                         1,
-                        new NodeAssignment(
+                        new AssignedChunks(
                                 alone.party(),
                                 alone.generation(),
                                 alone.snapshot(),

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 
 class LoaderFaultsTest {
@@ -25,12 +25,12 @@ class LoaderFaultsTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private SnapshotServer server;
 
     @BeforeEach
     void serveSnapshot() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 4, new TableSpec("a", 32, 3, 640, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 4, new TableSpec("a", 32, 3, 640, 256));
         server = new SnapshotServer(snapshot.folder());
     }
 

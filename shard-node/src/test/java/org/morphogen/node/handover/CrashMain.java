@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.epoch.CrashPointListener;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SimulatedLeader;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -23,7 +23,7 @@ final class CrashMain {
 
     public static void main(String[] args) throws InterruptedException {
         long seed = Long.parseLong(args[2]);
-        MadeSnapshot snapshot = HandoverCrashTest.snapshot(Path.of(args[1]), seed);
+        SyntheticSnapshot snapshot = HandoverCrashTest.snapshot(Path.of(args[1]), seed);
         SimulatedLeader leader = new SimulatedLeader(snapshot, new SplittableRandom(seed));
         leader.blocks(CrashLeader.BLOCKS);
         CrashPointListener.Step last = CrashPointListener.Step.valueOf(args[5]);

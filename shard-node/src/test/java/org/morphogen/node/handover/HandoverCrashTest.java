@@ -23,12 +23,12 @@ import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SimulatedLeader;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
-import org.morphogen.node.generation.NodeAssignment;
+import org.morphogen.node.generation.AssignedChunks;
 import org.morphogen.node.query.QueryLimits;
 import org.morphogen.snapshot.ChunkId;
 
@@ -74,8 +74,8 @@ class HandoverCrashTest {
         environmentToClose.ifPresent(Surroundings::close);
     }
 
-    static MadeSnapshot snapshot(Path folder, long seed) {
-        return MadeSnapshot.make(
+    static SyntheticSnapshot snapshot(Path folder, long seed) {
+        return SyntheticSnapshot.make(
                 folder,
                 seed,
                 new TableSpec("narrow", 32, 3, 1280, 256),
@@ -120,7 +120,7 @@ class HandoverCrashTest {
     private static final class Surroundings implements AutoCloseable {
         private final Path folder;
         private final long seed;
-        private final MadeSnapshot snapshot;
+        private final SyntheticSnapshot snapshot;
         private final SimulatedLeader leader;
         private final SnapshotServer server;
         private final QueryNode donor;
@@ -138,7 +138,7 @@ class HandoverCrashTest {
             leader.blocks(CrashLeader.BLOCKS, Pair.store(donor));
         }
 
-        private NodeAssignment assignment() {
+        private AssignedChunks assignment() {
             return snapshot.assignment(0, 1, server.endpoint());
         }
 

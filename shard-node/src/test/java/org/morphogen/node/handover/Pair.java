@@ -25,11 +25,11 @@ import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SimulatedLeader;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.generation.HeldGeneration;
 import org.morphogen.node.query.QueryLimits;
@@ -50,7 +50,7 @@ final class Pair implements AutoCloseable {
 
     private final Path folder;
     private final long seed;
-    private final MadeSnapshot snapshot;
+    private final SyntheticSnapshot snapshot;
     private final SnapshotServer server;
     private final SimulatedLeader leader;
     private final ScanEngine receiverEngine;
@@ -75,7 +75,7 @@ final class Pair implements AutoCloseable {
         this.receiverEngine = receiverEngine;
         this.folder = folder;
         this.seed = seed;
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), seed, tables);
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), seed, tables);
         server = new SnapshotServer(snapshot.folder());
         leader = new SimulatedLeader(snapshot, new SplittableRandom(seed));
         donor = node("donor", donorEngine, UnfinishedDiskFile::open, CrashPointListener.NONE);
@@ -107,7 +107,7 @@ final class Pair implements AutoCloseable {
         return node.holder().directory().generation(1).path().resolve("deltas-0000000001.log");
     }
 
-    MadeSnapshot snapshot() {
+    SyntheticSnapshot snapshot() {
         return snapshot;
     }
 

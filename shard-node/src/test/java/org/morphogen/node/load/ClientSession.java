@@ -22,7 +22,7 @@ import org.morphogen.snapshot.TableManifest;
 
 /** A client's streams to both parties. */
 final class ClientSession implements AutoCloseable {
-    private static final int MOST_WAIT_MILLIS = 50;
+    private static final int MAX_WAIT_MILLIS = 50;
 
     private final TwoNodes nodes;
     private final SplittableRandom random;
@@ -162,7 +162,7 @@ final class ClientSession implements AutoCloseable {
     private void pauseIfBusy(QueryAnswer answer) {
         if (answer.getFailure().getReason().equals(FailureReason.BUSY.name())) {
             long millis = Long.parseLong(answer.getFailure().getFactsMap().get("retryAfterMillis"));
-            pause((int) Math.min(millis, MOST_WAIT_MILLIS));
+            pause((int) Math.min(millis, MAX_WAIT_MILLIS));
         }
     }
 

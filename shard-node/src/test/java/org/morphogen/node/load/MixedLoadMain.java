@@ -14,7 +14,7 @@ import org.morphogen.node.EngineChoice;
  */
 final class MixedLoadMain {
     private static final int WARM_PARTS = 10;
-    private static final long MOST_GROWTH_KIB = 64 << 10;
+    private static final long MAX_GROWTH_KIB = 64 << 10;
 
     private MixedLoadMain() {}
 
@@ -31,7 +31,7 @@ final class MixedLoadMain {
             long grownKib = residentKib() - warmKib;
             System.out.println(load.report());
             System.out.printf("resident %d MiB once warm, %+d MiB at the end%n", warmKib >> 10, grownKib >> 10);
-            assertThat(grownKib).as("KiB of native memory more than when warm").isLessThan(MOST_GROWTH_KIB);
+            assertThat(grownKib).as("KiB of native memory more than when warm").isLessThan(MAX_GROWTH_KIB);
             nodes.assertAllIsReleased();
         }
         System.out.println("all well");

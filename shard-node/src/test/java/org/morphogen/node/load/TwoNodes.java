@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.morphogen.node.engine.ScanEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.query.QueryLimits;
 import org.morphogen.snapshot.TableManifest;
@@ -22,12 +22,12 @@ final class TwoNodes implements AutoCloseable {
     private static final long GENERATION = 1;
     private static final long OTHER_GENERATION = 2;
 
-    private final MadeSnapshot snapshot;
+    private final SyntheticSnapshot snapshot;
     private final SnapshotServer server;
     private final List<QueryNode> nodes = new ArrayList<>();
 
     TwoNodes(Path folder, long seed, ScanEngine engine) {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 seed,
                 new TableSpec("accounts", 256, 3, 20_096, 4096),
@@ -45,7 +45,7 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /** Returns the snapshot that both nodes hold. */
-    MadeSnapshot snapshot() {
+    SyntheticSnapshot snapshot() {
         return snapshot;
     }
 

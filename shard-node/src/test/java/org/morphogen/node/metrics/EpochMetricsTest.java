@@ -16,8 +16,8 @@ import org.morphogen.node.control.NodeStateTracker;
 import org.morphogen.node.engine.ScalarEngine;
 import org.morphogen.node.fixture.Chain;
 import org.morphogen.node.fixture.Holder;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.snapshot.ChunkId;
 
@@ -29,8 +29,8 @@ class EpochMetricsTest {
 
     @Test
     void tellWhereTheEpochsAre() {
-        MadeSnapshot snapshot =
-                MadeSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", 32, 3, 384, 256));
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", 32, 3, 384, 256));
         try (Holder node = new Holder(0, folder.resolve("node"), 16 << 20);
                 Carousel carousel = new Carousel(1, new ScalarEngine());
                 SnapshotServer server = new SnapshotServer(snapshot.folder())) {

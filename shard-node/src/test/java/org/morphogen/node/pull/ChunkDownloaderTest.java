@@ -26,8 +26,8 @@ import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.disk.UnfinishedFile;
 import org.morphogen.node.fixture.Fault;
 import org.morphogen.node.fixture.FullDisk;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.server.part.ChunkParts;
@@ -42,13 +42,13 @@ class ChunkDownloaderTest {
     private Path folder;
 
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private SnapshotServer server;
     private ChunkDownloader.Target target;
 
     @BeforeEach
     void serveSnapshot() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 2, new TableSpec("t", 64, 1, 1024, 1024));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 2, new TableSpec("t", 64, 1, 1024, 1024));
         server = new SnapshotServer(snapshot.folder());
         Path complete = folder.resolve("node").resolve(CHUNK.fileName());
         target = new ChunkDownloader.Target(
@@ -225,7 +225,8 @@ class ChunkDownloaderTest {
 
     @Test
     void refusesTheManifestOfAnotherSnapshot() {
-        MadeSnapshot other = MadeSnapshot.make(folder.resolve("other"), 3, new TableSpec("t", 64, 1, 1024, 1024));
+        SyntheticSnapshot other =
+                SyntheticSnapshot.make(folder.resolve("other"), 3, new TableSpec("t", 64, 1, 1024, 1024));
         try (SnapshotServer wrong = new SnapshotServer(other.folder());
                 SnapshotSources wrongAlone = sources(wrong.endpoint());
                 SnapshotSources both = sources(wrong.endpoint(), server.endpoint())) {

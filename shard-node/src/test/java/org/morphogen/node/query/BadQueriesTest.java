@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.engine.ScalarEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.protocol.v1.ChunkRange;
@@ -37,7 +37,7 @@ class BadQueriesTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private TableManifest table;
     private QueryNode node;
     private QueryClient client;
@@ -45,7 +45,7 @@ class BadQueriesTest {
 
     @BeforeEach
     void startNode() {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 1,
                 new TableSpec("t", 32, 3, 1280, 256),
@@ -172,7 +172,7 @@ class BadQueriesTest {
     void epochOutsideTheWindow() {
         Failure failure = assertRefused(
                 FailureReason.EPOCH_OUTSIDE_WINDOW,
-                good.toBuilder().setEpoch(MadeSnapshot.EPOCH + 1).build());
+                good.toBuilder().setEpoch(SyntheticSnapshot.EPOCH + 1).build());
         assertThat(failure.getFactsMap()).isEqualTo(Map.of("first", "7", "last", "7"));
         assertRefused(
                 FailureReason.EPOCH_OUTSIDE_WINDOW, good.toBuilder().setEpoch(0).build());

@@ -24,11 +24,11 @@ import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.fixture.BreakingEngine;
 import org.morphogen.node.fixture.Chain;
 import org.morphogen.node.fixture.GatedEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.NodeClient;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.protocol.v1.GenerationStatus;
@@ -50,7 +50,7 @@ class EngineFaultTest {
 
     private final GatedEngine gate = new GatedEngine();
     private final BreakingEngine engine = new BreakingEngine(gate);
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private Chain chain;
     private QueryNode node;
     private QueryClient client;
@@ -58,7 +58,7 @@ class EngineFaultTest {
 
     @BeforeEach
     void start() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", 32, 2, 384, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, new TableSpec("t", 32, 2, 384, 256));
         chain = new Chain(snapshot, new SplittableRandom(SEED));
         open(engine);
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.fixture.GatedEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.protocol.v1.QueryRequest;
@@ -28,12 +28,12 @@ class FairPlacesTest {
     private Path folder;
 
     private final GatedEngine engine = new GatedEngine();
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private QueryNode node;
 
     @BeforeEach
     void startNode() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 1, 1280, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 1, 1280, 256));
         node = new QueryNode(0, folder.resolve("node"), engine, new QueryLimits(PLACES, 4096, PLACES));
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
             node.holder().generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.node.engine.ScalarEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.protocol.v1.ChunkRange;
@@ -65,14 +65,14 @@ class PrivateRowsTest {
         "4096, 4224, 8192"
     })
     void answersEveryRowWidth(int rowBytes, long rowsPerWay, int chunkRows) {
-        MadeSnapshot snapshot = hold(rowBytes, new TableSpec("t", rowBytes, 3, rowsPerWay, chunkRows));
+        SyntheticSnapshot snapshot = hold(rowBytes, new TableSpec("t", rowBytes, 3, rowsPerWay, chunkRows));
 
         askAndCompare(snapshot, "t", rowBytes);
     }
 
     @Test
     void answersFromEveryTable() {
-        MadeSnapshot snapshot = hold(
+        SyntheticSnapshot snapshot = hold(
                 8,
                 new TableSpec("accounts", 32, 3, 1280, 512),
                 new TableSpec("code", 4096, 1, 256, 128),
@@ -85,7 +85,7 @@ class PrivateRowsTest {
 
     @Test
     void everyRowOfASmallTable() {
-        MadeSnapshot snapshot = hold(9, new TableSpec("t", 32, 1, 640, 256));
+        SyntheticSnapshot snapshot = hold(9, new TableSpec("t", 32, 1, 640, 256));
         TableManifest table = snapshot.manifest().table("t").orElseThrow();
         for (long from = 0; from < 640; from += 128) {
             List<Long> rows = new ArrayList<>();
@@ -98,7 +98,7 @@ class PrivateRowsTest {
 
     @Test
     void shardsTogetherMakeTheRow() {
-        MadeSnapshot snapshot = hold(10, new TableSpec("t", 32, 2, 1664, 256));
+        SyntheticSnapshot snapshot = hold(10, new TableSpec("t", 32, 2, 1664, 256));
         TableManifest table = snapshot.manifest().table("t").orElseThrow();
         TestQuery question = new TestQuery(snapshot, table, List.of(List.of(1663L), List.of(5L)));
         byte[] sum = new byte[64];
@@ -119,7 +119,7 @@ class PrivateRowsTest {
 
     @Test
     void aSinglePartysAnswerIsNotTheRow() {
-        MadeSnapshot snapshot = hold(10, new TableSpec("t", 64, 1, 1280, 256));
+        SyntheticSnapshot snapshot = hold(10, new TableSpec("t", 64, 1, 1280, 256));
         TableManifest table = snapshot.manifest().table("t").orElseThrow();
 
         QueryAnswer answer = clients.getFirst()
@@ -128,8 +128,8 @@ class PrivateRowsTest {
         assertThat(rows(answer)).isNotEqualTo(snapshot.row("t", 0, 77)).isNotEqualTo(new byte[64]);
     }
 
-    private MadeSnapshot hold(long seed, TableSpec... tables) {
-        MadeSnapshot snapshot = MadeSnapshot.make(folder.resolve("snapshot"), seed, tables);
+    private SyntheticSnapshot hold(long seed, TableSpec... tables) {
+        SyntheticSnapshot snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), seed, tables);
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
             for (int party = 0; party < 2; party++) {
                 QueryNode node = nodes.get(party);
@@ -141,7 +141,7 @@ class PrivateRowsTest {
     }
 
     /** The first, the last and random rows of every way, several keys at once. */
-    private void askAndCompare(MadeSnapshot snapshot, String name, long seed) {
+    private void askAndCompare(SyntheticSnapshot snapshot, String name, long seed) {
         TableManifest table = snapshot.manifest().table(name).orElseThrow();
         Random random = new Random(seed);
         List<List<Long>> wanted = new ArrayList<>();
@@ -155,7 +155,7 @@ class PrivateRowsTest {
         compare(snapshot, table, wanted, "seed " + seed);
     }
 
-    private void compare(MadeSnapshot snapshot, TableManifest table, List<List<Long>> wanted, String described) {
+    private void compare(SyntheticSnapshot snapshot, TableManifest table, List<List<Long>> wanted, String described) {
         TestQuery question = new TestQuery(snapshot, table, wanted);
         byte[] sum = rows(clients.get(0).ask(question.to(0, 1).build()));
         xor(sum, rows(clients.get(1).ask(question.to(1, 1).build())));

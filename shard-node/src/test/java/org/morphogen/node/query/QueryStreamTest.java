@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.node.fixture.GatedEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.protocol.v1.QueryAnswer;
@@ -25,25 +25,25 @@ import org.morphogen.snapshot.TableManifest;
 
 class QueryStreamTest {
     /** One of them is reserved for other addresses than the test's. */
-    private static final int MOST_QUERIES = 6;
+    private static final int MAX_QUERIES = 6;
 
-    private static final int MOST_QUERIES_PER_STREAM = 2;
+    private static final int MAX_QUERIES_PER_STREAM = 2;
 
     @TempDir
     private Path folder;
 
     private final GatedEngine engine = new GatedEngine();
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private TableManifest table;
     private QueryNode node;
     private QueryClient client;
 
     @BeforeEach
     void startNode() {
-        snapshot = MadeSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 1, 1280, 256));
+        snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 1, 1280, 256));
         table = snapshot.manifest().table("t").orElseThrow();
         node = new QueryNode(
-                0, folder.resolve("node"), engine, new QueryLimits(MOST_QUERIES, 64, MOST_QUERIES_PER_STREAM));
+                0, folder.resolve("node"), engine, new QueryLimits(MAX_QUERIES, 64, MAX_QUERIES_PER_STREAM));
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
             node.holder().generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
             node.holder().awaitComplete(1);

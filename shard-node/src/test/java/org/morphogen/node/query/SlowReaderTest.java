@@ -12,10 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.node.engine.ScalarEngine;
-import org.morphogen.node.fixture.MadeSnapshot;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
 import org.morphogen.protocol.v1.QueryAnswer;
@@ -31,13 +31,13 @@ class SlowReaderTest {
     @TempDir
     private Path folder;
 
-    private MadeSnapshot snapshot;
+    private SyntheticSnapshot snapshot;
     private TableManifest table;
     private QueryNode node;
 
     @BeforeEach
     void startNode() {
-        snapshot = MadeSnapshot.make(
+        snapshot = SyntheticSnapshot.make(
                 folder.resolve("snapshot"),
                 1,
                 new TableSpec("t", 4096, 1, 128, 128),

@@ -14,7 +14,7 @@ import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.fixture.Chain;
-import org.morphogen.node.fixture.MadeSnapshot;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.snapshot.ChunkId;
 
 /**
@@ -26,7 +26,7 @@ final class EpochModel {
             Set.of(FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.EPOCH_REPLACED);
 
     private final int windowEpochs;
-    private final MadeSnapshot snapshot;
+    private final SyntheticSnapshot snapshot;
     private final Chain chain;
     private final Map<Epoch, Map<ChunkId, byte[]>> rows = new HashMap<>();
     private final Map<Epoch, Claim> claims = new HashMap<>();
@@ -47,7 +47,7 @@ final class EpochModel {
     /** An expected reaction, and the event since which it is expected. */
     record Claim(Answer answer, long since) {}
 
-    EpochModel(MadeSnapshot snapshot, int windowEpochs, SplittableRandom random) {
+    EpochModel(SyntheticSnapshot snapshot, int windowEpochs, SplittableRandom random) {
         this.windowEpochs = windowEpochs;
         this.snapshot = snapshot;
         this.chain = new Chain(snapshot, random);
@@ -57,7 +57,7 @@ final class EpochModel {
         claim(snapshot.base(), Answer.ANSWERED);
     }
 
-    MadeSnapshot snapshot() {
+    SyntheticSnapshot snapshot() {
         return snapshot;
     }
 

@@ -63,7 +63,7 @@ final class QueryActor {
         Query(TableManifest table, EpochTimeline.Pin pin) {
             this.table = table;
             this.pin = pin;
-            this.keys = random.ints(1 + random.nextInt(3), 0, Questions.count())
+            this.keys = random.ints(1 + random.nextInt(3), 0, StoryQueries.count())
                     .boxed()
                     .toList();
             this.cancelledAtNanos = random.nextInt(ONE_CANCELLED_IN) == 0
@@ -95,7 +95,7 @@ final class QueryActor {
                         }));
             }
             if (!wayChunks.isEmpty()) {
-                Questions questions = Questions.of(table);
+                StoryQueries questions = StoryQueries.of(table);
                 ways.add(new WayScan(way, keys.stream().map(questions::key).toList(), wayChunks));
                 chunks.add(ids);
             }
@@ -165,7 +165,7 @@ final class QueryActor {
         private byte[] right(List<ChunkId> ids, int key, Epoch epoch) {
             byte[] sum = new byte[table.rowBytes()];
             for (ChunkId id : ids) {
-                Questions.of(table)
+                StoryQueries.of(table)
                         .addTo(
                                 sum,
                                 key,

@@ -22,7 +22,7 @@ import org.morphogen.node.epoch.CheckpointFile;
 import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.LiveChunk;
-import org.morphogen.node.fixture.MadeSnapshot;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkMemory;
 import org.morphogen.node.memory.HostMemory;
@@ -41,7 +41,7 @@ final class SimulatedNode {
     private static final long MEMORY = 64 << 20;
 
     private final Schedule schedule;
-    private final MadeSnapshot snapshot;
+    private final SyntheticSnapshot snapshot;
     private final GenerationFolder folder;
     private final EpochStore store;
     private final Carousel carousel;
@@ -56,7 +56,7 @@ final class SimulatedNode {
     /** Opens the folder; no chunk is in memory yet. */
     SimulatedNode(
             Schedule schedule,
-            MadeSnapshot snapshot,
+            SyntheticSnapshot snapshot,
             Path path,
             Set<ChunkId> assigned,
             EpochSettings settings,

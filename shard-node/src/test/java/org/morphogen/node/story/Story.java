@@ -22,7 +22,7 @@ import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.KnownEpoch;
 import org.morphogen.node.epoch.LiveChunk;
-import org.morphogen.node.fixture.MadeSnapshot;
+import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.shake.Schedule;
 import org.morphogen.snapshot.ChunkId;
@@ -41,7 +41,7 @@ public final class Story implements Runnable {
     private static final long MOVE_NANOS = 300_000;
 
     private static final int[] LOG_BYTES = {1, 70 << 10, 140 << 10};
-    private static final Map<Path, MadeSnapshot> SNAPSHOTS = new HashMap<>();
+    private static final Map<Path, SyntheticSnapshot> SNAPSHOTS = new HashMap<>();
 
     private final Schedule schedule = Schedule.now();
     private final Path folder;
@@ -84,8 +84,8 @@ public final class Story implements Runnable {
         this.assigned = new HashSet<>(ids);
     }
 
-    private static MadeSnapshot make(Path folder) {
-        return MadeSnapshot.make(
+    private static SyntheticSnapshot make(Path folder) {
+        return SyntheticSnapshot.make(
                 folder, 1, new TableSpec("narrow", 32, 2, 3072, 2048), new TableSpec("wide", 512, 1, 256, 128));
     }
 

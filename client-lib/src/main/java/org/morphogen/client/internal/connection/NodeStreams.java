@@ -15,7 +15,7 @@ import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TrustSettings;
 
 /**
@@ -121,7 +121,7 @@ public final class NodeStreams implements AutoCloseable {
         if (closed) {
             throw clientClosed();
         }
-        return NodeStream.open(party, "Party " + party + ", node " + node, GrpcTransport.channel(node, tls, executor));
+        return NodeStream.open(party, "Party " + party + ", node " + node, GrpcChannels.channel(node, tls, executor));
     }
 
     private static MorphogenException clientClosed() {

@@ -28,7 +28,7 @@ final class KeyBatch {
      * Generates new DPF keys that select the rows of these lookup keys. The caller has checked that the lookup keys'
      * lengths fit the table.
      */
-    static KeyBatch generate(TablePlan plan, List<LookupKey> keys, DpfKeyGenerator generator) {
+    static KeyBatch generate(TableQueryPlan plan, List<LookupKey> keys, DpfKeyGenerator generator) {
         List<Target> targets = keys.stream()
                 .map(key -> new Target(plan.addressing(), key.secretBytes()))
                 .toList();

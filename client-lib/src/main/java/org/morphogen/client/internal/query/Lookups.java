@@ -108,9 +108,9 @@ public final class Lookups {
      * Begins lookups in the state after a block. Fails with PARTY_MISBEHAVES if too many answers were corrupted, see
      * {@link CorruptionLimit}.
      */
-    public EpochLookups at(BlockChoice block) {
+    public PinnedLookups at(BlockChoice block) {
         corruption.check();
-        return new EpochLookups(this, currentView(), block);
+        return new PinnedLookups(this, currentView(), block);
     }
 
     /** Returns the limit on corrupted answers, which counts those of all lookups of this client. */
@@ -120,15 +120,15 @@ public final class Lookups {
 
     List<TableAnswers> ask(CommonView view, BlockChoice block, List<TableKeys> tables) throws InterruptedException {
         CompletableFuture<Overflow> overflow = overflows.of(view, view.epoch(block));
-        List<TableQuestion> questions = new ArrayList<>();
+        List<TableLookup> questions = new ArrayList<>();
         for (TableKeys table : tables) {
-            questions.add(TableQuestion.of(
-                    TablePlan.of(view, block, table.table(), limits.maxKeysPerMessage()), table, random));
+            questions.add(TableLookup.of(
+                    TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage()), table, random));
         }
         Iterator<RowSum> sums = send(questions).iterator();
         Overflow unplaced = Overflows.await(overflow, limits.deadline());
         List<TableAnswers> answers = new ArrayList<>();
-        for (TableQuestion question : questions) {
+        for (TableLookup question : questions) {
             List<RowSum> own = Stream.generate(sums::next)
                     .limit(question.messages().size())
                     .toList();
@@ -138,11 +138,11 @@ public final class Lookups {
     }
 
     /** Sends the messages of all questions, a few at a time, and returns the answers in the order of the messages. */
-    private List<RowSum> send(List<TableQuestion> questions) throws InterruptedException {
+    private List<RowSum> send(List<TableLookup> questions) throws InterruptedException {
         List<RowSum> answered = new ArrayList<>();
         Deque<SentBatch> sent = new ArrayDeque<>();
         try {
-            for (TableQuestion question : questions) {
+            for (TableLookup question : questions) {
                 for (List<LookupKey> keys : question.messages()) {
                     while (!sent.isEmpty() && !(sent.size() < MAX_BATCHES_OF_ONE_CALL && batches.tryAcquire())) {
                         finish(sent, answered);
@@ -199,7 +199,7 @@ public final class Lookups {
      * Sends DPF keys for these lookup keys to all shards of both parties, one right after another. The caller has
      * acquired a permit of {@link #batches}, which limits the batches in progress.
      */
-    private SentBatch send(TablePlan plan, List<LookupKey> keys) {
+    private SentBatch send(TableQueryPlan plan, List<LookupKey> keys) {
         List<ShardCall> calls = new ArrayList<>();
         try {
             KeyBatch batch = KeyBatch.generate(plan, keys, generator);

@@ -28,13 +28,13 @@ import org.morphogen.row.Seal;
  * call has been answered. Not thread-safe while answers are added.
  */
 final class RowSum {
-    private final TablePlan plan;
+    private final TableQueryPlan plan;
     private final List<Target> targets;
     private final int rowBytes;
     /** The XOR of the answers so far: for each way, one row per lookup, one after another. */
     private final byte[][] rows;
 
-    RowSum(TablePlan plan, KeyBatch batch) {
+    RowSum(TableQueryPlan plan, KeyBatch batch) {
         this.plan = plan;
         this.targets = batch.targets();
         this.rowBytes = plan.schema().rowBytes();
@@ -42,7 +42,7 @@ final class RowSum {
     }
 
     /** Fails with PARTY_MISBEHAVES unless a shard's answer has exactly the requested ways and number of rows. */
-    static void check(TablePlan table, ShardPlan shard, int lookups, AnswerRows answer) {
+    static void check(TableQueryPlan table, ShardPlan shard, int lookups, AnswerRows answer) {
         List<Integer> asked =
                 shard.skeleton().getWaysList().stream().map(WayKeys::getWay).toList();
         List<Integer> answered =

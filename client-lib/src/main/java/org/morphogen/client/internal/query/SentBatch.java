@@ -28,7 +28,8 @@ final class SentBatch implements AutoCloseable {
      * @param executor gives each call its own thread, which blocks until the answer is there
      * @param whenClosed called once, when the batch is closed
      */
-    SentBatch(TablePlan plan, KeyBatch batch, List<ShardCall> calls, ExecutorService executor, Runnable whenClosed) {
+    SentBatch(
+            TableQueryPlan plan, KeyBatch batch, List<ShardCall> calls, ExecutorService executor, Runnable whenClosed) {
         this.sum = new RowSum(plan, batch);
         this.calls = List.copyOf(calls);
         this.answers = new ExecutorCompletionService<>(executor);

@@ -12,7 +12,7 @@ import org.morphogen.epoch.OverflowEntry;
  * a key.
  */
 public final class TableAnswers {
-    private final TablePlan plan;
+    private final TableQueryPlan plan;
     private final List<RowSum> sums;
     private final List<Integer> order;
     private final List<OverflowEntry> overflow;
@@ -24,7 +24,7 @@ public final class TableAnswers {
      * @param order for each lookup in the order of the sums, the place of its key in the caller's list
      * @param overflow the table's keys without a row
      */
-    TableAnswers(TablePlan plan, List<RowSum> sums, List<Integer> order, List<OverflowEntry> overflow) {
+    TableAnswers(TableQueryPlan plan, List<RowSum> sums, List<Integer> order, List<OverflowEntry> overflow) {
         this.plan = plan;
         this.sums = List.copyOf(sums);
         this.order = List.copyOf(order);

@@ -25,9 +25,9 @@ import org.morphogen.round.RoundPlan;
  * Thread-safe.
  */
 public final class BothParties {
-    private static final int MOST_TRIES = 10;
+    private static final int MAX_TRIES = 10;
     private static final int LEAST_PAUSE_MILLIS = 1_000;
-    private static final int MOST_PAUSE_MILLIS = 3_000;
+    private static final int MAX_PAUSE_MILLIS = 3_000;
 
     private final RoundParty party0;
     private final RoundParty party1;
@@ -92,7 +92,7 @@ public final class BothParties {
     }
 
     /** Publishes at both parties. Fails with ROUND_DIFFERS if the publisher has published something else before. */
-    void publish(RoundId id, Publication publication) {
+    void publish(RoundId id, RoundUpload publication) {
         Round round = party0.publish(id, publication);
         ByteString stands = round.getPublicationsList().stream()
                 .filter(one -> one.getPublisher().equals(publication.publisher()))
@@ -132,7 +132,7 @@ public final class BothParties {
         while (true) {
             long begun = System.nanoTime();
             Duration patience =
-                    Duration.ofMillis(ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, MOST_PAUSE_MILLIS));
+                    Duration.ofMillis(ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
             try {
                 Duration left = Duration.ofNanos(Math.max(1, end - begun));
                 return checked(at0, ready(id, party1, left.compareTo(patience) < 0 ? left : patience));
@@ -219,7 +219,7 @@ public final class BothParties {
     private void copy(Round from, Function<ByteString, Optional<ByteString>> records) {
         Round at0 = from;
         RoundId id = RoundId.of(from.getId().toByteArray());
-        for (int i = 0; i < MOST_TRIES; i++) {
+        for (int i = 0; i < MAX_TRIES; i++) {
             Round at1 = party1.start(at0.getName(), id, at0.getPlan());
             if (at1.getId().equals(at0.getId())) {
                 copyContent(id, at0, at1, records);
@@ -244,7 +244,7 @@ public final class BothParties {
                 Bytes32 sha256 = Bytes32.of(publication.getSha256().toByteArray());
                 records.apply(publication.getSha256())
                         .ifPresent(known ->
-                                party1.publish(id, new Publication(publication.getPublisher(), sha256, known)));
+                                party1.publish(id, new RoundUpload(publication.getPublisher(), sha256, known)));
             }
         }
         if (at0.getState() != Round.State.COLLECTING && at0.getLeftOutCount() > 0) {

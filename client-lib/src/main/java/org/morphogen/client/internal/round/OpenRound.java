@@ -23,7 +23,7 @@ import org.morphogen.transport.TrustSettings;
 /** A round that a client takes part in: seals what it publishes, and opens what it reads. Thread-safe. */
 public final class OpenRound {
     /** One key of each message is there to find out damage. */
-    private static final int MOST_KEYS = 255;
+    private static final int MAX_KEYS = 255;
 
     private final RoundId id;
     private final RoundPlan plan;
@@ -98,7 +98,7 @@ public final class OpenRound {
         records.sort(Arrays::compareUnsigned);
         ByteString.Output all = ByteString.newOutput();
         records.forEach(record -> all.write(record, 0, record.length));
-        parties.publish(id, Publication.of(publisher, all.toByteString()));
+        parties.publish(id, RoundUpload.of(publisher, all.toByteString()));
     }
 
     /** Returns a key that each publication has, and that no pair can have. */
@@ -153,8 +153,8 @@ public final class OpenRound {
             fetchAll();
         }
         List<Optional<byte[]>> values = new ArrayList<>();
-        for (int from = 0; from < keys.size(); from += MOST_KEYS) {
-            values.addAll(readSome(keys.subList(from, Math.min(keys.size(), from + MOST_KEYS))));
+        for (int from = 0; from < keys.size(); from += MAX_KEYS) {
+            values.addAll(readSome(keys.subList(from, Math.min(keys.size(), from + MAX_KEYS))));
         }
         return values;
     }
@@ -175,8 +175,8 @@ public final class OpenRound {
 
     /** Returns how many rows are asked for to read so many keys. */
     private static int askedFor(int keys) {
-        int rest = keys % MOST_KEYS;
-        return keys / MOST_KEYS * (MOST_KEYS + 1) + (rest == 0 ? 0 : BatchSizes.sizeFor(rest + 1));
+        int rest = keys % MAX_KEYS;
+        return keys / MAX_KEYS * (MAX_KEYS + 1) + (rest == 0 ? 0 : BatchSizes.sizeFor(rest + 1));
     }
 
     private List<Optional<byte[]>> readSome(List<byte[]> keys) {

@@ -57,7 +57,7 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
     }
 
     @Override
-    public Round publish(RoundId id, Publication publication) {
+    public Round publish(RoundId id, RoundUpload publication) {
         return coordinators.askAny(
                 after(SENDING),
                 (channel, deadline) -> Upload.<PublishPart, Round>send(

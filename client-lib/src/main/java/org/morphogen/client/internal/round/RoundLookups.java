@@ -39,15 +39,15 @@ import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundShape;
 import org.morphogen.round.RoundTable;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TrustSettings;
 
 /**
  * Reads the rows of one round. What the parties see depends on the number of keys alone. Thread-safe.
  */
 final class RoundLookups {
-    private static final int MOST_KEYS = 256;
-    private static final int MOST_ANSWER_BYTES = 3 << 20;
+    private static final int MAX_KEYS = 256;
+    private static final int MAX_ANSWER_BYTES = 3 << 20;
     private static final Duration DOWNLOAD = Duration.ofMinutes(5);
 
     private final BothParties.ReadyRound round;
@@ -81,7 +81,7 @@ final class RoundLookups {
 
     /** Returns the row of each handle; rows of keys that are not there look random. */
     List<byte[]> rows(List<byte[]> handles) {
-        int together = Math.min(MOST_KEYS, MOST_ANSWER_BYTES / rowBytes);
+        int together = Math.min(MAX_KEYS, MAX_ANSWER_BYTES / rowBytes);
         List<byte[]> rows = new ArrayList<>();
         for (int from = 0; from < handles.size(); from += together) {
             rows.addAll(ask(handles.subList(from, Math.min(handles.size(), from + together))));
@@ -221,7 +221,7 @@ final class RoundLookups {
     }
 
     private byte[] fetch(int party, Endpoint home) {
-        ManagedChannel channel = GrpcTransport.channel(home, connections.trust().get(party), connections.executor());
+        ManagedChannel channel = GrpcChannels.channel(home, connections.trust().get(party), connections.executor());
         try {
             byte[] table = new byte[finder.shape().rows() * rowBytes];
             int read = 0;

@@ -18,7 +18,7 @@ interface RoundParty {
     Round start(String name, RoundId id, RoundPlanMessage plan);
 
     /** Puts a publication into a round unless its publisher has one there; returns the round as it is then. */
-    Round publish(RoundId id, Publication publication);
+    Round publish(RoundId id, RoundUpload publication);
 
     /** Goes on without publishers who are missing; without names, all of them. */
     Round finish(RoundId id, List<String> without);

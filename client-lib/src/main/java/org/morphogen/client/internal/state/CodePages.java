@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.client.internal.query.EpochLookups;
 import org.morphogen.client.internal.query.FoundItems;
+import org.morphogen.client.internal.query.PinnedLookups;
 import org.morphogen.client.internal.query.TableKeys;
 import org.morphogen.client.lookup.BytesKey;
 import org.morphogen.client.lookup.LookupKey;
@@ -21,12 +21,12 @@ final class CodePages {
     /** Name of the table with the code of all accounts. */
     private static final String TABLE = "code";
 
-    private final EpochLookups lookups;
+    private final PinnedLookups lookups;
     private final int pages;
     private final KnownCode known;
     private long answeredAt;
 
-    CodePages(EpochLookups lookups, int pages, KnownCode known) {
+    CodePages(PinnedLookups lookups, int pages, KnownCode known) {
         this.lookups = lookups;
         this.pages = pages;
         this.known = known;
@@ -64,7 +64,7 @@ final class CodePages {
 
     private static byte[] key(Optional<Bytes32> wanted, int page) {
         if (wanted.isEmpty()) {
-            return TrieRounds.randomKey();
+            return TrieRoundTrips.randomKey();
         }
         byte[] key = new byte[Bytes32.LENGTH + 1];
         wanted.get().write(key, 0);

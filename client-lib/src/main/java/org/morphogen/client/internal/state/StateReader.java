@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import org.morphogen.client.internal.query.EpochLookups;
 import org.morphogen.client.internal.query.Lookups;
+import org.morphogen.client.internal.query.PinnedLookups;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
@@ -32,7 +32,7 @@ public final class StateReader {
     private final Lookups lookups;
     private final HeaderCheck headers;
     private final StateReaderSettings settings;
-    private final RoundPause pause;
+    private final RoundTripPause pause;
     private final KnownCode knownCode = new KnownCode();
     /** When the last answer of a question arrived, as {@link System#nanoTime} tells it; empty before the first. */
     private volatile OptionalLong answeredAt = OptionalLong.empty();
@@ -43,7 +43,7 @@ public final class StateReader {
         this.lookups = lookups;
         this.headers = new HeaderCheck(headers, executor, settings.headerDeadline());
         this.settings = settings;
-        this.pause = new RoundPause(settings.roundPause());
+        this.pause = new RoundTripPause(settings.roundPause());
         ProofWarmUp.run();
     }
 
@@ -76,18 +76,17 @@ public final class StateReader {
      * Returns the accounts a fixed time after the last answer. So what the program does next, which the parties may see, does
      * not tell how long checking the proof has taken.
      */
-    private List<ProvenAccount> accounts(EpochLookups at, List<AccountSlots> accounts) throws InterruptedException {
-        RoundPause own = pause.forQuestion(
+    private List<ProvenAccount> accounts(PinnedLookups at, List<AccountSlots> accounts) throws InterruptedException {
+        RoundTripPause own = pause.forQuestion(
                 accounts.size(),
                 accounts.stream().mapToInt(one -> one.slots().size()).sum());
-        AccountQuestion question = new AccountQuestion(at, own, headers, accounts);
+        AccountRead question = new AccountRead(at, own, headers, accounts);
         return afterPause(own, question.ask(), question.answeredAt());
     }
 
     /** Asks for the code's pages after the account, whatever the account's proof says. */
-    private ProvenCode code(EpochLookups at, Address address) throws InterruptedException {
-        AccountQuestion question =
-                new AccountQuestion(at, pause, headers, List.of(new AccountSlots(address, List.of())));
+    private ProvenCode code(PinnedLookups at, Address address) throws InterruptedException {
+        AccountRead question = new AccountRead(at, pause, headers, List.of(new AccountSlots(address, List.of())));
         Optional<ProvenAccount> account = question.ask().map(List::getFirst);
         pause.await(question.answeredAt());
         CodePages pages = new CodePages(at, settings.codePages(), knownCode);
@@ -97,7 +96,7 @@ public final class StateReader {
     }
 
     /** Returns what was proved, or fails, when the pause ends. The failure is made before in any case, since that takes time. */
-    private <T> T afterPause(RoundPause own, Optional<T> proven, long lastAnswerAt) throws InterruptedException {
+    private <T> T afterPause(RoundTripPause own, Optional<T> proven, long lastAnswerAt) throws InterruptedException {
         MorphogenException invalid = ProofVerifier.invalid();
         answeredAt = OptionalLong.of(lastAnswerAt);
         own.await(lastAnswerAt);
@@ -114,7 +113,7 @@ public final class StateReader {
     private <T> T ask(BlockChoice block, Question<T> question) throws InterruptedException {
         List<MorphogenException> earlier = new ArrayList<>();
         while (true) {
-            EpochLookups at = lookups.at(block);
+            PinnedLookups at = lookups.at(block);
             try {
                 return question.ask(at);
             } catch (MorphogenException e) {
@@ -133,6 +132,6 @@ public final class StateReader {
     /** A question to both parties about the state after one block. */
     @FunctionalInterface
     private interface Question<T> {
-        T ask(EpochLookups at) throws InterruptedException;
+        T ask(PinnedLookups at) throws InterruptedException;
     }
 }

@@ -11,7 +11,7 @@ import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TrustSettings;
 
 /**
@@ -46,7 +46,7 @@ public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tl
 
     /** Asks one coordinator over a new channel. Fails with the failure that the coordinator or gRPC reported. */
     <T> T ask(Endpoint coordinator, Function<ManagedChannel, T> exchange) {
-        ManagedChannel channel = GrpcTransport.channel(coordinator, tls, executor);
+        ManagedChannel channel = GrpcChannels.channel(coordinator, tls, executor);
         try {
             return exchange.apply(channel);
         } catch (StatusRuntimeException e) {

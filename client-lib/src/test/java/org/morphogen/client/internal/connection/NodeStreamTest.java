@@ -28,7 +28,7 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.TlsSettings;
 
@@ -51,7 +51,7 @@ final class NodeStreamTest {
                         executor)
                 .start();
         Endpoint endpoint = new Endpoint("127.0.0.1", server.getPort());
-        stream = NodeStream.open(0, "Party 0, node n", GrpcTransport.channel(endpoint, TlsSettings.NONE, executor));
+        stream = NodeStream.open(0, "Party 0, node n", GrpcChannels.channel(endpoint, TlsSettings.NONE, executor));
     }
 
     @AfterEach
@@ -280,7 +280,7 @@ final class NodeStreamTest {
         try {
             Endpoint endpoint = new Endpoint("127.0.0.1", other.getPort());
             NodeStream toSilent =
-                    NodeStream.open(0, "Party 0, node s", GrpcTransport.channel(endpoint, TlsSettings.NONE, executor));
+                    NodeStream.open(0, "Party 0, node s", GrpcChannels.channel(endpoint, TlsSettings.NONE, executor));
             CompletableFuture<AnswerRows> answer = toSilent.ask(QUERY);
             silent.take(10);
             silent.answer(1);

@@ -61,7 +61,7 @@ final class SentBatchTest {
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
             view = ClientViews.of(client);
         }
-        TablePlan plan = TablePlan.of(view, BlockChoice.LATEST, "accounts", 1);
+        TableQueryPlan plan = TableQueryPlan.of(view, BlockChoice.LATEST, "accounts", 1);
         KeyBatch batch = KeyBatch.generate(
                 plan, List.of(FakeSnapshot.randomAddress(new Random(1))), new DpfKeyGenerator(new SecureRandom()));
         List<ShardCall> calls = new ArrayList<>();

@@ -22,7 +22,7 @@ final class TableAnswersTest {
         OverflowEntry entry = new OverflowEntry(
                 TABLE.name(), TABLE.addressing().row(0, key), TABLE.addressing().tag(key), value);
         StateVersion asOf = new StateVersion(Bytes32.ZERO, 0, FakeSnapshot.BLOCK);
-        TablePlan plan = new TablePlan(asOf, TABLE.addressing(), TABLE.schema(), 1, List.of());
+        TableQueryPlan plan = new TableQueryPlan(asOf, TABLE.addressing(), TABLE.schema(), 1, List.of());
 
         TableAnswers answers = new TableAnswers(plan, List.of(), List.of(), List.of(entry));
 

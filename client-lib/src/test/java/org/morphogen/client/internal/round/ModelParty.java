@@ -75,7 +75,7 @@ final class ModelParty implements RoundParty {
     }
 
     @Override
-    public Round publish(RoundId id, Publication publication) {
+    public Round publish(RoundId id, RoundUpload publication) {
         return call(() -> {
             Round round = require(id);
             if (!BothParties.missing(round).contains(publication.publisher())) {

@@ -41,7 +41,7 @@ class RoundStoriesTest {
         private final SplittableRandom random;
         private final ModelParty party0 = new ModelParty(0, this::between);
         private final ModelParty party1 = new ModelParty(1, this::between);
-        private final Map<RoundId, Map<String, Publication>> acknowledged = new HashMap<>();
+        private final Map<RoundId, Map<String, RoundUpload>> acknowledged = new HashMap<>();
         private boolean isOver;
         private int depth;
 
@@ -83,7 +83,7 @@ class RoundStoriesTest {
         }
 
         private void publish(BothParties both, RoundId id, String publisher, int version) {
-            Publication publication = Publication.of(publisher, ByteString.copyFromUtf8(publisher + version));
+            RoundUpload publication = RoundUpload.of(publisher, ByteString.copyFromUtf8(publisher + version));
             both.publish(id, publication);
             acknowledged.computeIfAbsent(id, round -> new HashMap<>()).put(publisher, publication);
         }

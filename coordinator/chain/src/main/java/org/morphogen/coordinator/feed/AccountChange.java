@@ -9,9 +9,9 @@ import java.util.Optional;
  * @param recreated whether the account was deleted during the block and exists again, so that it has lost the storage
  *     slots that it had before the block
  */
-public record AccountChange(Address address, Optional<AccountValue> after, boolean recreated) {
+public record AccountChange(AccountAddress address, Optional<AccountValue> after, boolean recreated) {
     /** Creates the change of an account that was not deleted, or does not exist after the block. */
-    public AccountChange(Address address, Optional<AccountValue> after) {
+    public AccountChange(AccountAddress address, Optional<AccountValue> after) {
         this(address, after, false);
     }
 }

@@ -17,7 +17,7 @@ record AccountCode(Bytes32 hash, boolean mayDelegate, Optional<ContractCode> who
     private static final byte[] DELEGATION = {(byte) 0xef, 0x01, 0x00};
 
     static AccountCode of(byte[] code) {
-        boolean delegates = code.length == DELEGATION.length + Address.LENGTH;
+        boolean delegates = code.length == DELEGATION.length + AccountAddress.LENGTH;
         for (int i = 0; delegates && i < DELEGATION.length; i++) {
             delegates = code[i] == DELEGATION[i];
         }

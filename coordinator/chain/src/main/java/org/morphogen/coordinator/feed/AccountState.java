@@ -102,7 +102,7 @@ final class AccountState {
      * Returns the account's change. An account without balance, nonce and code is deleted when a transaction touches it
      * (EIP-161).
      */
-    AccountChange change(Address address) {
+    AccountChange change(AccountAddress address) {
         return isDeleted()
                 ? new AccountChange(address, Optional.empty())
                 : new AccountChange(address, Optional.of(value), wasDeleted || seemsDeleted);

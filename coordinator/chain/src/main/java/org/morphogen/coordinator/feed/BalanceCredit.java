@@ -8,7 +8,7 @@ import java.math.BigInteger;
  *
  * @param wei the amount to add to the balance; more than 0
  */
-public record BalanceCredit(Address address, BigInteger wei) {
+public record BalanceCredit(AccountAddress address, BigInteger wei) {
     public BalanceCredit {
         if (wei.signum() <= 0) {
             throw new IllegalArgumentException("wei: must be more than 0");

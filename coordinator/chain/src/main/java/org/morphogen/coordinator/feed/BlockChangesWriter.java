@@ -22,7 +22,7 @@ import org.morphogen.trie.AccountLeaf;
 final class BlockChangesWriter {
     private final JsonGenerator to;
     private final BlockChanges changes;
-    private final SortedMap<Address, List<SlotChange>> slots;
+    private final SortedMap<AccountAddress, List<SlotChange>> slots;
 
     private BlockChangesWriter(JsonGenerator to, BlockChanges changes) {
         this.to = to;
@@ -114,7 +114,7 @@ final class BlockChangesWriter {
 
     private void slots() throws IOException {
         to.writeObjectFieldStart("slots");
-        for (Map.Entry<Address, List<SlotChange>> account : slots.entrySet()) {
+        for (Map.Entry<AccountAddress, List<SlotChange>> account : slots.entrySet()) {
             to.writeObjectFieldStart(account.getKey().toString());
             for (SlotChange slot : account.getValue()) {
                 to.writeStringField(

@@ -22,15 +22,15 @@ import org.morphogen.hash.Bytes32;
  * that the block did not touch are missing in the changes. Not thread-safe.
  */
 final class BlockDiffs {
-    private final SortedMap<Address, AccountState> accounts = new TreeMap<>();
+    private final SortedMap<AccountAddress, AccountState> accounts = new TreeMap<>();
     /** Code that accounts had after one of the transactions, by its hash. */
     private final SortedMap<Bytes32, ContractCode> codes = new TreeMap<>(StorageWords.ORDER);
 
     /** Adds the diff of the block's next transaction. */
     void add(TransactionDiff diff) {
-        Set<Address> touched = new HashSet<>(diff.pre().keySet());
+        Set<AccountAddress> touched = new HashSet<>(diff.pre().keySet());
         touched.addAll(diff.post().keySet());
-        for (Address address : touched) {
+        for (AccountAddress address : touched) {
             accounts.computeIfAbsent(address, a -> new AccountState())
                     .apply(diff.pre().get(address), diff.post().get(address));
         }
@@ -44,8 +44,8 @@ final class BlockDiffs {
      * Returns the accounts whose values after the block must be requested from the node, because the diffs do not
      * determine them. Ordered by address.
      */
-    List<Address> unknownAccounts() {
-        List<Address> unknown = new ArrayList<>();
+    List<AccountAddress> unknownAccounts() {
+        List<AccountAddress> unknown = new ArrayList<>();
         accounts.forEach((address, state) -> {
             if (state.isValueUnknown()) {
                 unknown.add(address);
@@ -115,7 +115,7 @@ final class BlockDiffs {
      */
     private List<BalanceCredit> credits(List<Withdrawal> withdrawals) throws InvalidJsonException {
         List<BalanceCredit> credits = new ArrayList<>();
-        for (Map.Entry<Address, BigInteger> sum : sums(withdrawals).entrySet()) {
+        for (Map.Entry<AccountAddress, BigInteger> sum : sums(withdrawals).entrySet()) {
             @Nullable AccountState state = accounts.get(sum.getKey());
             if (state != null) {
                 add(state, sum.getValue());
@@ -134,8 +134,8 @@ final class BlockDiffs {
         }
     }
 
-    private static Map<Address, BigInteger> sums(List<Withdrawal> withdrawals) {
-        Map<Address, BigInteger> sums = new TreeMap<>();
+    private static Map<AccountAddress, BigInteger> sums(List<Withdrawal> withdrawals) {
+        Map<AccountAddress, BigInteger> sums = new TreeMap<>();
         withdrawals.forEach(w -> sums.merge(w.address(), w.wei(), BigInteger::add));
         return sums;
     }

@@ -115,7 +115,7 @@ final class BlockHeaderReader {
     }
 
     private final class WithdrawalFields {
-        private @Nullable Address address;
+        private @Nullable AccountAddress address;
         private @Nullable BigInteger gwei;
 
         void read(String name) throws IOException {

@@ -45,7 +45,7 @@ final class EthereumStateReader {
      */
     StateOverrides after(BlockHeader header, BlockDiffs diffs, ChangeScope scope) throws InterruptedException {
         List<ContractCode> codes = new ArrayList<>();
-        Map<Address, AccountValue> accounts = accounts(header, diffs.unknownAccounts(), codes);
+        Map<AccountAddress, AccountValue> accounts = accounts(header, diffs.unknownAccounts(), codes);
         return switch (scope) {
             case ACCOUNTS -> new StateOverrides(accounts, Map.of());
             case ACCOUNTS_AND_SLOTS -> {
@@ -58,11 +58,11 @@ final class EthereumStateReader {
     }
 
     /** Returns the values of these accounts, and adds their code to {@code codes}. */
-    private Map<Address, AccountValue> accounts(BlockHeader header, List<Address> addresses, List<ContractCode> codes)
-            throws InterruptedException {
-        Map<Address, AccountValue> values = new HashMap<>();
+    private Map<AccountAddress, AccountValue> accounts(
+            BlockHeader header, List<AccountAddress> addresses, List<ContractCode> codes) throws InterruptedException {
+        Map<AccountAddress, AccountValue> values = new HashMap<>();
         for (int from = 0; from < addresses.size(); from += ACCOUNTS_AT_A_TIME) {
-            List<Address> part = addresses.subList(from, Math.min(addresses.size(), from + ACCOUNTS_AT_A_TIME));
+            List<AccountAddress> part = addresses.subList(from, Math.min(addresses.size(), from + ACCOUNTS_AT_A_TIME));
             List<RpcCall> calls = part.stream()
                     .flatMap(address -> RpcCall.account(header, address).stream())
                     .toList();

@@ -48,13 +48,13 @@ final class Hex {
         return Bytes32.parse(digits);
     }
 
-    static Address address(String path, String text) throws InvalidJsonException {
+    static AccountAddress address(String path, String text) throws InvalidJsonException {
         byte[] bytes = bytes(path, text);
-        if (bytes.length != Address.LENGTH) {
+        if (bytes.length != AccountAddress.LENGTH) {
             throw new InvalidJsonException(
                     path + ": '" + PrintableText.of(text) + "' is no address: not 0x and 40 hex digits");
         }
-        return Address.of(bytes);
+        return AccountAddress.of(bytes);
     }
 
     /** Parses plain bytes, such as code; 0x alone means no bytes. */

@@ -39,7 +39,7 @@ record RpcCall(String method, String params) {
     }
 
     /** Creates the calls that request an account's balance, nonce and code after a block, in this order. */
-    static List<RpcCall> account(BlockHeader header, Address address) {
+    static List<RpcCall> account(BlockHeader header, AccountAddress address) {
         String params = "[\"" + address + "\"," + atHash(header) + "]";
         return List.of(
                 new RpcCall("eth_getBalance", params),

@@ -8,7 +8,7 @@ import org.morphogen.hash.Bytes32;
  *
  * @param after the word in the slot after the block, which is not zero and may be unchanged; empty if the slot is empty
  */
-public record SlotChange(Address address, Bytes32 slot, Optional<Bytes32> after) {
+public record SlotChange(AccountAddress address, Bytes32 slot, Optional<Bytes32> after) {
     public SlotChange {
         if (after.filter(StorageWords::isZero).isPresent()) {
             throw new IllegalArgumentException("after: must be empty, not zero, for an empty slot");

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import org.morphogen.hash.Bytes32;
 
 /** The address and the number of a storage slot; ordered by address, then slot, both as unsigned bytes. */
-record SlotKey(Address address, Bytes32 slot) implements Comparable<SlotKey> {
+record SlotKey(AccountAddress address, Bytes32 slot) implements Comparable<SlotKey> {
     private static final Comparator<SlotKey> ORDER =
             Comparator.comparing(SlotKey::address).thenComparing(SlotKey::slot, StorageWords.ORDER);
 

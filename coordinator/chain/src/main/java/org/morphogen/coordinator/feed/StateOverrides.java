@@ -12,14 +12,15 @@ import org.morphogen.hash.Bytes32;
  * @param words words in storage slots, zero for an empty slot
  * @param codes code that accounts may have
  */
-record StateOverrides(Map<Address, AccountValue> accounts, Map<SlotKey, Bytes32> words, List<ContractCode> codes) {
+record StateOverrides(
+        Map<AccountAddress, AccountValue> accounts, Map<SlotKey, Bytes32> words, List<ContractCode> codes) {
     StateOverrides {
         accounts = Map.copyOf(accounts);
         words = Map.copyOf(words);
         codes = List.copyOf(codes);
     }
 
-    StateOverrides(Map<Address, AccountValue> accounts, Map<SlotKey, Bytes32> words) {
+    StateOverrides(Map<AccountAddress, AccountValue> accounts, Map<SlotKey, Bytes32> words) {
         this(accounts, words, List.of());
     }
 }

@@ -33,7 +33,7 @@ final class StorageSlotReader {
     }
 
     private void account(String name) throws IOException {
-        Address address = Hex.address(path, name);
+        AccountAddress address = Hex.address(path, name);
         String accountPath = path + "." + address;
         Json.object(accountPath, parser, slot -> {
             Bytes32 word = Hex.word(accountPath, Json.text(accountPath, parser));

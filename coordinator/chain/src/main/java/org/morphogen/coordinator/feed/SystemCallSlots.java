@@ -18,13 +18,13 @@ import java.util.stream.IntStream;
  * </table>
  */
 final class SystemCallSlots {
-    private static final Address BEACON_ROOTS = address("000f3df6d732807ef1319fb7b8bb8522d0beac02");
-    private static final Address BLOCK_HASHES = address("0000f90827f1c53a10cb7a02335b175320002935");
+    private static final AccountAddress BEACON_ROOTS = address("000f3df6d732807ef1319fb7b8bb8522d0beac02");
+    private static final AccountAddress BLOCK_HASHES = address("0000f90827f1c53a10cb7a02335b175320002935");
     /**
      * Contracts with queues of requests to Ethereum's consensus layer: withdrawals, consolidations, builder deposits
      * and builder exits.
      */
-    private static final List<Address> QUEUES = List.of(
+    private static final List<AccountAddress> QUEUES = List.of(
             address("00000961ef480eb55e80d19ad83579a64c007002"),
             address("0000bbddc7ce488642fb579f8b00f3a590007251"),
             address("0000bff46984e3725691fa540a8c7589300d8282"),
@@ -49,17 +49,17 @@ final class SystemCallSlots {
         slots.add(slot(BEACON_ROOTS, timestamp % RING_SLOTS));
         slots.add(slot(BEACON_ROOTS, timestamp % RING_SLOTS + RING_SLOTS));
         slots.add(slot(BLOCK_HASHES, (number - 1) % RING_SLOTS));
-        for (Address queue : QUEUES) {
+        for (AccountAddress queue : QUEUES) {
             IntStream.range(0, QUEUE_SLOTS).forEach(n -> slots.add(slot(queue, n)));
         }
         return slots;
     }
 
-    private static SlotKey slot(Address address, long number) {
+    private static SlotKey slot(AccountAddress address, long number) {
         return new SlotKey(address, StorageWords.of(number));
     }
 
-    private static Address address(String digits) {
-        return Address.of(HexFormat.of().parseHex(digits));
+    private static AccountAddress address(String digits) {
+        return AccountAddress.of(HexFormat.of().parseHex(digits));
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  *     accounts may be missing
  * @param post the same accounts after the transaction, with the changed fields only; deleted accounts are missing
  */
-record TransactionDiff(Map<Address, PartialAccount> pre, Map<Address, PartialAccount> post) {
+record TransactionDiff(Map<AccountAddress, PartialAccount> pre, Map<AccountAddress, PartialAccount> post) {
     TransactionDiff {
         pre = Map.copyOf(pre);
         post = Map.copyOf(post);

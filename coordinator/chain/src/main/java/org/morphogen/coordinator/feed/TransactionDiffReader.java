@@ -48,8 +48,8 @@ final class TransactionDiffReader {
     /** Reads the diff of one transaction, whose JSON fields may come in any order. */
     final class Element {
         private final String path;
-        private @Nullable Map<Address, PartialAccount> pre;
-        private @Nullable Map<Address, PartialAccount> post;
+        private @Nullable Map<AccountAddress, PartialAccount> pre;
+        private @Nullable Map<AccountAddress, PartialAccount> post;
         private @Nullable Bytes32 txHash;
 
         private Element(String path) {
@@ -94,10 +94,10 @@ final class TransactionDiffReader {
         }
     }
 
-    private Map<Address, PartialAccount> side(String side) throws IOException {
-        Map<Address, PartialAccount> accounts = new HashMap<>();
+    private Map<AccountAddress, PartialAccount> side(String side) throws IOException {
+        Map<AccountAddress, PartialAccount> accounts = new HashMap<>();
         Json.object(side, parser, name -> {
-            Address address = Hex.address(side, name);
+            AccountAddress address = Hex.address(side, name);
             String path = side + "." + address;
             Json.once(path, accounts.put(address, account(path)) != null);
             count();

@@ -3,10 +3,10 @@ package org.morphogen.coordinator.feed;
 import java.math.BigInteger;
 
 /** An amount that a block pays out from a validator's stake to an account. */
-record Withdrawal(Address address, BigInteger wei) {
+record Withdrawal(AccountAddress address, BigInteger wei) {
     private static final BigInteger WEI_PER_GWEI = BigInteger.valueOf(1_000_000_000);
 
-    static Withdrawal ofGwei(Address address, BigInteger gwei) {
+    static Withdrawal ofGwei(AccountAddress address, BigInteger gwei) {
         return new Withdrawal(address, gwei.multiply(WEI_PER_GWEI));
     }
 

@@ -30,7 +30,7 @@ final class Authority {
         this.key = number();
         byte[] point = CURVE.getG().multiply(key).normalize().getEncoded(false);
         byte[] hash = keccak(Arrays.copyOfRange(point, 1, point.length));
-        this.address = "0x" + HexFormat.of().formatHex(hash, hash.length - Address.LENGTH, hash.length);
+        this.address = "0x" + HexFormat.of().formatHex(hash, hash.length - AccountAddress.LENGTH, hash.length);
     }
 
     String address() {
@@ -61,7 +61,7 @@ final class Authority {
     private static byte[] message(long chain, String target, long nonce) {
         ByteArrayOutputStream list = new ByteArrayOutputStream();
         text(list, BigInteger.valueOf(chain));
-        list.write(RLP_TEXT + Address.LENGTH);
+        list.write(RLP_TEXT + AccountAddress.LENGTH);
         list.writeBytes(HexFormat.of().parseHex(target.substring(2)));
         text(list, BigInteger.valueOf(nonce));
         ByteArrayOutputStream message = new ByteArrayOutputStream();

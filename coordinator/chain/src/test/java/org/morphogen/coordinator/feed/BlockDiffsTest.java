@@ -347,7 +347,7 @@ class BlockDiffsTest {
         return "{'post':{" + post + "},'pre':{" + pre + "}}";
     }
 
-    private static Address address(String text) {
+    private static AccountAddress address(String text) {
         try {
             return Hex.address("test", text);
         } catch (InvalidJsonException e) {

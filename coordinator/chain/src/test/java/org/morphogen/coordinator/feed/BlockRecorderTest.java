@@ -132,7 +132,7 @@ class BlockRecorderTest {
         List<SlotChange> slots = new ArrayList<>();
         List<BalanceCredit> credits = new ArrayList<>();
         SortedMap<Bytes32, ContractCode> codes = new TreeMap<>(StorageWords.ORDER);
-        for (Address address : addresses(random)) {
+        for (AccountAddress address : addresses(random)) {
             // An account of which only slots changed may be in neither list.
             int kind = random.nextInt(5);
             if (kind == 0) {
@@ -155,12 +155,12 @@ class BlockRecorderTest {
         return new BlockChanges(block, parent.hash(), accounts, slots, credits, List.copyOf(codes.values()));
     }
 
-    private static Set<Address> addresses(Random random) {
-        Set<Address> addresses = new TreeSet<>();
+    private static Set<AccountAddress> addresses(Random random) {
+        Set<AccountAddress> addresses = new TreeSet<>();
         for (int i = random.nextInt(20); i > 0; i--) {
-            byte[] bytes = new byte[Address.LENGTH];
+            byte[] bytes = new byte[AccountAddress.LENGTH];
             random.nextBytes(bytes);
-            addresses.add(Address.of(bytes));
+            addresses.add(AccountAddress.of(bytes));
         }
         return addresses;
     }

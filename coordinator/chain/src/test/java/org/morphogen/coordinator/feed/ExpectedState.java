@@ -17,7 +17,8 @@ import org.morphogen.snapshot.BlockInfo;
  *
  * @param slots the slots of each contract that are not zero
  */
-record ExpectedState(BlockInfo block, Map<Address, AccountValue> accounts, Map<Address, Map<Bytes32, Bytes32>> slots) {
+record ExpectedState(
+        BlockInfo block, Map<AccountAddress, AccountValue> accounts, Map<AccountAddress, Map<Bytes32, Bytes32>> slots) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     static ExpectedState read(String line) throws IOException {
@@ -26,11 +27,11 @@ record ExpectedState(BlockInfo block, Map<Address, AccountValue> accounts, Map<A
                 Long.decode(state.get("number").asText()),
                 state.get("hash").asText(),
                 state.get("stateRoot").asText());
-        Map<Address, AccountValue> accounts = new HashMap<>();
+        Map<AccountAddress, AccountValue> accounts = new HashMap<>();
         for (Map.Entry<String, JsonNode> account : state.get("accounts").properties()) {
             accounts.put(Hex.address("state", account.getKey()), value(account.getValue()));
         }
-        Map<Address, Map<Bytes32, Bytes32>> slots = new HashMap<>();
+        Map<AccountAddress, Map<Bytes32, Bytes32>> slots = new HashMap<>();
         for (Map.Entry<String, JsonNode> contract : state.get("slots").properties()) {
             Map<Bytes32, Bytes32> words = new HashMap<>();
             contract.getValue()
@@ -57,7 +58,7 @@ record ExpectedState(BlockInfo block, Map<Address, AccountValue> accounts, Map<A
         });
     }
 
-    private void assertSlots(Replay replay, Address address, Map<Bytes32, Bytes32> words) {
+    private void assertSlots(Replay replay, AccountAddress address, Map<Bytes32, Bytes32> words) {
         for (int number = 1; number <= AnvilSession.SLOTS; number++) {
             Bytes32 slot = Bytes32.parse(Chains.word(number));
             assertThat(replay.slot(address, slot))

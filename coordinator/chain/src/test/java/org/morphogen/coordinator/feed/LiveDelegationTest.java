@@ -170,8 +170,8 @@ class LiveDelegationTest {
             Map<String, String> expectedWords = new HashMap<>();
             Map<String, String> actualWords = new HashMap<>();
             for (Authority authority : authorities) {
-                Address address =
-                        Address.of(HexFormat.of().parseHex(authority.address().substring(2)));
+                AccountAddress address = AccountAddress.of(
+                        HexFormat.of().parseHex(authority.address().substring(2)));
                 expected.put(authority.address(), value(authority));
                 actual.put(authority.address(), replayed.account(address));
                 expectedWords.put(

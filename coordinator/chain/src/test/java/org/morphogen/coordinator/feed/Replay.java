@@ -16,11 +16,11 @@ final class Replay {
 
     private final List<State> states = new ArrayList<>();
 
-    private record State(BlockInfo block, Map<Address, AccountValue> accounts, Map<SlotKey, Bytes32> slots) {}
+    private record State(BlockInfo block, Map<AccountAddress, AccountValue> accounts, Map<SlotKey, Bytes32> slots) {}
 
-    private record SlotKey(Address address, Bytes32 slot) {}
+    private record SlotKey(AccountAddress address, Bytes32 slot) {}
 
-    Replay(BlockInfo base, Map<Address, AccountValue> accounts) {
+    Replay(BlockInfo base, Map<AccountAddress, AccountValue> accounts) {
         states.add(new State(base, Map.copyOf(accounts), Map.of()));
     }
 
@@ -43,15 +43,15 @@ final class Replay {
     }
 
     /** Returns an account of the newest state; an empty one if it does not exist. */
-    AccountValue account(Address address) {
+    AccountValue account(AccountAddress address) {
         return states.getLast().accounts().getOrDefault(address, NONE);
     }
 
-    Bytes32 slot(Address address, Bytes32 slot) {
+    Bytes32 slot(AccountAddress address, Bytes32 slot) {
         return states.getLast().slots().getOrDefault(new SlotKey(address, slot), Bytes32.ZERO);
     }
 
-    boolean exists(Address address) {
+    boolean exists(AccountAddress address) {
         return states.getLast().accounts().containsKey(address);
     }
 
@@ -59,7 +59,7 @@ final class Replay {
         if (!changes.isChildOf(state.block())) {
             throw new AssertionError(changes.block() + " is not a child of " + state.block());
         }
-        Map<Address, AccountValue> accounts = new HashMap<>(state.accounts());
+        Map<AccountAddress, AccountValue> accounts = new HashMap<>(state.accounts());
         changes.accounts().forEach(a -> put(accounts, a.address(), a.after()));
         changes.credits()
                 .forEach(c -> accounts.merge(

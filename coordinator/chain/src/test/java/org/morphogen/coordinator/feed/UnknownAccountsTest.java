@@ -318,8 +318,8 @@ class UnknownAccountsTest {
         return ((FeedStep.Append) step).changes();
     }
 
-    private static Address address() {
-        return Address.of(HexFormat.of().parseHex(X.substring(2)));
+    private static AccountAddress address() {
+        return AccountAddress.of(HexFormat.of().parseHex(X.substring(2)));
     }
 
     private static AccountChange present(long balance, long nonce, Bytes32 codeHash) {

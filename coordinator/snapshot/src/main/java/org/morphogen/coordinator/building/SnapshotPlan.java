@@ -28,7 +28,7 @@ import org.morphogen.snapshot.Manifest;
  * @param renewBlocks after how many blocks the parties replace the snapshot by a newer one
  */
 public record SnapshotPlan(
-        BlockChoice block,
+        SnapshotBlock block,
         Optional<StatePlan> state,
         List<TablePlan> tables,
         Optional<MasterSeed> seed,
@@ -65,7 +65,7 @@ public record SnapshotPlan(
     public SnapshotPlan(
             BlockInfo block, List<TablePlan> tables, MasterSeed seed, LoadFactor load, OptionalInt chunkRows) {
         this(
-                new BlockChoice.Given(block),
+                new SnapshotBlock.Given(block),
                 Optional.empty(),
                 tables,
                 Optional.of(seed),
@@ -82,7 +82,7 @@ public record SnapshotPlan(
     }
 
     /** Returns a plan for the whole state of a chain, with default settings. */
-    public static SnapshotPlan ofState(BlockChoice block, StatePlan state) {
+    public static SnapshotPlan ofState(SnapshotBlock block, StatePlan state) {
         return new SnapshotPlan(
                 block,
                 Optional.of(state),

@@ -6,7 +6,7 @@ import org.morphogen.failure.FailureReason;
 
 /** Counts failures in a row, and waits longer after each. Used by one thread. */
 final class Retries {
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     private final Duration firstPause;
     private final int most;
@@ -32,7 +32,7 @@ final class Retries {
                     .causedBy(failure);
         }
         try {
-            Thread.sleep(firstPause.multipliedBy(1L << Math.min(failures - 1, MOST_DOUBLINGS)));
+            Thread.sleep(firstPause.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE

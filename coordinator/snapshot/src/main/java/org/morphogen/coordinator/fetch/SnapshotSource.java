@@ -7,7 +7,7 @@ import java.io.InputStream;
 public interface SnapshotSource {
     /** Returns the snapshot at an address: a URL that begins with {@code https:}, {@code file:} or {@code s3:}, or a path. */
     static SnapshotSource at(String address) {
-        return address.startsWith("s3:") ? StoredSource.at(address) : SnapshotAddress.of(address);
+        return address.startsWith("s3:") ? BucketSource.at(address) : SnapshotAddress.of(address);
     }
 
     /**

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
-import org.morphogen.coordinator.building.state.MadeState.Entry;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.building.state.SyntheticState.Entry;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -25,7 +25,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Checks that a state which makes no sense is refused with its cause and the place, and that nothing is left. */
 class InvalidStateTest {
-    private static final MadeState STATE = MadeState.random(9, 60, 40);
+    private static final SyntheticState STATE = SyntheticState.random(9, 60, 40);
 
     @TempDir
     Path folder;
@@ -54,41 +54,41 @@ class InvalidStateTest {
     @Test
     void missingSlotsAreFound() {
         List<Entry> slots = STATE.slotEntries();
-        fails(MadeState.export(STATE.accountEntries())).hasMessageContaining("are missing");
-        fails(MadeState.export(STATE.accountEntries(), slots.subList(0, slots.size() - 1)))
+        fails(SyntheticState.export(STATE.accountEntries())).hasMessageContaining("are missing");
+        fails(SyntheticState.export(STATE.accountEntries(), slots.subList(0, slots.size() - 1)))
                 .hasMessageContaining("storage root");
-        fails(MadeState.export(STATE.accountEntries(), slots.subList(1, slots.size())))
+        fails(SyntheticState.export(STATE.accountEntries(), slots.subList(1, slots.size())))
                 .hasMessageMatching("(?s).*(storage root|are missing).*");
     }
 
     @Test
     void entriesOutOfOrderAreFound() {
         List<Entry> accounts = new ArrayList<>(STATE.accountEntries());
-        fails(MadeState.export(STATE.slotEntries(), accounts))
+        fails(SyntheticState.export(STATE.slotEntries(), accounts))
                 .hasMessageContaining("account after the first storage slot");
         Collections.swap(accounts, 10, 11);
-        fails(MadeState.export(accounts)).hasMessageContaining("entry 12 is the account 0x");
+        fails(SyntheticState.export(accounts)).hasMessageContaining("entry 12 is the account 0x");
         Collections.swap(accounts, 10, 11);
         accounts.add(11, accounts.get(10));
-        fails(MadeState.export(accounts)).hasMessageContaining("entry 12 is the account 0x");
+        fails(SyntheticState.export(accounts)).hasMessageContaining("entry 12 is the account 0x");
     }
 
     @Test
     void wrongValuesAreFound() {
         List<Entry> accounts = new ArrayList<>(STATE.accountEntries());
         accounts.set(3, new Entry(accounts.get(3).key(), new byte[] {1, 2}));
-        fails(MadeState.export(accounts)).hasMessageContaining("entry 4 (account) has a value that is none");
+        fails(SyntheticState.export(accounts)).hasMessageContaining("entry 4 (account) has a value that is none");
 
         List<Entry> codes = new ArrayList<>(STATE.codeEntries());
         codes.set(0, new Entry(codes.getFirst().key(), new byte[] {1, 2}));
-        fails(MadeState.export(STATE.accountEntries(), STATE.slotEntries(), codes))
+        fails(SyntheticState.export(STATE.accountEntries(), STATE.slotEntries(), codes))
                 .hasMessageContaining("does not have the hash under which it stands");
     }
 
     /** Slots that no account has any more are no part of the state; nodes keep some. */
     @Test
     void straySlotsAreLeftOut() {
-        MadeState larger = MadeState.random(9, 60, 40);
+        SyntheticState larger = SyntheticState.random(9, 60, 40);
         List<Entry> slots = new ArrayList<>(larger.slotEntries());
         byte[] key = new byte[65];
         Arrays.fill(key, (byte) 0xff);
@@ -96,7 +96,7 @@ class InvalidStateTest {
         slots.add(new Entry(key, new byte[] {5}));
 
         BuildReport report = StateSnapshots.build(
-                MadeState.export(STATE.accountEntries(), slots, STATE.codeEntries()), folder.resolve("stray"));
+                SyntheticState.export(STATE.accountEntries(), slots, STATE.codeEntries()), folder.resolve("stray"));
 
         assertThat(report.state().orElseThrow().strayContracts()).isEqualTo(1);
         assertThat(report.snapshot().digest())

@@ -21,8 +21,8 @@ import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.readback.SavedOverflow;
 import org.morphogen.coordinator.building.readback.SnapshotOrigin;
 import org.morphogen.coordinator.building.readback.StateProof;
-import org.morphogen.coordinator.building.state.MadeState;
 import org.morphogen.coordinator.building.state.StateOrigin;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.epoch.OverflowEntry;
@@ -39,7 +39,7 @@ import org.morphogen.snapshot.TableManifest;
 /** Builds snapshots from the tables of other snapshots. */
 class SnapshotStateTest {
     private static final long SEED = 11;
-    private static final MadeState STATE = MadeState.random(SEED, 1000, 10_000);
+    private static final SyntheticState STATE = SyntheticState.random(SEED, 1000, 10_000);
     private static final byte[] EXPORT = STATE.export();
     private static final StateProof.Proved PROVED = new StateProof.Proved(
             1000, STATE.slotEntries().size(), STATE.codeEntries().size());

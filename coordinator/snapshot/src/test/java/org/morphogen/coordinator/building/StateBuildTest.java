@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.StateSnapshots.Bytes;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
-import org.morphogen.coordinator.building.state.MadeState.Entry;
+import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.building.state.SyntheticState.Entry;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.row.BasicAccount;
@@ -29,7 +29,7 @@ import org.morphogen.trie.TrieKind;
 /** Builds snapshots of whole states. */
 class StateBuildTest {
     private static final long SEED = 5;
-    private static final MadeState STATE = MadeState.random(SEED, 2000, 3000);
+    private static final SyntheticState STATE = SyntheticState.random(SEED, 2000, 3000);
 
     @TempDir
     Path folder;
@@ -41,10 +41,10 @@ class StateBuildTest {
         StateSnapshots.build(Plans.packed(export), folder.resolve("packed"));
         SnapshotBuilder.build(
                 StateSnapshots.plan(Bytes.of(STATE.genesis())), folder.resolve("genesis"), BuildListener.SILENT);
-        byte[] withoutCode = MadeState.export(STATE.accountEntries(), STATE.slotEntries());
+        byte[] withoutCode = SyntheticState.export(STATE.accountEntries(), STATE.slotEntries());
         StatePlan twoFiles = new StatePlan(
                 new Bytes("state", withoutCode),
-                Optional.of(new Bytes("code", MadeState.export(STATE.codeEntries()))),
+                Optional.of(new Bytes("code", SyntheticState.export(STATE.codeEntries()))),
                 Optional.empty(),
                 true);
         SnapshotBuilder.build(
@@ -59,7 +59,7 @@ class StateBuildTest {
     @Test
     void anyNumberOfThreadsGivesTheSameBytes() throws IOException {
         // So many slots of one contract that they take several batches, and small contracts around it.
-        byte[] export = MadeState.random(SEED, 300, 150_000).export();
+        byte[] export = SyntheticState.random(SEED, 300, 150_000).export();
         for (int threads : new int[] {1, 7}) {
             SnapshotBuilder.build(
                     StateSnapshots.plan(export), folder.resolve("threads-" + threads), threads, BuildListener.SILENT);
@@ -164,7 +164,7 @@ class StateBuildTest {
     /** Accounts that need no table of their own still make all of them, so that a growing chain finds them there. */
     @Test
     void stateOfOneAccountIsPossible() {
-        byte[] export = MadeState.random(SEED, 1, 0).export();
+        byte[] export = SyntheticState.random(SEED, 1, 0).export();
 
         BuildReport report = StateSnapshots.build(export, folder.resolve("snapshot"));
 

@@ -11,7 +11,7 @@ import org.morphogen.hash.Bytes32;
 
 /** Builds snapshots of whole states for tests. */
 final class StateSnapshots {
-    static final BlockChoice BLOCK = new BlockChoice.WithRootOfState(7, Bytes32.parse("ab".repeat(32)));
+    static final SnapshotBlock BLOCK = new SnapshotBlock.WithRootOfState(7, Bytes32.parse("ab".repeat(32)));
 
     private StateSnapshots() {}
 

@@ -16,7 +16,7 @@ import org.morphogen.coordinator.ChildJvm;
 import org.morphogen.coordinator.building.StateSnapshots.Bytes;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -52,7 +52,8 @@ class StoppedBuildTest {
 
     @Test
     void buildGoesOnFromEveryStep() throws IOException {
-        SnapshotPlan plan = StateSnapshots.plan(MadeState.random(3, 200, 400).export());
+        SnapshotPlan plan =
+                StateSnapshots.plan(SyntheticState.random(3, 200, 400).export());
         Path whole = folder.resolve("whole");
         Stopping all = new Stopping("none");
         SnapshotBuilder.build(plan, whole, 2, all);
@@ -70,7 +71,7 @@ class StoppedBuildTest {
     /** A finished step is not done again: the state is not even opened. */
     @Test
     void finishedStepsAreNotRepeated() throws IOException {
-        byte[] export = MadeState.random(3, 200, 400).export();
+        byte[] export = SyntheticState.random(3, 200, 400).export();
         Path file = Files.write(folder.resolve("state"), export);
         SnapshotPlan plan = StateSnapshots.plan(TableInput.file(file));
         Path out = folder.resolve("snapshot");
@@ -89,13 +90,13 @@ class StoppedBuildTest {
     /** Where to find code is no part of the plan, so the state need not be read again once code is there. */
     @Test
     void buildThatLacksCodeGoesOnWithAFileThatHasIt() throws IOException {
-        MadeState state = MadeState.random(3, 200, 400);
-        Bytes withoutCode = new Bytes("state", MadeState.export(state.accountEntries(), state.slotEntries()));
+        SyntheticState state = SyntheticState.random(3, 200, 400);
+        Bytes withoutCode = new Bytes("state", SyntheticState.export(state.accountEntries(), state.slotEntries()));
         Path out = folder.resolve("snapshot");
         assertThatThrownBy(() -> SnapshotBuilder.build(StateSnapshots.plan(withoutCode), out, 2, BuildListener.SILENT))
                 .hasMessageContaining("Name a file that has it with --code");
 
-        Bytes code = new Bytes("code", MadeState.export(state.codeEntries()));
+        Bytes code = new Bytes("code", SyntheticState.export(state.codeEntries()));
         Stopping second = new Stopping("none");
         SnapshotPlan plan = SnapshotPlan.ofState(
                 StateSnapshots.BLOCK, new StatePlan(withoutCode, Optional.of(code), Optional.empty(), true));
@@ -109,12 +110,12 @@ class StoppedBuildTest {
     /** Reading a state takes long, so a wrong block does not spoil it; but a block that tables were made for stays. */
     @Test
     void blockCanBeCorrectedUntilTablesAreMade() throws IOException {
-        Bytes state = new Bytes("state", MadeState.random(3, 200, 400).export());
+        Bytes state = new Bytes("state", SyntheticState.random(3, 200, 400).export());
         StatePlan plan = new StatePlan(state, Optional.empty(), Optional.empty(), false);
         Path out = folder.resolve("snapshot");
         BlockInfo wrong = new BlockInfo(1, Bytes32.ZERO, Bytes32.parse("77".repeat(32)));
         assertThatThrownBy(() -> SnapshotBuilder.build(
-                        SnapshotPlan.ofState(new BlockChoice.Given(wrong), plan), out, 2, BuildListener.SILENT))
+                        SnapshotPlan.ofState(new SnapshotBlock.Given(wrong), plan), out, 2, BuildListener.SILENT))
                 .hasMessageContaining("as --state-root says");
 
         Stopping second = new Stopping("SORTING slot-groups");
@@ -122,7 +123,7 @@ class StoppedBuildTest {
                         () -> SnapshotBuilder.build(SnapshotPlan.ofState(StateSnapshots.BLOCK, plan), out, 2, second))
                 .hasMessage("stopped");
         assertThat(second.steps).doesNotContain("READING accounts");
-        BlockChoice other = new BlockChoice.WithRootOfState(8, Bytes32.ZERO);
+        SnapshotBlock other = new SnapshotBlock.WithRootOfState(8, Bytes32.ZERO);
         assertThatThrownBy(() -> SnapshotBuilder.build(SnapshotPlan.ofState(other, plan), out, 2, BuildListener.SILENT))
                 .hasMessageContaining("the unfinished build is of block 7");
     }
@@ -130,7 +131,7 @@ class StoppedBuildTest {
     /** Halts the process itself, so that nothing can be tidied up. */
     @Test
     void killedProcessLeavesWhatTheNextOneNeeds() throws Exception {
-        byte[] export = MadeState.random(3, 200, 400).export();
+        byte[] export = SyntheticState.random(3, 200, 400).export();
         Path file = Files.write(folder.resolve("state"), export);
         Path out = folder.resolve("snapshot");
         Process killed = ChildJvm.start(HaltingBuild.class, file.toString(), out.toString());

@@ -21,14 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
 import org.morphogen.coordinator.building.state.StateOrigin;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Stops builds while they read an export; the next build must not begin anew, and must give the same bytes. */
 class StoppedReadingTest {
     /** Both the world trie and the largest contract take more than one batch. */
-    private static final MadeState STATE = MadeState.random(5, 18_000, 35_000);
+    private static final SyntheticState STATE = SyntheticState.random(5, 18_000, 35_000);
 
     private static final byte[] EXPORT = STATE.export();
     /** Where an export has the last byte of its time. */
@@ -68,7 +68,7 @@ class StoppedReadingTest {
 
     @Test
     void pipeThatBreaksKeepsWhatWasRead() {
-        int afterLastEntryOfAccounts = MadeState.export(STATE.accountEntries()).length;
+        int afterLastEntryOfAccounts = SyntheticState.export(STATE.accountEntries()).length;
         for (int bytes : new int[] {afterLastEntryOfAccounts, EXPORT.length - 10, 2 << 20, 1000, 0}) {
             assertThatThrownBy(() -> build(pipe(Arrays.copyOf(EXPORT, bytes)), Integer.MAX_VALUE))
                     .hasMessageMatching(".*(cut off|is neither).*");
@@ -82,7 +82,7 @@ class StoppedReadingTest {
     /** A new export would be read from its start, so the advice for a damaged file would lose what was read. */
     @Test
     void pipeThatBreaksAsksForTheSameBytes() throws IOException {
-        MadeState state = MadeState.random(6, 200, 400);
+        SyntheticState state = SyntheticState.random(6, 200, 400);
         byte[] export = state.export();
         byte[] packed = Plans.packed(export);
         for (byte[] cut :
@@ -92,9 +92,9 @@ class StoppedReadingTest {
                     .hasMessageNotContainingAny("Export the state again", "opy the file");
         }
         // A pipe that breaks between two entries looks like a state that lacks slots.
-        List<MadeState.Entry> slots = state.slotEntries();
+        List<SyntheticState.Entry> slots = state.slotEntries();
         for (int count : new int[] {0, slots.size() - 1}) {
-            byte[] cut = MadeState.export(state.accountEntries(), slots.subList(0, count));
+            byte[] cut = SyntheticState.export(state.accountEntries(), slots.subList(0, count));
             assertThatThrownBy(() -> build(pipe(cut), Integer.MAX_VALUE))
                     .hasMessageContaining("If a pipe broke, send the same bytes again");
         }
@@ -102,7 +102,7 @@ class StoppedReadingTest {
 
     @Test
     void anotherExportThroughThePipeIsReadFromItsStart() {
-        byte[] later = MadeState.random(6, 200, 400).export();
+        byte[] later = SyntheticState.random(6, 200, 400).export();
         later[TIME_AT]++;
         stop(pipe(later), 2);
 
@@ -113,7 +113,12 @@ class StoppedReadingTest {
     @Test
     void whatADamagedCopyHasBroughtIsNotUsedWithASoundOne() {
         byte[] damaged = EXPORT.clone();
-        damaged[MadeState.export(STATE.accountEntries(), STATE.slotEntries().subList(0, 16_384)).length - 1] ^= 2;
+        damaged[
+                SyntheticState.export(
+                                        STATE.accountEntries(),
+                                        STATE.slotEntries().subList(0, 16_384))
+                                .length
+                        - 1] ^= 2;
         stop(pipe(damaged), 3);
 
         assertThatThrownBy(() -> build(pipe(EXPORT), Integer.MAX_VALUE))

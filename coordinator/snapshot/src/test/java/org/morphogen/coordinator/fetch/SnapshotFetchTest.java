@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.building.BlockChoice;
+import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
-import org.morphogen.coordinator.building.state.MadeState;
+import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.fetch.FaultyWebServer.Answer;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -51,10 +51,10 @@ class SnapshotFetchTest {
     @BeforeAll
     static void build() throws IOException {
         Path export = Files.write(
-                shared.resolve("export"), MadeState.random(SEED, 500, 3000).export());
+                shared.resolve("export"), SyntheticState.random(SEED, 500, 3000).export());
         SnapshotBuilder.build(
                 new SnapshotPlan(
-                        new BlockChoice.WithRootOfState(7, Bytes32.parse("ab".repeat(32))),
+                        new SnapshotBlock.WithRootOfState(7, Bytes32.parse("ab".repeat(32))),
                         Optional.of(new StatePlan(TableInput.file(export), Optional.empty(), Optional.empty(), true)),
                         List.of(),
                         Optional.empty(),

@@ -22,7 +22,7 @@ import org.morphogen.protocol.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
@@ -224,7 +224,7 @@ public final class AdminClient {
             throw FailureReason.DEADLINE_PASSED.because(
                     "The command did not finish in time; allow more with --timeout.");
         }
-        ManagedChannel channel = GrpcTransport.channel(coordinator, tls, Thread::startVirtualThread);
+        ManagedChannel channel = GrpcChannels.channel(coordinator, tls, Thread::startVirtualThread);
         try {
             return question.apply(
                     AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(nanos, TimeUnit.NANOSECONDS));

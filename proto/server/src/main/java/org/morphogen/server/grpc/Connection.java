@@ -29,12 +29,12 @@ public final class Connection {
 
     private final Peer peer;
     private final List<X509Certificate> chain;
-    private final Members members;
+    private final ClientCertificateRoles members;
     private volatile Check last;
 
     private record Check(Caller caller, Optional<X509ExtendedTrustManager> authorities, Instant until) {}
 
-    private Connection(Attributes attributes, Members members, Caller plainText) {
+    private Connection(Attributes attributes, ClientCertificateRoles members, Caller plainText) {
         @Nullable SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         this.members = members;
         this.chain = session == null ? List.of() : certificates(session);
@@ -49,7 +49,7 @@ public final class Connection {
      *
      * @param plainText who calls if the server speaks plain text
      */
-    static ServerTransportFilter filter(Members members, Caller plainText) {
+    static ServerTransportFilter filter(ClientCertificateRoles members, Caller plainText) {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
@@ -66,7 +66,7 @@ public final class Connection {
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, address)
                 .build();
         return known.toBuilder()
-                .set(ATTRIBUTE, new Connection(known, new Members(Optional.empty()), Caller.STRANGER))
+                .set(ATTRIBUTE, new Connection(known, new ClientCertificateRoles(Optional.empty()), Caller.STRANGER))
                 .build();
     }
 
@@ -91,7 +91,7 @@ public final class Connection {
     private Check check() {
         Optional<X509ExtendedTrustManager> authorities = current();
         return new Check(
-                chain.isEmpty() ? Caller.STRANGER : Members.caller(chain, authorities),
+                chain.isEmpty() ? Caller.STRANGER : ClientCertificateRoles.caller(chain, authorities),
                 authorities,
                 Instant.now().plus(CHECKED_FOR));
     }

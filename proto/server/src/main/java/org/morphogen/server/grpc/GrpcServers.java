@@ -22,7 +22,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.FrameLogSilencer;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Identity;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.PemFiles;
@@ -34,7 +34,7 @@ import org.morphogen.transport.TlsSettings;
  * any other endpoint without TLS settings, the methods fail with SETTINGS_INVALID.
  */
 public final class GrpcServers {
-    private static final int MOST_CERTIFICATE_BYTES = 16 << 10;
+    private static final int MAX_CERTIFICATE_BYTES = 16 << 10;
     /** For what calls still do once they have been ended. */
     private static final int LAST_SECONDS = 5;
 
@@ -61,7 +61,7 @@ public final class GrpcServers {
     }
 
     /** Returns a server for clients alone, with what admits their calls. */
-    static Server clientServer(ClientDoorSettings door, List<? extends BindableService> open, Executor executor) {
+    static Server clientServer(ClientListenerSettings door, List<? extends BindableService> open, Executor executor) {
         List<ServerInterceptor> admission =
                 door.tokens().<ServerInterceptor>map(Tokens::new).stream().toList();
         // Behind a proxy that speaks TLS, plain text comes from everywhere.
@@ -96,7 +96,7 @@ public final class GrpcServers {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .addTransportFilter(Connection.filter(new Members(tls.members()), plainText))
+                .addTransportFilter(Connection.filter(new ClientCertificateRoles(tls.members()), plainText))
                 .addStreamTracerFactory(openCalls)
                 .intercept(Caller.identifying())
                 .intercept(new FailureReplies());
@@ -118,12 +118,12 @@ public final class GrpcServers {
      * Fails like {@link #server} if a process with these settings could not start, or if others would not take its certificate for
      * one of this role; opens nothing.
      */
-    public static void check(Role own, Endpoint listen, TlsSettings tls, Optional<ClientDoorSettings> clients) {
+    public static void check(Role own, Endpoint listen, TlsSettings tls, Optional<ClientListenerSettings> clients) {
         PemFiles.requireReadable("tls.", tls);
         checkServer(listen, tls);
         requireMembers(tls);
         tls.certificate().ifPresent(certificate -> requireRole(own, certificate, tls));
-        GrpcTransport.checkClient(tls);
+        GrpcChannels.checkClient(tls);
         clients.ifPresent(door -> {
             PemFiles.requireReadable("clients.", door.tls());
             checkServer(door.listen(), door.tls());
@@ -141,8 +141,9 @@ public final class GrpcServers {
 
     /** Checks a process's certificate as others of the party will, who have the same authority. */
     private static void requireRole(Role role, Path certificate, TlsSettings tls) {
-        Caller self = Members.caller(
-                PemFiles.certificates("tls.certificate", certificate), new Members(tls.members()).current());
+        Caller self = ClientCertificateRoles.caller(
+                PemFiles.certificates("tls.certificate", certificate),
+                new ClientCertificateRoles(tls.members()).current());
         if (!self.isOneOf(role)) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "tls.certificate: " + certificate + ", of " + self.name() + ", "
@@ -175,7 +176,7 @@ public final class GrpcServers {
     }
 
     /**
-     * Takes any certificate of a client: the handshake proves that the client has its key, and {@link Members} decides what it
+     * Takes any certificate of a client: the handshake proves that the client has its key, and {@link ClientCertificateRoles} decides what it
      * is worth. So a stranger with a certificate can still call what is open, and learns why the rest is refused.
      */
     private static SslContext serverContext(Endpoint listen, TlsSettings tls) {
@@ -187,7 +188,7 @@ public final class GrpcServers {
             builder.trustManager(AnyCertificate.INSTANCE)
                     .clientAuth(ClientAuth.OPTIONAL)
                     // Strangers' certificates take memory for as long as they are connected.
-                    .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MOST_CERTIFICATE_BYTES);
+                    .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CERTIFICATE_BYTES);
         }
         return TlsContexts.context(() ->
                 TlsContexts.withoutSessions(GrpcSslContexts.configure(builder).build()));

@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.transport.BearerToken;
-import org.morphogen.transport.LiveFiles;
+import org.morphogen.transport.ReloadingFiles;
 
 /**
  * The clients that may ask, each with a token of its own. What a server divides among callers, it then divides among these, from
@@ -35,11 +35,11 @@ public final class Tokens implements ServerInterceptor {
     private static final int ADDRESS_BYTES = 16;
 
     /** By the hash of the token, so that the time of a search tells nothing of the tokens that there are. */
-    private final LiveFiles<Map<String, Peer>> holders;
+    private final ReloadingFiles<Map<String, Peer>> holders;
 
     /** Reads the file; fails with SETTINGS_INVALID if a line is not a name and a token. */
     public Tokens(Path file) {
-        this.holders = new LiveFiles<>(List.of(file), () -> read(file));
+        this.holders = new ReloadingFiles<>(List.of(file), () -> read(file));
     }
 
     private static Map<String, Peer> read(Path file) {

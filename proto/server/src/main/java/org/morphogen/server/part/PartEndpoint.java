@@ -51,7 +51,7 @@ public final class PartEndpoint extends PartServiceGrpc.PartServiceImplBase {
                     DeltaCodec.snapshotDigest(request.getSnapshotDigest()),
                     chunk(request.getChunk()),
                     request.getPart());
-            Optional<byte[]> packed = Packing.pack(rows);
+            Optional<byte[]> packed = PartCompression.pack(rows);
             Download.start(
                     caller, pieces(packed.orElse(rows), packed.isPresent()).iterator(), turns::release);
         } catch (RuntimeException | Error e) {

@@ -69,7 +69,7 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
 
     /** Begins to take what comes out of the pipeline. */
     void readFrom(ChannelPipeline pipeline) {
-        pipeline.replace(WebSocket13FrameDecoder.class, null, new WebFrames());
+        pipeline.replace(WebSocket13FrameDecoder.class, null, new WebSocketFrameDecoder());
         pipeline.addLast(new IdleStateHandler((int) Limits.KEEPALIVE_AFTER.toSeconds(), 0, 0), this);
     }
 
@@ -149,21 +149,21 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) {
-        if (!(read instanceof WebFrames.Piece piece)) {
+        if (!(read instanceof WebSocketFrameDecoder.Piece piece)) {
             ReferenceCountUtil.release(read);
             context.close();
-        } else if (piece.kind() == WebFrames.CLOSE) {
+        } else if (piece.kind() == WebSocketFrameDecoder.CLOSE) {
             close(context);
         } else if (!ended) {
             take(context, piece);
         }
     }
 
-    private void take(ChannelHandlerContext context, WebFrames.Piece piece) {
+    private void take(ChannelHandlerContext context, WebSocketFrameDecoder.Piece piece) {
         switch (piece.kind()) {
-            case WebFrames.BINARY, WebFrames.CONTINUATION -> add(piece);
-            case WebFrames.PING -> answer(context, piece.bytes());
-            case WebFrames.PONG -> {
+            case WebSocketFrameDecoder.BINARY, WebSocketFrameDecoder.CONTINUATION -> add(piece);
+            case WebSocketFrameDecoder.PING -> answer(context, piece.bytes());
+            case WebSocketFrameDecoder.PONG -> {
                 // It has shown that the client is there.
             }
             default -> call.refuse(FailureReason.REQUEST_INVALID.because("Send binary messages only."));
@@ -186,7 +186,7 @@ final class WebConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void add(WebFrames.Piece piece) {
+    private void add(WebSocketFrameDecoder.Piece piece) {
         if (message.size() + piece.bytes().size() > Limits.MAX_REQUEST_BYTES) {
             call.refuse(tooLong());
             return;

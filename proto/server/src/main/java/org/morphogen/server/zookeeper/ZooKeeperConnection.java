@@ -47,7 +47,7 @@ public final class ZooKeeperConnection {
                 .zkClientConfig(clientConfig(settings))
                 .build();
         client.start();
-        ServerTrial.whileAway(client, settings);
+        ZooKeeperProbe.whileAway(client, settings);
         return client;
     }
 

@@ -21,7 +21,7 @@ import org.morphogen.protocol.v1.ReadRowsRequest;
 import org.morphogen.protocol.v1.ReadRowsResponse;
 import org.morphogen.protocol.v1.WayRows;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** A server with a public service, which returns the kind of caller, and a party-only service, which echoes. */
@@ -87,7 +87,7 @@ public final class EchoServer implements AutoCloseable {
     }
 
     private <T> T call(TlsSettings client, Exchange<T> exchange) {
-        ManagedChannel channel = GrpcTransport.channel(endpoint(), client, executor);
+        ManagedChannel channel = GrpcChannels.channel(endpoint(), client, executor);
         try {
             return exchange.over(channel);
         } catch (StatusRuntimeException e) {

@@ -19,7 +19,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** What a caller learns of an exception that a service throws. */
@@ -65,7 +65,7 @@ final class FailureRepliesTest {
                         new Endpoint("127.0.0.1", 0), TlsSettings.NONE, List.of(service), List.of(), executor)
                 .start();
         ManagedChannel channel =
-                GrpcTransport.channel(new Endpoint("127.0.0.1", server.getPort()), TlsSettings.NONE, executor);
+                GrpcChannels.channel(new Endpoint("127.0.0.1", server.getPort()), TlsSettings.NONE, executor);
         try {
             StatusRuntimeException failure = catchThrowableOfType(
                     StatusRuntimeException.class,

@@ -42,7 +42,7 @@ import org.morphogen.protocol.v1.RoundServiceGrpc;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
 import org.morphogen.transport.Authority;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** Who may call what: each method of each service, with a certificate of each kind. */
@@ -161,7 +161,7 @@ final class RolesTest {
         Map<String, String> found = new TreeMap<>();
         for (Kind kind : Kind.values()) {
             ManagedChannel channel =
-                    GrpcTransport.channel(new Endpoint("127.0.0.1", server.getPort()), settings(kind), CALLS);
+                    GrpcChannels.channel(new Endpoint("127.0.0.1", server.getPort()), settings(kind), CALLS);
             try {
                 SERVICES.stream()
                         .flatMap(service -> service.getMethods().stream())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.protocol.v1.ReadRowsRequest;
 import org.morphogen.transport.Authority;
-import org.morphogen.transport.GrpcTransport;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PemFiles;
 import org.morphogen.transport.TlsSettings;
 
@@ -85,7 +85,7 @@ final class ServerNameTest {
     }
 
     private static void call(EchoServer server, TlsSettings client, ServerName name) {
-        ManagedChannel channel = GrpcTransport.channel(server.endpoint(), client, Thread::startVirtualThread);
+        ManagedChannel channel = GrpcChannels.channel(server.endpoint(), client, Thread::startVirtualThread);
         try {
             Channel checked = ClientInterceptors.intercept(channel, name);
             assertThat(NodeControlServiceGrpc.newBlockingStub(checked)

@@ -102,7 +102,7 @@ final class ZooKeeperTlsTest {
 
     private static Optional<String> problem(Path keyStore, Path trustStore) {
         ZooKeeperSettings settings = settings(keyStore, trustStore);
-        return new ServerTrial(settings).problem(settings.servers().getFirst());
+        return new ZooKeeperProbe(settings).problem(settings.servers().getFirst());
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.Set;
  * decimal numbers, so they contain no commas; they may be in double quotes. White space around fields is skipped, and
  * so are blank lines.
  */
-record CsvReader() implements EntryReader {
+record CsvReader() implements TableEntryReader {
     @Override
     public void read(InputStream in, Columns columns, EntryHandler target) throws IOException {
         BoundedLineReader lines = new BoundedLineReader(in);

@@ -2,7 +2,7 @@ package org.morphogen.coordinator.building.input;
 
 import java.io.IOException;
 
-/** Receives the entries and errors that an {@link EntryReader} finds in a table's input. */
+/** Receives the entries and errors that an {@link TableEntryReader} finds in a table's input. */
 interface EntryHandler {
     /**
      * Receives an entry. The names of its fields have been checked, their values have not. {@code fields} may only be

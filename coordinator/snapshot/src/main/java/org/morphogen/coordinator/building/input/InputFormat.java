@@ -49,7 +49,7 @@ public enum InputFormat {
                         "format: unknown extension of " + fileName + "; set one of " + names() + " with --format."));
     }
 
-    EntryReader reader() {
+    TableEntryReader reader() {
         return switch (this) {
             case CSV -> new CsvReader();
             case JSON_LINES -> new JsonLinesReader();

@@ -12,7 +12,7 @@ import org.morphogen.server.ethereum.PrintableText;
  * Reads a table's input with one JSON object on each line. Its fields have the same names as the columns of a CSV file.
  * Blank lines are skipped.
  */
-record JsonLinesReader() implements EntryReader {
+record JsonLinesReader() implements TableEntryReader {
     @Override
     public void read(InputStream in, Columns columns, EntryHandler target) throws IOException {
         BoundedLineReader lines = new BoundedLineReader(in);

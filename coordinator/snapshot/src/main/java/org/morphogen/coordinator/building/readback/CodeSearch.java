@@ -23,11 +23,11 @@ final class CodeSearch implements AutoCloseable {
     /** Pages that are looked up at a time; the largest code that Ethereum allows has 13. */
     private static final int PAGES = 16;
 
-    private static final int MOST_PAGES = 256;
+    private static final int MAX_PAGES = 256;
     /** Whose page it is shows only when the code is whole. So all items under a page's tag are found; one is usual. */
-    private static final int MOST_OF_PAGE = 8;
+    private static final int MAX_OF_PAGE = 8;
     /** So many ways to put a code's pages together are tried: somebody may have given all pages the tags of others. */
-    private static final int MOST_JOINS = 1000;
+    private static final int MAX_JOINS = 1000;
 
     private static final byte[] NO_NOTE = new byte[0];
 
@@ -45,7 +45,7 @@ final class CodeSearch implements AutoCloseable {
     /** Finds the pages of all codes with these hashes. Returns the codes, ascending by hash. */
     FoundCodes run(Set<Bytes32> hashes) throws IOException {
         Set<Bytes32> sought = hashes;
-        for (int first = 0; first < MOST_PAGES && !sought.isEmpty(); first += PAGES) {
+        for (int first = 0; first < MAX_PAGES && !sought.isEmpty(); first += PAGES) {
             sought = find(sought, first);
         }
         return new FoundCodes(pages.read());
@@ -54,7 +54,7 @@ final class CodeSearch implements AutoCloseable {
     /** Finds some pages of codes. Returns the hashes of those codes that can have more. */
     private Set<Bytes32> find(Set<Bytes32> sought, int first) throws IOException {
         Set<Bytes32> longer = new HashSet<>();
-        try (KeySearch search = new KeySearch(tables, table, MOST_OF_PAGE)) {
+        try (KeySearch search = new KeySearch(tables, table, MAX_OF_PAGE)) {
             for (Bytes32 hash : sought) {
                 for (int page = first; page < first + PAGES; page++) {
                     byte[] key = Arrays.copyOf(hash.bytes(), Bytes32.LENGTH + 1);
@@ -112,7 +112,7 @@ final class CodeSearch implements AutoCloseable {
         }
 
         private Optional<byte[]> join(Bytes32 hash, List<List<byte[]>> candidates, int page, byte[] begun) {
-            if (joins == MOST_JOINS) {
+            if (joins == MAX_JOINS) {
                 return Optional.empty();
             }
             Stream<byte[]> next = page < candidates.size() ? candidates.get(page).stream() : Stream.empty();

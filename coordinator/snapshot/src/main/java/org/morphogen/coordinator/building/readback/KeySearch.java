@@ -22,7 +22,7 @@ final class KeySearch implements AutoCloseable {
     private final StoredTables tables;
     private final TableManifest table;
     private final TableAddressing addressing;
-    private final RowReader reader;
+    private final SnapshotRowReader reader;
     private final int mostOfKey;
     private RecordSorter waiting;
     private long added;
@@ -63,7 +63,7 @@ final class KeySearch implements AutoCloseable {
         this.tables = tables;
         this.table = table;
         this.addressing = table.addressing();
-        this.reader = new RowReader(table.rowSchema());
+        this.reader = new SnapshotRowReader(table.rowSchema());
         this.mostOfKey = mostOfKey;
         this.waiting = tables.sorter(table.name());
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.coordinator.building.readback.CodeSearch.FoundCodes;
 import org.morphogen.coordinator.building.readback.TrieSearch.FoundGroup;
 import org.morphogen.coordinator.building.records.Records;
-import org.morphogen.coordinator.building.state.EntryKind;
+import org.morphogen.coordinator.building.state.StateEntryKind;
 import org.morphogen.coordinator.building.state.StateSource;
 
 /**
@@ -59,12 +59,12 @@ final class SnapshotState implements StateSource {
     }
 
     @Override
-    public Optional<EntryKind> read(Records batch) throws IOException {
+    public Optional<StateEntryKind> read(Records batch) throws IOException {
         if (accounts.copyTo(batch)) {
-            return Optional.of(EntryKind.ACCOUNT);
+            return Optional.of(StateEntryKind.ACCOUNT);
         }
         if (slots.copyTo(batch)) {
-            return Optional.of(EntryKind.SLOT);
+            return Optional.of(StateEntryKind.SLOT);
         }
         while (!StateSource.isFull(batch)) {
             Optional<FoundItem> code = codes.orElseThrow().next();
@@ -73,7 +73,7 @@ final class SnapshotState implements StateSource {
             }
             batch.add(code.get().key(), code.get().content());
         }
-        return batch.count() > 0 ? Optional.of(EntryKind.CODE) : Optional.empty();
+        return batch.count() > 0 ? Optional.of(StateEntryKind.CODE) : Optional.empty();
     }
 
     @Override

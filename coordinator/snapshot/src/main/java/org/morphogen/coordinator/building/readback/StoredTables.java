@@ -24,7 +24,7 @@ import org.morphogen.snapshot.TableManifest;
 
 /** The tables of a snapshot, the threads that read them, and the folder where keys wait. Not thread-safe. */
 final class StoredTables {
-    private static final long MOST_SORTER_BYTES = 512 << 20;
+    private static final long MAX_SORTER_BYTES = 512 << 20;
     /** Several sorters fill at a time, and what they wrote is merged, a block of each file in memory. */
     private static final int SORTERS_IN_HEAP = 16;
 
@@ -55,7 +55,7 @@ final class StoredTables {
 
     /** Returns a sorter whose files have names of their own. */
     RecordSorter sorter(String name) {
-        long bytes = Math.min(MOST_SORTER_BYTES, Runtime.getRuntime().maxMemory() / SORTERS_IN_HEAP);
+        long bytes = Math.min(MAX_SORTER_BYTES, Runtime.getRuntime().maxMemory() / SORTERS_IN_HEAP);
         return new RecordSorter(folder, "readback-" + name + "-" + sorters++, bytes);
     }
 
@@ -71,7 +71,7 @@ final class StoredTables {
     List<RowItem> withoutRow(TableManifest table, byte[] key) {
         long firstRow = table.addressing().row(0, key);
         long tag = table.addressing().tag(key);
-        RowReader reader = new RowReader(table.rowSchema());
+        SnapshotRowReader reader = new SnapshotRowReader(table.rowSchema());
         return overflow.of(table.name()).stream()
                 .filter(entry -> entry.firstRow() == firstRow && entry.tag() == tag)
                 .flatMap(entry -> reader.items(entry.row(table.rowSchema()), 0).stream())

@@ -106,9 +106,11 @@ public final class CodeCollector implements AutoCloseable {
         StateBatches batches = new StateBatches(source);
         workers.inOrder(
                 batches::next,
-                batch -> batch.kind() == EntryKind.CODE ? BatchBuilder.build(batch, 0, false) : new BuiltBatch(batch),
+                batch -> batch.kind() == StateEntryKind.CODE
+                        ? BatchBuilder.build(batch, 0, false)
+                        : new BuiltBatch(batch),
                 built -> {
-                    if (built.batch().kind() == EntryKind.CODE) {
+                    if (built.batch().kind() == StateEntryKind.CODE) {
                         Records entries = built.batch().entries();
                         for (int entry = 0; entry < entries.count(); entry++) {
                             add(Bytes32.of(entries.key(entry)), entries.content(entry));

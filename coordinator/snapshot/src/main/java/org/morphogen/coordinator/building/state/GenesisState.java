@@ -53,17 +53,17 @@ final class GenesisState implements StateSource {
     }
 
     @Override
-    public Optional<EntryKind> read(Records batch) throws IOException {
+    public Optional<StateEntryKind> read(Records batch) throws IOException {
         while (!StateSource.isFull(batch) && accounts.advance()) {
             addAccount(batch);
         }
         if (batch.count() > 0) {
-            return Optional.of(EntryKind.ACCOUNT);
+            return Optional.of(StateEntryKind.ACCOUNT);
         }
         if (copy(slots, batch)) {
-            return Optional.of(EntryKind.SLOT);
+            return Optional.of(StateEntryKind.SLOT);
         }
-        return copy(codes, batch) ? Optional.of(EntryKind.CODE) : Optional.empty();
+        return copy(codes, batch) ? Optional.of(StateEntryKind.CODE) : Optional.empty();
     }
 
     private void addAccount(Records batch) {
@@ -117,7 +117,7 @@ final class GenesisState implements StateSource {
                 // A slot with zero is the same as no slot, and has no leaf.
                 return;
             }
-            byte[] key = Arrays.copyOf(KIND.accountKey(address).bytes(), EntryKind.SLOT.keyBytes());
+            byte[] key = Arrays.copyOf(KIND.accountKey(address).bytes(), StateEntryKind.SLOT.keyBytes());
             KIND.slotKey(slot).write(key, Bytes32.LENGTH);
             slotSorter.add(key, Rlp.number(word.bytes()));
         }

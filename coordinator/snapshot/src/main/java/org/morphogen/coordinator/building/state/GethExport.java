@@ -83,11 +83,11 @@ final class GethExport implements StateSource {
     }
 
     @Override
-    public Optional<EntryKind> read(Records batch) throws IOException {
-        Optional<EntryKind> kind = Optional.empty();
+    public Optional<StateEntryKind> read(Records batch) throws IOException {
+        Optional<StateEntryKind> kind = Optional.empty();
         while (!StateSource.isFull(batch) && (ahead || advance())) {
             ahead = true;
-            EntryKind found = kind();
+            StateEntryKind found = kind();
             if (kind.isPresent() && kind.get() != found) {
                 return kind;
             }
@@ -128,11 +128,11 @@ final class GethExport implements StateSource {
         unsummed = end;
     }
 
-    private EntryKind kind() {
+    private StateEntryKind kind() {
         return switch (buffer[keyAt]) {
-            case 'a' -> EntryKind.ACCOUNT;
-            case 'o' -> EntryKind.SLOT;
-            default -> EntryKind.CODE;
+            case 'a' -> StateEntryKind.ACCOUNT;
+            case 'o' -> StateEntryKind.SLOT;
+            default -> StateEntryKind.CODE;
         };
     }
 
@@ -164,8 +164,8 @@ final class GethExport implements StateSource {
             return false;
         }
         return switch (buffer[keyAt]) {
-            case 'a', 'c' -> keyBytes == 1 + EntryKind.ACCOUNT.keyBytes();
-            case 'o' -> keyBytes == 1 + EntryKind.SLOT.keyBytes();
+            case 'a', 'c' -> keyBytes == 1 + StateEntryKind.ACCOUNT.keyBytes();
+            case 'o' -> keyBytes == 1 + StateEntryKind.SLOT.keyBytes();
             default -> false;
         };
     }

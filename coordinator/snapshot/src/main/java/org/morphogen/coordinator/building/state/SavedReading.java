@@ -7,7 +7,7 @@ import org.morphogen.coordinator.building.records.RecordWriter;
 import org.morphogen.trie.BuiltTrie;
 
 /**
- * All that a {@link StateReader} needs to go on between two batches.
+ * All that a {@link StateInputReader} needs to go on between two batches.
  *
  * @param files how much of each file was safe on disk by then, by name
  * @param world the world trie, once all accounts are read

@@ -9,7 +9,7 @@ import org.morphogen.coordinator.building.records.Records;
  * have all of their leaves in the batch.
  */
 final class StateBatch {
-    private final EntryKind kind;
+    private final StateEntryKind kind;
     private final Records entries;
     private final long first;
     private final byte[] before;
@@ -25,7 +25,7 @@ final class StateBatch {
      * @param end where the next batch begins; empty for the last batch, and if the source has no bookmarks
      */
     StateBatch(
-            EntryKind kind,
+            StateEntryKind kind,
             Records entries,
             long first,
             byte[] before,
@@ -43,7 +43,7 @@ final class StateBatch {
         return end;
     }
 
-    EntryKind kind() {
+    StateEntryKind kind() {
         return kind;
     }
 

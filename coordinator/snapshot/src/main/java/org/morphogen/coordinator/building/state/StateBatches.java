@@ -13,7 +13,7 @@ final class StateBatches {
 
     private final StateSource source;
     private Records ahead = new Records();
-    private Optional<EntryKind> kindAhead;
+    private Optional<StateEntryKind> kindAhead;
     private byte[] before = NONE;
     private long first = 1;
 
@@ -44,7 +44,7 @@ final class StateBatches {
         if (kindAhead.isEmpty()) {
             return Optional.empty();
         }
-        EntryKind kind = kindAhead.get();
+        StateEntryKind kind = kindAhead.get();
         Records entries = ahead;
         ahead = entries.emptyLikeThis();
         Optional<Bookmark> bookmark = source.bookmark();
@@ -69,7 +69,7 @@ final class StateBatches {
                     "a " + kindAhead.get().text() + " after the first "
                             + batch.kind().text());
         }
-        if (batch.kind() == EntryKind.CODE) {
+        if (batch.kind() == StateEntryKind.CODE) {
             return;
         }
         Records entries = batch.entries();

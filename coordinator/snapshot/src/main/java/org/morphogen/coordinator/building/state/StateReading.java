@@ -11,7 +11,7 @@ import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.failure.FailureReason;
 
 /**
- * Leads a state through a {@link StateReader}. Reading mainnet is the longest step of a build, so from time to time the
+ * Leads a state through a {@link StateInputReader}. Reading mainnet is the longest step of a build, so from time to time the
  * journal learns how far it has come, and a build that was stopped goes on from there.
  *
  * @param limit the most that a group of leaves weighs
@@ -35,7 +35,7 @@ public record StateReading(BuildFiles files, BuildJournal journal, int limit, bo
                 saved.map(last -> last.place().bookmark().bytes()).orElse(0L));
         try (RecordWriters writers =
                         new RecordWriters(saved.map(SavedReading::files).orElse(Map.of()));
-                StateReader reader = new StateReader(files, writers, limit)) {
+                StateInputReader reader = new StateInputReader(files, writers, limit)) {
             if (saved.isPresent()) {
                 reader.restore(saved.get());
             }

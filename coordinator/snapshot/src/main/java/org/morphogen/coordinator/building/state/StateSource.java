@@ -19,7 +19,7 @@ public interface StateSource extends AutoCloseable {
      *
      * @throws org.morphogen.failure.MorphogenException REQUEST_INVALID, naming the place, for input that makes no sense
      */
-    Optional<EntryKind> read(Records batch) throws IOException;
+    Optional<StateEntryKind> read(Records batch) throws IOException;
 
     /** Returns where the next {@link #read} begins; empty if this source can be read from its start only. */
     default Optional<Bookmark> bookmark() {

@@ -33,7 +33,7 @@ final class RecordPlacer {
     }
 
     /** Finds a row for each record; {@code duplicates} hears of those whose key another one has. */
-    Placement place(DuplicateKeys duplicates) {
+    RecordPlacement place(DuplicateKeys duplicates) {
         RowCount rows = RowCount.of(table, records);
         rows.requireIndexable();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -45,7 +45,7 @@ final class RecordPlacer {
                     : new CuckooPlacing(table.name(), records, workers, listener).place(addressing, duplicates);
             duplicates.failIfAny();
             if (ways.isPresent()) {
-                return new Placement(seeds, rows.perWay(), ways.get(), attempt);
+                return new RecordPlacement(seeds, rows.perWay(), ways.get(), attempt);
             }
             listener.placementFailed(table.name(), attempt + 1);
             rows = rows.afterFailure();

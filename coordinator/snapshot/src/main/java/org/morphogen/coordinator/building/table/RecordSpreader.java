@@ -50,7 +50,7 @@ final class RecordSpreader {
      */
     static List<Long> spread(
             RecordFile records,
-            Placement placement,
+            RecordPlacement placement,
             Buckets buckets,
             Path into,
             BuildWorkers workers,
@@ -76,7 +76,7 @@ final class RecordSpreader {
         }
     }
 
-    private void spread(Records records, long first, Placement placement) {
+    private void spread(Records records, long first, RecordPlacement placement) {
         TableAddressing addressing = placement.addressing();
         for (int i = 0; i < records.count(); i++) {
             byte[] key = records.key(i);

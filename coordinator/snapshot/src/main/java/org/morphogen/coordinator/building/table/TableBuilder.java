@@ -76,7 +76,7 @@ public final class TableBuilder {
     private SortedRecords sort(TableLayout table, Path file, Path into, DuplicateKeys duplicates, BuildWorkers workers)
             throws IOException {
         try (RecordFile records = new RecordFile(file)) {
-            Placement placement = new RecordPlacer(table, records, seed, workers, listener).place(duplicates);
+            RecordPlacement placement = new RecordPlacer(table, records, seed, workers, listener).place(duplicates);
             List<Long> bytes = RecordSpreader.spread(
                     records,
                     placement,

@@ -11,7 +11,7 @@ import org.morphogen.row.RowSchema;
 final class RecordedEntries implements EntryHandler {
     private final List<String> found = new ArrayList<>();
 
-    static List<String> of(EntryReader reader, String schema, String input) throws IOException {
+    static List<String> of(TableEntryReader reader, String schema, String input) throws IOException {
         RecordedEntries recorded = new RecordedEntries();
         byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
         reader.read(new ByteArrayInputStream(bytes), Columns.of(RowSchema.parse(schema)), recorded);

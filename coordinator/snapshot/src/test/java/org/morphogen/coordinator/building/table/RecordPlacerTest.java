@@ -41,7 +41,7 @@ class RecordPlacerTest {
     /** Two of these items fill a row, so the planned load cannot be reached, and the table must grow. */
     @Test
     void tableOfAwkwardItemsGrows() throws IOException {
-        Placement placed = place(new BinsN(4096), 3060, 1500, 0.85);
+        RecordPlacement placed = place(new BinsN(4096), 3060, 1500, 0.85);
 
         assertThat(failed).containsExactly(1);
         assertThat(placed.attempt()).isEqualTo(1);
@@ -67,7 +67,7 @@ class RecordPlacerTest {
                 .hasMessageContaining("chunk-rows: the tables would have");
     }
 
-    private Placement place(RowSchema schema, int records, int contentBytes, double load) throws IOException {
+    private RecordPlacement place(RowSchema schema, int records, int contentBytes, double load) throws IOException {
         Path file = folder.resolve("records");
         try (RecordWriter writer = new RecordWriter(file)) {
             for (int record = 0; record < records; record++) {

@@ -1,0 +1,36 @@
+package org.morphogen.client.internal.state;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.client.internal.query.BatchSizes;
+
+/**
+ * Sends each round of lookups a fixed time after the last answer of the round before. The client thinks meanwhile about what
+ * to ask next. If that once takes longer than the pause, the round waits for a further whole pause, so that the time tells
+ * only that, and not how long the client has thought.
+ */
+record RoundTripPause(Duration pause) {
+    /** The pause is meant for checking the proofs of so many accounts and slots. */
+    private static final int LEAVES_PER_PAUSE = 16;
+
+    /** Returns the pause for a question of this size. It follows from the sizes of the batches, which the parties see anyway. */
+    RoundTripPause forQuestion(int accounts, int slots) {
+        int leaves = BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots);
+        return new RoundTripPause(pause.multipliedBy(Math.max(1, Math.ceilDiv(leaves, LEAVES_PER_PAUSE))));
+    }
+
+    /**
+     * Waits until the next round may be sent.
+     *
+     * @param answeredAt when the last answer arrived, as {@link System#nanoTime} tells it
+     */
+    void await(long answeredAt) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(
+                remainingAfter(Duration.ofNanos(System.nanoTime() - answeredAt)).toNanos());
+    }
+
+    /** Returns how long a round still waits if so much time has passed since the last answer. */
+    Duration remainingAfter(Duration passed) {
+        return pause.minusNanos(passed.toNanos() % pause.toNanos());
+    }
+}

@@ -1,0 +1,21 @@
+package org.morphogen.client.internal.state;
+
+import org.morphogen.failure.FailureReason;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.TrieManifest;
+
+/** The tables with the pieces of the accounts' trie, and those with the pieces of all contracts' storage. */
+record TrieTableNames(TrieManifest accounts, TrieManifest slots) {
+    /** Returns the tables of a snapshot; fails with TABLE_UNKNOWN if it has no proofs. */
+    static TrieTableNames of(Manifest manifest) {
+        return new TrieTableNames(trie(manifest, "account"), trie(manifest, "slot"));
+    }
+
+    private static TrieManifest trie(Manifest manifest, String leaves) {
+        return manifest.tries().stream()
+                .filter(trie -> trie.leaves().equals(leaves))
+                .findFirst()
+                .orElseThrow(() -> FailureReason.TABLE_UNKNOWN.because(
+                        "The parties serve no " + leaves + "s with proofs; look keys up in their tables instead."));
+    }
+}

@@ -1,0 +1,131 @@
+package org.morphogen.coordinator;
+
+import io.grpc.BindableService;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.morphogen.coordinator.archive.BlockArchive;
+import org.morphogen.coordinator.archive.BlockArchiveEndpoint;
+import org.morphogen.coordinator.archive.BlockArchiver;
+import org.morphogen.coordinator.archive.RemoteArchives;
+import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.feed.BlockSource;
+import org.morphogen.coordinator.feed.BlockSources;
+import org.morphogen.coordinator.feed.RecordedFile;
+import org.morphogen.coordinator.membership.Membership;
+import org.morphogen.coordinator.otherparty.OtherPartySettings;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.TrustSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The coordinator's part in keeping what blocks changed: its own archive, if it has one, and ways to those of others.
+ */
+final class BlockArchiving implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockArchiving.class);
+    /** Mainnet's blocks of so many hours take a gigabyte. */
+    private static final int HOURS_OF_A_GIGABYTE = 40;
+
+    private final CoordinatorSettings settings;
+    private final Membership membership;
+    private final Optional<BlockArchive> archive;
+    private final RemoteArchives party;
+    private final RemoteArchives otherParty;
+    private Optional<BlockArchiver> archiver = Optional.empty();
+
+    /** Opens the archive, unless the settings turn it off or name no Ethereum node; fails with STORAGE_FAILED. */
+    BlockArchiving(CoordinatorSettings settings, Membership membership) {
+        this.settings = settings;
+        this.membership = membership;
+        this.archive = Optional.of(settings.snapshots().resolve(".blocks-" + settings.coordinatorId()))
+                .filter(_ -> settings.ethereumNode().isPresent()
+                        && settings.keepBlocks().isPositive())
+                .map(BlockArchive::new);
+        this.party = new RemoteArchives(to -> GrpcChannels.channel(to, settings.tls(), Thread::startVirtualThread));
+        TrustSettings trust = settings.otherParty().map(OtherPartySettings::tls).orElse(TrustSettings.NONE);
+        this.otherParty = new RemoteArchives(to -> GrpcChannels.channel(to, trust, Thread::startVirtualThread));
+    }
+
+    /**
+     * Returns where the party's followers find blocks, beside the Ethereum nodes. Fails with SETTINGS_INVALID if the
+     * other party's coordinators cannot be called with these settings.
+     */
+    BlockSources sources() {
+        List<BlockSource> near = new ArrayList<>();
+        settings.blockFile().map(RecordedFile::new).ifPresent(near::add);
+        archive.ifPresent(near::add);
+        List<Endpoint> others =
+                settings.otherParty().map(OtherPartySettings::blockArchives).orElse(List.of());
+        return new BlockSources(
+                near,
+                List.of(this::fromParty),
+                otherParty.of(others),
+                block -> archive.ifPresent(own -> own.share(block)));
+    }
+
+    /** Returns the block after this one from the first of the party's other coordinators that has it. */
+    private Optional<BlockChanges> fromParty(BlockInfo parent) {
+        List<Endpoint> coordinators = membership.coordinators().values().stream()
+                .filter(one -> !one.coordinatorId().equals(settings.coordinatorId()))
+                .map(one -> Endpoint.parse(one.endpoint()))
+                .toList();
+        return party.of(coordinators).stream()
+                .flatMap(one -> one.after(parent).stream())
+                .findFirst();
+    }
+
+    /** Returns the service that gives the archive's blocks to others, if there is an archive. */
+    Optional<BindableService> service() {
+        return archive.map(BlockArchiveEndpoint::new);
+    }
+
+    /** Registers how far the archive reaches, if there is one. */
+    void measure(MeterRegistry registry) {
+        archive.ifPresent(own -> {
+            gauge(registry, "oldest", "The archive leads from this block to its newest without a gap.", own::oldest);
+            gauge(registry, "newest", "The newest block in the archive.", own::newest);
+        });
+    }
+
+    private static void gauge(MeterRegistry registry, String which, String description, Supplier<OptionalLong> block) {
+        Gauge.builder(
+                        "morphogen.archive." + which + ".block",
+                        () -> block.get().stream().asDoubleStream().findFirst().orElse(Double.NaN))
+                .description(description)
+                .register(registry);
+    }
+
+    /**
+     * Starts to keep new blocks.
+     *
+     * @param pause time between two looks for new blocks
+     */
+    void start(Duration pause) {
+        archive.ifPresent(_ -> LOG.info(
+                "What blocks change is kept for {} days. For mainnet that takes some {} GB; the disk has {} GB left",
+                settings.keepBlocks().toDays(),
+                settings.keepBlocks().toHours() / HOURS_OF_A_GIGABYTE,
+                settings.snapshots().toFile().getUsableSpace() / 1_000_000_000));
+        archiver = archive.flatMap(own -> settings.chain().openNodes().map(nodes -> {
+            // The other coordinators are always asked, so that they do not all make the Ethereum node trace each block.
+            BlockSources places = new BlockSources(List.of(own, this::fromParty), List.of(), List.of(), own::share);
+            return new BlockArchiver(own, places, nodes, settings.keepBlocks(), pause);
+        }));
+        archiver.ifPresent(BlockArchiver::start);
+    }
+
+    @Override
+    public void close() {
+        archiver.ifPresent(BlockArchiver::close);
+        party.close();
+        otherParty.close();
+    }
+}

@@ -1,0 +1,27 @@
+package org.morphogen.coordinator.epoch;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.morphogen.epoch.Epoch;
+
+/**
+ * The leader's records of each generation's epochs, stored in ZooKeeper. Calls may take seconds, and fail once the
+ * leader's term is over. Thread-safe.
+ */
+public interface EpochRecordStore {
+    /** Returns a generation with its window; empty if the party no longer holds the generation. */
+    Optional<FollowedGeneration> followed(long generation);
+
+    /**
+     * Records the new window of a generation, whose last epoch is the new head. Clients see it if the cluster view
+     * lists the generation.
+     *
+     * @param window epochs that can be queried, oldest first; at least one
+     * @param atHead ids of the nodes that can answer the head
+     */
+    void publish(long generation, List<Epoch> window, Set<String> atHead);
+
+    /** Records which nodes are at a generation's head, and why the generation is stuck there if it is. */
+    void report(long generation, ChainFollowerStatus status);
+}

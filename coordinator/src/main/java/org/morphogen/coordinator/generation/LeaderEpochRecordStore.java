@@ -1,0 +1,77 @@
+package org.morphogen.coordinator.generation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.morphogen.coordinator.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.epoch.EpochRecordStore;
+import org.morphogen.coordinator.epoch.FollowedGeneration;
+import org.morphogen.coordinator.epoch.HeadPosition;
+import org.morphogen.coordinator.epoch.Stall;
+import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.epoch.Epoch;
+
+/**
+ * Gives the threads that apply new blocks access to the leader's records. Each call runs on the leader's own thread,
+ * the only one that may use the records. Thread-safe.
+ */
+final class LeaderEpochRecordStore implements EpochRecordStore {
+    private final LeaderLoop loop;
+    private final GenerationStore ledger;
+    private final ChainFollowerStatuses statuses;
+    private final Runnable windowChanged;
+
+    /** @param windowChanged runs on the leader's thread when the window of a generation has changed */
+    LeaderEpochRecordStore(
+            LeaderLoop loop, GenerationStore ledger, ChainFollowerStatuses statuses, Runnable windowChanged) {
+        this.loop = loop;
+        this.ledger = ledger;
+        this.statuses = statuses;
+        this.windowChanged = windowChanged;
+    }
+
+    @Override
+    public Optional<FollowedGeneration> followed(long generation) {
+        return loop.ask(() -> ledger.record(generation)
+                .filter(_ -> isFollowed(generation))
+                .flatMap(record -> ledger.assignment(generation).map(placed -> followed(record, placed))));
+    }
+
+    private FollowedGeneration followed(GenerationRecord record, AssignmentRecord placed) {
+        return new FollowedGeneration(
+                record.generation(),
+                record.digest(),
+                ledger.window(record.generation()).stream()
+                        .map(EpochRecord::toEpoch)
+                        .toList(),
+                placed,
+                record.state() == GenerationState.STAGING);
+    }
+
+    @Override
+    public void publish(long generation, List<Epoch> window, Set<String> atHead) {
+        var _ = loop.ask(() -> {
+            if (isFollowed(generation)) {
+                statuses.put(generation, new ChainFollowerStatus(atHead, Stall.NONE, HeadPosition.ON_CHAIN));
+                ledger.advance(generation, window.stream().map(EpochRecord::of).toList());
+                windowChanged.run();
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void report(long generation, ChainFollowerStatus status) {
+        var _ = loop.ask(() -> {
+            if (isFollowed(generation)) {
+                statuses.put(generation, status);
+                ledger.stall(generation, status.stalled());
+            }
+            return true;
+        });
+    }
+
+    private boolean isFollowed(long generation) {
+        return !ledger.window(generation).isEmpty();
+    }
+}

@@ -1,0 +1,10 @@
+package org.morphogen.coordinator.generation;
+
+/** What the served generation may give up for the next one, if nodes have no room for both. */
+public enum PublishStrategy {
+    NOTHING,
+    /** One replica of each chunk, so that the party goes on answering. */
+    A_REPLICA,
+    /** All of it: the party answers nothing until the next one is loaded. */
+    EVERYTHING
+}

@@ -1,0 +1,55 @@
+package org.morphogen.server.grpc;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.morphogen.settings.Setting;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.TlsSettings;
+
+/**
+ * A port of its own for clients.
+ *
+ * @param listen where to listen; port 0 takes any free port
+ * @param advertise where clients reach this process
+ * @param certificate what clients see, usually of a public authority
+ * @param privateKey the certificate's key
+ * @param passphraseFile file with the pass phrase of an encrypted key
+ * @param tokens who may ask; everybody if absent
+ */
+public record ClientListenerSettings(
+        @Setting(
+                "Address to listen on for clients, if 'clients' is set. The port of 'listen' is then for this party's processes and"
+                        + " administrators alone.")
+        Endpoint listen,
+
+        @Setting("Address at which clients reach this process, if it differs from clients.listen.")
+        Optional<Endpoint> advertise,
+
+        @Setting("Certificate chain that clients see, PEM; usually of a public authority.")
+        Optional<Path> certificate,
+
+        @Setting("Private key of that certificate, PEM, PKCS#8.")
+        Optional<Path> privateKey,
+
+        @Setting("File with the pass phrase of that key, if it is encrypted.")
+        Optional<Path> passphraseFile,
+
+        @Setting(
+                "File with the clients that may ask: a line for each, with its name and its token. Each gets a fair share. None:"
+                        + " everybody may ask.")
+        Optional<Path> tokens) {
+
+    public ClientListenerSettings {
+        if (certificate.isPresent() != privateKey.isPresent()) {
+            throw new IllegalArgumentException("certificate and privateKey go together; set both or neither");
+        }
+        if (advertise.isEmpty() && listen.isWildcard()) {
+            throw new IllegalArgumentException(
+                    "advertise: must be set, since " + listen.host() + " is no address to call");
+        }
+    }
+
+    public TlsSettings tls() {
+        return new TlsSettings(certificate, privateKey, passphraseFile, Optional.empty(), Optional.empty(), false);
+    }
+}

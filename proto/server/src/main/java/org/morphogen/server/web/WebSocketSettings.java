@@ -1,0 +1,41 @@
+package org.morphogen.server.web;
+
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.settings.Setting;
+import org.morphogen.transport.Endpoint;
+
+/**
+ * A port for web pages. It has the certificate and the tokens of the port for clients, so that nobody comes in without a token
+ * who needs one there.
+ *
+ * @param listen where to listen; port 0 takes any free port
+ * @param advertise where web pages reach this process
+ * @param origins sites whose pages may ask; all if empty
+ */
+public record WebSocketSettings(
+        @Setting("Address to listen on for web pages, if 'web' is set. Certificate and tokens are those of 'clients'.")
+        Endpoint listen,
+
+        @Setting("Address at which web pages reach this process, if it differs from web.listen.")
+        Optional<Endpoint> advertise,
+
+        @Setting(
+                value = "Sites whose pages may ask, such as https://wallet.example; none named: all may.",
+                byDefault = "[]")
+        List<String> origins) {
+
+    private static final String ORIGIN = "[a-z][a-z-]*://[^/]+";
+
+    public WebSocketSettings {
+        origins = List.copyOf(origins);
+        if (advertise.isEmpty() && listen.isWildcard()) {
+            throw new IllegalArgumentException(
+                    "advertise: must be set, since " + listen.host() + " is no address to call");
+        }
+        origins.stream().filter(origin -> !origin.matches(ORIGIN)).findFirst().ifPresent(wrong -> {
+            throw new IllegalArgumentException(
+                    "origins: '" + wrong + "' is not an origin, such as https://wallet.example, without a path");
+        });
+    }
+}

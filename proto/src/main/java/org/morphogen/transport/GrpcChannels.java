@@ -1,0 +1,130 @@
+package org.morphogen.transport;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.failure.FailureReason;
+
+/**
+ * Opens all gRPC channels, so that TLS and the {@link Limits} apply everywhere. Plain text is allowed only
+ * on loopback: for any other endpoint without TLS settings, the methods fail with SETTINGS_INVALID.
+ */
+public final class GrpcChannels {
+
+    /** One for each kind of settings that the process has: its own, and one for each other party. */
+    private static final Map<TlsSettings, Calling> CLIENTS = new ConcurrentHashMap<>();
+
+    static {
+        FrameLogSilencer.silence();
+    }
+
+    private GrpcChannels() {}
+
+    /**
+     * How this process calls others with some settings.
+     *
+     * @param channels all that are open; those that nobody uses any more drop out
+     */
+    private record Calling(SslContext context, Queue<WeakReference<ManagedChannel>> channels) {
+        ManagedChannel add(ManagedChannel channel) {
+            channels.removeIf(one -> one.get() == null);
+            channels.add(new WeakReference<>(channel));
+            return channel;
+        }
+
+        /** Lets the next call on each channel make a new connection, with the new certificate. Calls that run go on. */
+        static void reconnect(Queue<WeakReference<ManagedChannel>> channels) {
+            for (WeakReference<ManagedChannel> one : channels) {
+                ManagedChannel channel = one.get();
+                if (channel != null) {
+                    channel.enterIdle();
+                }
+            }
+        }
+    }
+
+    /** Returns a gRPC channel from a client, which has no certificate, to a party. */
+    public static ManagedChannel channel(Endpoint to, TrustSettings trust, Executor executor) {
+        return channel(
+                to,
+                trust.asTls(),
+                executor,
+                trust.token().map(BearerToken::sending).stream().toList());
+    }
+
+    /** Returns a gRPC channel to one endpoint. It connects when first used, and again when the connection is lost. */
+    public static ManagedChannel channel(Endpoint to, TlsSettings tls, Executor executor) {
+        return channel(to, tls, executor, List.of());
+    }
+
+    private static ManagedChannel channel(
+            Endpoint to, TlsSettings tls, Executor executor, List<ClientInterceptor> interceptors) {
+        NettyChannelBuilder builder = address(to)
+                .executor(executor)
+                .intercept(interceptors)
+                .maxInboundMessageSize(Limits.MAX_MESSAGE_BYTES)
+                .maxInboundMetadataSize(Limits.MAX_METADATA_BYTES)
+                .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .disableRetry();
+        if (tls.isEmpty()) {
+            TlsContexts.requireLoopback(to);
+            return builder.usePlaintext().build();
+        }
+        Calling calling = calling(tls);
+        return calling.add(builder.sslContext(calling.context())
+                .intercept(new ExplainedHandshakes(tls))
+                .build());
+    }
+
+    /** Fails like {@link #channel} if a client could not use these settings; opens nothing. */
+    public static void checkClient(TrustSettings trust) {
+        checkClient(trust.asTls());
+    }
+
+    /** Fails like {@link #channel} if these settings could not be used to call others; opens nothing. */
+    public static void checkClient(TlsSettings tls) {
+        PemFiles.requireReadable("tls.", tls);
+        if (!tls.isEmpty()) {
+            calling(tls);
+        }
+    }
+
+    private static NettyChannelBuilder address(Endpoint to) {
+        try {
+            return NettyChannelBuilder.forAddress(to.host(), to.port());
+        } catch (IllegalArgumentException e) {
+            throw FailureReason.SETTINGS_INVALID
+                    .because(to + " cannot be connected to: it is not a host name or address.")
+                    .with("endpoint", to.toString())
+                    .causedBy(e);
+        }
+    }
+
+    /** Returns what all connections with these settings share, so that a changed file is read once. */
+    private static Calling calling(TlsSettings tls) {
+        return CLIENTS.computeIfAbsent(tls, settings -> {
+            Queue<WeakReference<ManagedChannel>> channels = new ConcurrentLinkedQueue<>();
+            return new Calling(
+                    TlsContexts.context(() -> {
+                        SslContextBuilder builder = GrpcSslContexts.forClient()
+                                .trustManager(new TrustedCas("tls.trusted", settings.trusted()));
+                        TlsContexts.identity(settings, () -> Calling.reconnect(channels))
+                                .ifPresent(builder::keyManager);
+                        return TlsContexts.withoutSessions(builder.build());
+                    }),
+                    channels);
+        });
+    }
+}

@@ -1,0 +1,141 @@
+package org.morphogen.node.generation;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.node.epoch.LiveChunk;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.ChunkId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Goes through all rows in memory again and again, slowly, and checks their seals. So a bit that has changed by itself is
+ * found; the chunk is then loaded again from disk. Reads each chunk's file once a week too, and has a damaged one written
+ * again from memory. Has a thread of its own.
+ */
+public final class Scrubber implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+    private static final long IDLE_MILLIS = 1000;
+    private static final Duration BETWEEN_FILE_CHECKS = Duration.ofDays(7);
+
+    private final HeldGenerations generations;
+    private final long bytesPerSecond;
+    private final Duration betweenFileChecks;
+    /** When each chunk's file was read last, on the clock of {@link System#nanoTime}. */
+    private final Map<ChunkFile, Long> readNanos = new HashMap<>();
+
+    /** Chunks that had a wrong row when they were checked last. */
+    private final Set<String> suspects = new HashSet<>();
+
+    private record ChunkFile(long generation, ChunkId chunk) {}
+
+    private final Thread thread =
+            Thread.ofPlatform().name("check-rows").daemon().unstarted(this::run);
+
+    /** Creates a checker of so many bytes a second; it does nothing until {@link #start}. */
+    public Scrubber(HeldGenerations generations, ByteSize perSecond) {
+        this(generations, perSecond, BETWEEN_FILE_CHECKS);
+    }
+
+    Scrubber(HeldGenerations generations, ByteSize perSecond, Duration betweenFileChecks) {
+        this.generations = generations;
+        this.bytesPerSecond = perSecond.bytes();
+        this.betweenFileChecks = betweenFileChecks;
+    }
+
+    /** Begins to check rows, unless the rate is 0. */
+    public void start() {
+        if (bytesPerSecond > 0) {
+            thread.start();
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                for (long generation : generations.numbers()) {
+                    Optional<HeldGeneration> held = generations.find(generation);
+                    if (held.isPresent()) {
+                        checkAll(held.get());
+                    }
+                }
+                readNanos
+                        .keySet()
+                        .removeIf(read -> generations.find(read.generation()).isEmpty());
+                TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void checkAll(HeldGeneration held) throws InterruptedException {
+        for (ChunkId id : held.loaded()) {
+            Optional<LiveChunk> chunk = held.chunk(id);
+            if (chunk.isPresent()) {
+                check(held, chunk.get());
+                checkFile(held, id);
+            }
+        }
+    }
+
+    private void check(HeldGeneration held, LiveChunk chunk) throws InterruptedException {
+        String name = held.assignment().generation() + " " + chunk.id();
+        try {
+            if (SealCheck.isRight(held, chunk, bytesPerSecond)) {
+                suspects.remove(name);
+                held.clearProblem("rows of chunk " + chunk.id());
+                return;
+            }
+        } catch (RuntimeException e) {
+            // The chunk may have been dropped meanwhile, and a failing engine reports itself.
+            LOG.debug("Chunk {} could not be checked", chunk.id(), e);
+            return;
+        }
+        if (suspects.add(name)) {
+            LOG.error(
+                    "Generation {}: a row of chunk {} in memory is wrong. The chunk is loaded again from disk. Check this"
+                            + " machine's memory if it happens again.",
+                    held.assignment().generation(),
+                    chunk.id());
+            generations.reload(held, chunk);
+        } else {
+            held.report(
+                    "rows of chunk " + chunk.id(),
+                    "A row of chunk " + chunk.id()
+                            + " is wrong, on disk too. If other nodes hold the chunk, stop this one,"
+                            + " empty its dataDirectory and start it again: it copies its rows from them.");
+        }
+    }
+
+    /** A file was read when its chunk was loaded, or written since, so the first check is due after a whole period. */
+    private void checkFile(HeldGeneration held, ChunkId id) throws InterruptedException {
+        ChunkFile name = new ChunkFile(held.assignment().generation(), id);
+        long now = System.nanoTime();
+        if (now - readNanos.computeIfAbsent(name, _ -> now) < betweenFileChecks.toNanos()) {
+            return;
+        }
+        readNanos.put(name, now);
+        try {
+            if (!held.store().orElseThrow().checkFile(id, bytesPerSecond)) {
+                LOG.error(
+                        "Generation {}: the file of chunk {} is damaged. It is written again. Check this machine's disk if"
+                                + " it happens again.",
+                        held.assignment().generation(),
+                        id);
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("The file of chunk {} could not be checked", id, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,139 @@
+package org.morphogen.node.generation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.node.epoch.EpochStore;
+import org.morphogen.node.epoch.LiveChunk;
+import org.morphogen.node.fixture.Holder;
+import org.morphogen.node.fixture.SnapshotServer;
+import org.morphogen.node.fixture.SyntheticSnapshot;
+import org.morphogen.node.fixture.TableSpec;
+import org.morphogen.node.memory.ChunkLease;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.ChunkId;
+
+final class ScrubberTest {
+    @TempDir
+    private Path folder;
+
+    /** One bit changes by itself, as in a failing memory. */
+    @Test
+    void aChangedBitIsFoundAndTheChunkLoadedAgain() throws Exception {
+        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        SplittableRandom random = new SplittableRandom(seed);
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));
+        try (SnapshotServer server = new SnapshotServer(snapshot.folder());
+                Holder node = new Holder(0, folder.resolve("node"), 64 << 20);
+                Scrubber checker = new Scrubber(node.generations(), new ByteSize(1 << 30))) {
+            node.generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
+            node.awaitComplete(1);
+            HeldGeneration held = node.generations().find(1).orElseThrow();
+            ChunkId damaged =
+                    snapshot.chunkIds().get(random.nextInt(snapshot.chunkIds().size()));
+            flipBit(held.chunk(damaged).orElseThrow(), random);
+            assertThat(rows(held, damaged)).as("seed " + seed).isNotEqualTo(snapshot.chunk(damaged));
+
+            checker.start();
+            await("the chunk as it was; seed " + seed)
+                    .atMost(Duration.ofMinutes(3))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(rows(held, damaged)).isEqualTo(snapshot.chunk(damaged)));
+            assertThat(node.generations().damagedChunks()).isEqualTo(1);
+        }
+    }
+
+    /** Otherwise nobody would notice before the node starts again, when other replicas may be gone. */
+    @Test
+    void aDamagedFileIsWrittenAgain() throws Exception {
+        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        SplittableRandom random = new SplittableRandom(seed);
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));
+        try (SnapshotServer server = new SnapshotServer(snapshot.folder());
+                Holder node = new Holder(0, folder.resolve("node"), 64 << 20);
+                Scrubber checker = new Scrubber(node.generations(), new ByteSize(1 << 30), Duration.ZERO)) {
+            node.generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
+            node.awaitComplete(1);
+            EpochStore store = node.generations().find(1).orElseThrow().store().orElseThrow();
+            ChunkId damaged =
+                    snapshot.chunkIds().get(random.nextInt(snapshot.chunkIds().size()));
+            Path file = file(folder.resolve("node"), damaged);
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            Files.write(file, bytes);
+            for (ChunkId chunk : snapshot.chunkIds()) {
+                assertThat(store.checkFile(chunk, 1 << 30)).isEqualTo(!chunk.equals(damaged));
+            }
+
+            checker.start();
+            await("the damaged file to be replaced; seed " + seed)
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> !Files.exists(file));
+            await("a right one").atMost(Duration.ofMinutes(3)).until(() -> store.checkFile(damaged, 1 << 30));
+            assertThat(node.generations().damagedChunks())
+                    .as("chunks in memory")
+                    .isZero();
+        }
+    }
+
+    private static Path file(Path data, ChunkId chunk) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            return files.filter(file -> file.endsWith(chunk.fileName()))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** A leader that does not know which replica is wrong asks both whether their rows have the right seals. */
+    @Test
+    void theLeaderCanHaveADamagedChunkTakenAnew() throws Exception {
+        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        SplittableRandom random = new SplittableRandom(seed);
+        SyntheticSnapshot snapshot =
+                SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));
+        try (SnapshotServer server = new SnapshotServer(snapshot.folder());
+                Holder node = new Holder(0, folder.resolve("node"), 64 << 20)) {
+            node.generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
+            node.awaitComplete(1);
+            HeldGeneration held = node.generations().find(1).orElseThrow();
+            ChunkId damaged = snapshot.chunkIds().getFirst();
+            assertThat(node.generations().renew(1, 0, 1, damaged, true)).isFalse();
+
+            flipBit(held.chunk(damaged).orElseThrow(), random);
+            assertThat(node.generations().renew(1, 0, 1, damaged, true))
+                    .as("seed " + seed)
+                    .isTrue();
+            node.awaitComplete(1);
+            assertThat(rows(held, damaged)).isEqualTo(snapshot.chunk(damaged));
+        }
+    }
+
+    private static void flipBit(LiveChunk chunk, SplittableRandom random) {
+        try (ChunkLease lease = chunk.lease().orElseThrow()) {
+            byte[] rows = new byte[(int) chunk.bytes()];
+            lease.rows().read(0, lease.rows().rows(), rows, 0);
+            rows[random.nextInt(rows.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            lease.rows().write(ByteBuffer.wrap(rows), 0);
+        }
+    }
+
+    private static byte[] rows(HeldGeneration held, ChunkId id) {
+        LiveChunk chunk = held.chunk(id).orElseThrow();
+        try (ChunkLease lease = chunk.lease().orElseThrow()) {
+            byte[] rows = new byte[(int) chunk.bytes()];
+            lease.rows().read(0, lease.rows().rows(), rows, 0);
+            return rows;
+        }
+    }
+}
