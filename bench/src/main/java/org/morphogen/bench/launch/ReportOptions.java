@@ -12,11 +12,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command line options that all benchmarks share: the number of rounds, and files for the results. */
+/** The command line options that all benchmarks share: the number of iterations, and files for the results. */
 final class ReportOptions {
     private static final int FEW_ROUNDS = 7;
 
-    @Option(names = "--rounds", description = "Measured rounds (${DEFAULT-VALUE}).")
+    @Option(
+            names = {"--iterations", "--rounds"},
+            paramLabel = "<iterations>",
+            description = "Measured iterations (${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(names = "--json", description = "Also write the results to this file, as JSON.")
@@ -33,12 +36,12 @@ final class ReportOptions {
         this(FEW_ROUNDS);
     }
 
-    /** Creates the options of a benchmark that measures this many rounds unless the user says otherwise. */
+    /** Creates the options of a benchmark that measures this many iterations unless the user says otherwise. */
     ReportOptions(int rounds) {
         this.rounds = rounds;
     }
 
-    /** Returns the number of measured rounds, at least 1. */
+    /** Returns the number of measured iterations, at least 1. */
     int rounds() {
         return Math.max(1, rounds);
     }
