@@ -4,7 +4,7 @@
 #   export MORPHOGEN_VERSION=VERSION
 #   docker compose up --detach
 #
-# Then give them something to serve, here a made state of three accounts:
+# Then give them something to serve, here a synthetic state of three accounts:
 #
 #   for party in 0 1; do
 #     docker compose exec -T coordinator-$party morphogen snapshot build --out /data/snapshots/first --block-number 1 \
@@ -14,7 +14,7 @@
 #   done
 #
 # Party 0 shows itself at http://localhost:9100, party 1 at http://localhost:9110, Grafana at http://localhost:3000.
-# Web pages ask at https://localhost:8100 and https://localhost:8110, and then the nodes, at 8101 and 8111. No browser knows the
+# Browsers ask at https://localhost:8100 and https://localhost:8110, and then the nodes, at 8101 and 8111. No browser knows the
 # certificate, which is made here: open each of the four once, and accept it. A 404 is what you see then.
 # Real parties belong to two operators who do not work together: each runs one of these, on machines of its own.
 name: morphogen

@@ -1,4 +1,4 @@
-# Where clients come in: programs at port 443, web pages at 8443. Nodes hold different rows, so clients must reach each of them,
+# Where clients come in: programs at port 443, browsers at 8443. Nodes hold different rows, so clients must reach each of them,
 # and each coordinator, at an address of its own: here a load balancer's. Point the names POD.DOMAIN to these, such as
 # node-0.party.example. More replicas need more.
 apiVersion: v1

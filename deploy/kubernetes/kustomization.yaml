@@ -11,7 +11,7 @@
 #         --from-file=pki/zookeeper.password
 #   done
 #
-# Clients see a certificate of a public authority, for the names that clients.yaml explains:
+# Clients see a certificate of a public CA, for the names that clients.yaml explains:
 #
 #   kubectl --namespace morphogen create secret tls certificates-clients --cert=fullchain.pem --key=privkey.pem
 #

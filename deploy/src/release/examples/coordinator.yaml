@@ -24,7 +24,7 @@ httpListen: 127.0.0.1:9100
 #   trusted: /etc/morphogen/authority.pem
 #   members: /etc/morphogen/authority.pem
 
-# Clients then come in at a port of their own, and web pages at another, with a certificate of a public authority:
+# Clients then come in at a port of their own, and browsers at another, with a certificate of a public CA:
 # clients:
 #   listen: 0.0.0.0:443
 #   advertise: coordinator-a.party.example:443

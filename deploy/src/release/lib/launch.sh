@@ -95,7 +95,7 @@ launch() {
         node | coordinator | zookeeper) trap '' HUP ;;
     esac
 
-    # Servers bound their heap: chunks lie outside it. A snapshot build takes what it needs; see docs/operators-guide.md.
+    # Servers bound their heap: chunks lie outside it. A snapshot build takes what it needs; see docs/operating/sizing.md.
     case "${1:-}" in
         # What a query leaves on the heap dies young: a collector that stays small takes less memory, and fewer pauses.
         node)

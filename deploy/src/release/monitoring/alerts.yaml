@@ -43,13 +43,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The party's newest block does not follow the chain"
-          action: "morphogen admin status says why: usually the Ethereum node, or a node that takes no blocks."
+          action: "morphogen admin status says why: usually the execution client, or a node that takes no blocks."
       - alert: MorphogenBlocksBehind
         expr: min by (job) (morphogen_party_blocks_behind) > 5
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The party is {{ $value }} blocks behind its Ethereum node"
+          summary: "The party is {{ $value }} blocks behind its execution client"
           action: "See how long blocks take, on the coordinator's page, and whether nodes are overloaded."
       - alert: MorphogenNoBackup
         expr: max by (job) (morphogen_party_problems{kind="BACKUP_FAILED"}) > 0 or min by (job) (morphogen_backup_age_seconds) > 2 * 86400
@@ -76,7 +76,7 @@ groups:
         expr: sum by (job) (increase(morphogen_comparisons_total{outcome="renewed"}[1h])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "A node had wrong rows and has taken them anew"
+          summary: "A node had wrong rows and has copied them again"
           action: "The leader's log names the node. Test its machine if it happens again."
       - alert: MorphogenCertificateEnds
         expr: morphogen_certificate_days < 30

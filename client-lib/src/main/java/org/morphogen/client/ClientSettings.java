@@ -40,8 +40,8 @@ public record ClientSettings(
         int maxKeysPerMessage,
 
         @Setting(
-                value = "Time from the last answer of a round of lookups to the next round, whatever was found;"
-                        + " once for each 16 accounts and slots of a question.",
+                value = "Time from the last answer of a round trip to the next round trip, whatever was found;"
+                        + " once for each 16 accounts and slots of a read.",
                 byDefault = "20ms")
         Duration roundPause,
 

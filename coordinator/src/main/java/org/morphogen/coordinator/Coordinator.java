@@ -262,7 +262,7 @@ public final class Coordinator implements AutoCloseable {
             WebSocketServer web =
                     WebSocketServer.open(door, settings.clients(), settings.party(), open, Thread::startVirtualThread);
             parts.addLast(web, port -> port.close(SHUTDOWN_TIMEOUT));
-            LOG.info("Web pages reach this coordinator at {}", web.endpoint());
+            LOG.info("Browsers reach this coordinator at {}", web.endpoint());
             return web;
         });
     }

@@ -97,7 +97,7 @@ public record CoordinatorSettings(
         Admission admission,
 
         @Setting(
-                value = "How long a node may be away, or take no blocks, before others get what it holds.",
+                value = "How long a node may be down, or take no blocks, before others get what it holds.",
                 byDefault = "15min")
         Duration healAfter,
 
@@ -115,26 +115,26 @@ public record CoordinatorSettings(
         @Setting(
                 secret = true,
                 value =
-                        "Address of the Ethereum node that blocks come from. It must serve debug_traceBlockByHash or"
+                        "Address of the execution client that blocks come from. It must serve debug_traceBlockByHash or"
                                 + " debug_traceBlockByNumber, eth_getBalance, eth_getTransactionCount, eth_getCode, and, for"
                                 + " tries of storage slots, eth_getStorageAt. Without it and blockFile, the party stays at the snapshot's block.")
         Optional<String> ethereumNode,
 
         @Setting(
                 secret = true,
-                value = "Addresses of further Ethereum nodes, used in turn when the one in use fails.",
+                value = "Addresses of further execution clients, used in turn when the one in use fails.",
                 byDefault = "[]")
         List<String> spareEthereumNodes,
 
         @Setting(
                 "File of recorded blocks, as 'morphogen record' writes it. With ethereumNode too, the party takes the blocks that the"
-                        + " file has from there, and later ones from the node.")
+                        + " file has from there, and later ones from the execution client.")
         Optional<Path> blockFile,
 
         @Setting(
                 value =
                         "How long this coordinator keeps what each block changed, beside the snapshots, so that a party can catch"
-                                + " up with more blocks than Ethereum nodes trace; 0 for never. Mainnet takes some 0.6 GB a day.",
+                                + " up with more blocks than execution clients trace; 0 for never. Mainnet takes some 0.6 GB a day.",
                 byDefault = "30d")
         Duration keepBlocks,
 

@@ -166,7 +166,7 @@ class CatchingUpTest {
         assertThat(view.getServing().getHeadSince()).as("when it was served").isPositive();
         assertThat(view.getServing().getStalled())
                 .as("for clients")
-                .isEqualTo("No blocks come from the Ethereum node.");
+                .isEqualTo("No blocks come from the execution client.");
         assertThat(party.status("c1").getStalledOrThrow(2))
                 .as("for administrators")
                 .contains("refused the trace")

@@ -38,7 +38,7 @@ public enum FailureReason {
             Status.Code.OUT_OF_RANGE,
             AskNext.ANOTHER_REPLICA,
             "Ask for a block that both parties still have; without a number you get the newest."),
-    /** An epoch whose block a reorganisation has replaced. */
+    /** An epoch whose block a reorg has replaced. */
     EPOCH_REPLACED(
             Status.Code.FAILED_PRECONDITION,
             AskNext.ANOTHER_REPLICA,
@@ -70,7 +70,7 @@ public enum FailureReason {
     PARTIES_DISAGREE(
             Status.Code.FAILED_PRECONDITION,
             AskNext.NONE,
-            "Ask again in a minute: after a reorganisation, one party may be ahead for a moment. If it lasts, trust"
+            "Ask again in a minute: after a reorg, one party may be ahead for a moment. If it lasts, trust"
                     + " neither party and inform both operators, who must publish the same snapshot."),
     /** One party is so far behind that the other party's window no longer includes any block that it has. */
     PARTY_LAGS(
@@ -89,7 +89,7 @@ public enum FailureReason {
     /** A round whose name stands for another round, or a publisher who has published something else. */
     ROUND_DIFFERS(
             Status.Code.ALREADY_EXISTS, AskNext.NONE, "Use a new name for each round, and publish once in a round."),
-    /** A publication for a round that waits for nobody any more. */
+    /** A publication for a round that no longer waits for that publisher. */
     ROUND_FINISHED(Status.Code.FAILED_PRECONDITION, AskNext.NONE, "Publish in the next round."),
     /** A control call from a coordinator that no longer leads. */
     STALE_TERM(
@@ -116,7 +116,7 @@ public enum FailureReason {
     NOT_ALLOWED(
             Status.Code.PERMISSION_DENIED,
             AskNext.NONE,
-            "Call with what the message asks for; 'Who may do what' in docs/operators-guide.md has the roles."),
+            "Call with what the message asks for; 'Who may do what' in docs/operating/tls.md has the roles."),
     /** A snapshot or snapshot file that does not exist. */
     SNAPSHOT_UNKNOWN(
             Status.Code.NOT_FOUND, AskNext.NONE, "Put the snapshot into the coordinator's snapshot directory."),

@@ -57,7 +57,7 @@ final class EncryptedKey {
             throw unusable(
                     setting,
                     file,
-                    "is broken, or encrypted in a way that Java does not know. To encrypt it anew:"
+                    "is broken, or encrypted in a way that Java does not know. To encrypt it again:"
                             + " openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out " + file.getFileName());
         }
     }

@@ -52,11 +52,10 @@ public final class HandshakeProblem {
                 Optional.of("its certificate has expired (" + message + "); renew the file that it is in, there");
             case CertificateNotYetValidException ignored ->
                 Optional.of("its certificate is not valid yet (" + message + "); compare the clocks");
-            case CertPathBuilderException ignored ->
-                Optional.of("the authority of its certificate is not " + authorities);
+            case CertPathBuilderException ignored -> Optional.of("the CA of its certificate is not " + authorities);
             case CertPathValidatorException ignored
             when message.contains("signature") ->
-                Optional.of("its certificate names an authority, but was signed by another of that name, which is not "
+                Optional.of("its certificate names a CA, but was signed by another of that name, which is not "
                         + authorities);
             case CertificateException ignored
             when message.startsWith("No ") || message.startsWith("Failed to verify") ->

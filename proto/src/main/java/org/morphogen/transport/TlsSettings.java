@@ -29,7 +29,7 @@ public record TlsSettings(
 
         @Setting(
                 "Certificates that sign those of the party's processes and administrators, who may command this process as"
-                        + " their role allows, PEM. Never a public authority.")
+                        + " their role allows, PEM. Never a public CA.")
         Optional<Path> members,
 
         @Setting(

@@ -16,7 +16,7 @@ public record TrustSettings(
         Optional<Path> trusted,
 
         @Setting(
-                value = "The party's servers have certificates of a public authority: trust what Java trusts.",
+                value = "The party's servers have certificates of a public CA: trust what Java trusts.",
                 byDefault = "false")
         boolean publicTrust,
 

@@ -58,7 +58,7 @@ public final class TrustedCas extends X509ExtendedTrustManager {
         try {
             return manager(null);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java has no authorities", e);
+            throw new IllegalStateException("Java has no CA certificates", e);
         }
     }
 

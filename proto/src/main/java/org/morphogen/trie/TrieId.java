@@ -20,6 +20,6 @@ public record TrieId(Optional<Bytes32> contract) {
     /** Returns a text without the contract, which a client may have asked for. */
     @Override
     public String toString() {
-        return contract.isPresent() ? "a storage trie" : "the world trie";
+        return contract.isPresent() ? "a storage trie" : "the state trie";
     }
 }

@@ -49,7 +49,7 @@ public record NodeSettings(
         @Setting(value = "Scan engine; auto takes the fastest that this machine can run.", byDefault = "auto")
         EngineChoice engine,
 
-        @Setting(value = "Scanning threads; 0 means one per processor, or two per GPU.", byDefault = "0")
+        @Setting(value = "Scanning threads; 0 means one per CPU, or two per GPU.", byDefault = "0")
         int scanThreads,
 
         @Setting(

@@ -261,7 +261,7 @@ public final class FollowChainBench implements AutoCloseable {
             awaitHead(ethereum.publish(block));
             text.add(String.format(
                     Locale.ROOT,
-                    "%s the prepared groups: %.1f s, %.0f MB",
+                    "%s the adversarial groups: %.1f s, %.0f MB",
                     split ? "splitting" : "joining",
                     (System.nanoTime() - begin) / 1e9,
                     footprint.blockTaken() / 1e6));

@@ -34,7 +34,7 @@ final class BatchScanCommand implements Callable<Integer> {
     @Option(names = "--memory", defaultValue = "1GiB", description = "Matrix size (${DEFAULT-VALUE}).")
     private String memory = "";
 
-    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one for each processor.")
+    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one for each CPU.")
     private List<Integer> threads = List.of();
 
     @Mixin

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "browser",
         description = {
-            "An account with its proof in a web page, from two parties of real processes, and the client's part of that time.",
-            "Each round opens a new page in Chromium, or asks in Node.js if there is none.",
+            "An account with its proof in a browser, from two parties of real processes, and the client's part of that time.",
+            "Each iteration opens a new page in Chromium, or asks in Node.js if there is none.",
             "Needs Node.js, and: npm ci --ignore-scripts --prefix client-lib/typescript"
         },
         mixinStandardHelpOptions = true)
@@ -56,14 +56,14 @@ final class BrowserCommand implements Callable<Integer> {
             TemporaryFolders.delete(folder);
         }
         report.show(
-                "the time from the question to the proven answer, in "
+                "the time from the call to the proven answer, in "
                         + visits.getFirst().where(),
                 List.of(
                         result(
-                                "the client's own work, first question of a page",
+                                "the client's own work, first read of a page",
                                 visits.stream().map(BrowserReads.Visit::first).toList()),
                         result(
-                                "the same, further questions",
+                                "the same, further reads",
                                 visits.stream()
                                         .flatMap(visit -> visit.further().stream())
                                         .toList())));

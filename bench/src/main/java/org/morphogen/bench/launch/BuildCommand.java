@@ -39,7 +39,7 @@ final class BuildCommand implements Callable<Integer> {
                     "Accounts and slots (${DEFAULT-VALUE}: a 256th of mainnet's, so groups are as full as there).")
     private long leaves;
 
-    @Option(names = "--threads", defaultValue = "0", description = "Threads; 0: one for each processor.")
+    @Option(names = "--threads", defaultValue = "0", description = "Threads; 0: one for each CPU.")
     private int threads;
 
     @Option(names = "--folder", description = "Folder for temporary files; default: the system's.")

@@ -31,7 +31,7 @@ final class CuckooCommand implements Callable<Integer> {
     @Option(names = "--load", defaultValue = "0.91", description = "Keys for each row (${DEFAULT-VALUE}).")
     private double load;
 
-    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one for each processor.")
+    @Option(names = "--threads", split = ",", defaultValue = "1,0", description = "Threads; 0: one for each CPU.")
     private List<Integer> threads = List.of();
 
     @Mixin

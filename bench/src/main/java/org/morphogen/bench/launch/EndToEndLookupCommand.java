@@ -58,7 +58,7 @@ final class EndToEndLookupCommand implements Callable<Integer> {
     @Option(
             names = "--proofs",
             description = {
-                "Ask for accounts with their proofs, in two rounds, instead of one row.",
+                "Ask for accounts with their proofs, in two round trips, instead of one row.",
                 "The tables are those of --accounts accounts."
             })
     private boolean proofs;
@@ -173,7 +173,7 @@ final class EndToEndLookupCommand implements Callable<Integer> {
         }
         String detail = String.format(
                 Locale.ROOT,
-                "all rounds: p50 %.1f ms, p99 %.1f ms, %d of %d refused",
+                "all iterations: p50 %.1f ms, p99 %.1f ms, %d of %d refused",
                 all.getValueAtPercentile(P50) / 1e6,
                 all.getValueAtPercentile(P99) / 1e6,
                 EndToEndLookupBench.refused(all),

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen bench follow}: measures how long it takes until a new block is a party's head. */
 @Command(
         name = "follow",
-        description = "Blocks from an Ethereum node until a party of real processes names them as its head.",
+        description = "Blocks from an execution client until a party of real processes names them as its head.",
         mixinStandardHelpOptions = true)
 final class FollowChainCommand implements Callable<Integer> {
     private static final int WARM_UPS = 20;
@@ -64,7 +64,7 @@ final class FollowChainCommand implements Callable<Integer> {
             names = "--prepared",
             paramLabel = "CONTRACTS",
             description = {
-                "Then add the worst blocks: in each of so many contracts one write joins 16 groups, and one splits them.",
+                "Then add adversarial blocks: in each of so many contracts one write joins 16 groups, and one splits them.",
                 "12000 writes take 60 million gas. The processes need MORPHOGEN_JAVA_OPTS=-Xmx6g for them."
             })
     private int prepared;
@@ -117,7 +117,7 @@ final class FollowChainCommand implements Callable<Integer> {
             TemporaryFolders.delete(folder);
         }
         text.forEach(System.out::println);
-        report.show("fetching the same block's answers from the Ethereum node", results);
+        report.show("fetching the same block's answers from the execution client", results);
         return 0;
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "state",
         description = {
-            "Writes a made state like mainnet's, in the format of 'geth db export snapshot', with code.",
+            "Writes a synthetic state like mainnet's, in the format of 'geth db export snapshot', with code.",
             "Accounts, slots a contract, values and code are distributed as on mainnet."
         },
         mixinStandardHelpOptions = true)

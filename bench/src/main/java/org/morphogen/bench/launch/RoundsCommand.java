@@ -107,13 +107,13 @@ final class RoundsCommand implements Callable<Integer> {
                         Optional.of(BATCH_MILLIS),
                         rate),
                 new Result(
-                        "processor time of a lookup, client",
+                        "CPU time of a lookup, client",
                         spread(costs, PartiesBench.Cost::clientMicros),
                         Unit.MICROS,
                         Optional.of(CLIENT_MICROS),
                         "with connections and collected garbage"),
                 new Result(
-                        "processor time of a lookup, each node",
+                        "CPU time of a lookup, each node",
                         spread(costs, PartiesBench.Cost::nodeMicros),
                         Unit.MICROS,
                         Optional.of(NODE_MICROS),

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "wallet",
         description = {
             "A token's balance through the gateway and the light client Helios, from two parties of real processes.",
-            "Each round is the first call at a new block, of a contract that was called before.",
+            "Each iteration is the first call at a new block, of a contract that was called before.",
             "Both parties run on this machine, so the baseline scans the tables of both.",
             "Needs Node.js, and: npm ci --prefix deploy/src/test/javascript"
         },
@@ -64,7 +64,11 @@ final class WalletCommand implements Callable<Integer> {
                                 scans,
                                 times,
                                 TokenBalances.Times::disturbed),
-                        result("the same from a node that has the proofs", scans, times, TokenBalances.Times::node)));
+                        result(
+                                "the same from an execution client that has the proofs",
+                                scans,
+                                times,
+                                TokenBalances.Times::node)));
         return 0;
     }
 

@@ -52,7 +52,7 @@ class BenchCommandTest {
 
     @Test
     void batchMeasuresEveryEngineThatRuns() {
-        int code = run("batch", "--memory=1MiB", "--row-bytes=64", "--keys=9", "--threads=1", "--rounds=1");
+        int code = run("batch", "--memory=1MiB", "--row-bytes=64", "--keys=9", "--threads=1", "--iterations=1");
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString()).contains("scalar, 9 keys").contains("vector, 9 keys");
@@ -96,7 +96,7 @@ class BenchCommandTest {
 
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString())
-                .contains("first question of a page")
+                .contains("first read of a page")
                 .contains("goal at most 0.10")
                 .contains("without the client's pauses");
     }

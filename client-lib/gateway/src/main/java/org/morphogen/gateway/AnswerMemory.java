@@ -60,7 +60,7 @@ final class AnswerMemory<K, V> {
             if (e.getCause() instanceof MorphogenException failure) {
                 throw failure;
             }
-            throw new IllegalStateException("a question failed unexpectedly", e.getCause());
+            throw new IllegalStateException("a read failed unexpectedly", e.getCause());
         } catch (TimeoutException | CancellationException e) {
             answer.cancel(false);
             throw RpcError.failed("The parties have not answered in time.");

@@ -129,7 +129,7 @@ final class BlockSearch {
     private void add(String block, LogFilter wanted, ArrayNode found) {
         JsonNode receipts = node.call("eth_getBlockReceipts", block);
         if (!receipts.isArray()) {
-            throw RpcError.failed("The Ethereum node lacks a block of that range. Ask again.");
+            throw RpcError.failed("The execution client lacks a block of that range. Ask again.");
         }
         for (JsonNode receipt : receipts) {
             for (JsonNode log : receipt.path("logs")) {
@@ -142,7 +142,7 @@ final class BlockSearch {
 
     private static void requireTime(long begin) {
         if (System.nanoTime() - begin > MOST_TIME.toNanos()) {
-            throw RpcError.failed("The Ethereum node is too slow for so many blocks. Ask again, or for fewer.");
+            throw RpcError.failed("The execution client is too slow for so many blocks. Ask again, or for fewer.");
         }
     }
 

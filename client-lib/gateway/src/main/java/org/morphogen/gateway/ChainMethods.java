@@ -58,9 +58,9 @@ final class ChainMethods implements RpcMethods {
     }
 
     private JsonNode send(Parameters parameters) {
-        JsonNode hash = relay.orElseThrow(
-                        () -> RpcError.refused("A transaction tells the node that gets it who sends it,"
-                                + " and from where. Name that node: start the gateway with --relay URL."))
+        JsonNode hash = relay.orElseThrow(() ->
+                        RpcError.refused("A transaction reveals to the execution client that gets it who sends it,"
+                                + " and from where. Name that client: start the gateway with --relay URL."))
                 .call("eth_sendRawTransaction", parameters.data(0));
         latest.transactionSent();
         return hash;
@@ -84,7 +84,7 @@ final class ChainMethods implements RpcMethods {
 
     private static RpcError withoutNode(String method) {
         return RpcError.refused(
-                method + " needs an Ethereum node, which will learn nothing but blocks: start the gateway"
+                method + " needs an execution client, which will learn nothing but blocks: start the gateway"
                         + " with --upstream URL.");
     }
 

@@ -24,7 +24,7 @@ import org.morphogen.hash.Bytes32;
 final class EthereumMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String RUN_HELIOS =
-            " runs a contract, which a node would have to be told. Start the gateway with --consensus URL: then the light"
+            " runs a contract, which would have to be revealed to an execution client. Start the gateway with --consensus URL: then the light"
                     + " client Helios runs contracts on this machine.";
 
     private final AccessHints hints = new AccessHints();

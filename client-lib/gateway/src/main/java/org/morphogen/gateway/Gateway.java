@@ -76,7 +76,7 @@ public final class Gateway implements AutoCloseable {
         Gateway gateway = start(methods, client::heads, settings.lacks(), settings.listen());
         new ClientMetrics(client).bindTo(gateway.registry);
         Gauge.builder("morphogen.gateway.asking", state, asked -> asked.isAsking() ? 1 : 0)
-                .description("1 while questions are sent to the parties.")
+                .description("1 while a burst of reads is sent to the parties.")
                 .register(gateway.registry);
         gateway.closing.addAll(List.of(
                 () -> helios.get().ifPresent(Helios::close),

@@ -37,7 +37,7 @@ final class HttpDoor extends Handler.Wrapper {
     private static final String NO_PAGE = "localhost|[0-9.]+|.*:.*";
 
     private static final String REFUSED =
-            "Web pages are not answered, nor who calls this machine by a name of its own: use localhost or an address.\n";
+            "Browser pages are not answered, nor are callers that address this machine by a name of its own: use localhost or an address.\n";
 
     private static final String EXTENSION = "[a-z-]+-extension://.*";
     private static final String JSON = "application/json";

@@ -63,7 +63,7 @@ final class QuestionSeries implements AutoCloseable {
     /** Asks a question about the state after a block when its turn comes. A cancelled one is not asked. */
     synchronized <T> Future<T> ask(Kind kind, Bytes32 block, Callable<T> question) {
         if (isClosed || waiting.size() == MOST_WAITING) {
-            throw RpcError.failed(isClosed ? "The gateway is closing." : "Too many questions wait already.");
+            throw RpcError.failed(isClosed ? "The gateway is closing." : "Too many reads wait already.");
         }
         FutureTask<T> task = new FutureTask<>(question);
         waiting.add(new Waiting(kind, block, task));

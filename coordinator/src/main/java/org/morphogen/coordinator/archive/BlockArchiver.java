@@ -114,7 +114,7 @@ public final class BlockArchiver implements AutoCloseable {
                         chain.getLast().number());
             }
         } catch (MorphogenException e) {
-            LOG.debug("The Ethereum node does not answer. {}", e.explain());
+            LOG.debug("The execution client does not answer. {}", e.explain());
         }
     }
 
@@ -134,7 +134,7 @@ public final class BlockArchiver implements AutoCloseable {
         long newest = nodes.newestBlock().orElse(0);
         boolean looksWhole = (newest + 1) % ArchiveFolder.FILE_BLOCKS == 0;
         BlockInfo base = nodes.block(looksWhole ? newest - 1 : newest, Duration.ZERO)
-                .orElseThrow(() -> FailureReason.UNAVAILABLE.because("The Ethereum node has no block yet."));
+                .orElseThrow(() -> FailureReason.UNAVAILABLE.because("The execution client has no block yet."));
         archive.leaveGap();
         chain = new ArrayList<>(List.of(base));
     }

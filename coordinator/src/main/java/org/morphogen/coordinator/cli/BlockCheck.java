@@ -14,7 +14,7 @@ final class BlockCheck {
     @Option(
             names = "--ethereum-node",
             paramLabel = "URL",
-            description = "Your own node, which tells hash and state root of the snapshot's block.")
+            description = "Your own execution client, which reports hash and state root of the snapshot's block.")
     private Optional<URI> node = Optional.empty();
 
     @Option(
@@ -38,7 +38,7 @@ final class BlockCheck {
         stateRoot.ifPresent(given -> require("state root", parse(given), block.stateRoot()));
         if (node.isPresent()) {
             requireOnChain(block, node.get());
-            return "proved: the Ethereum node has block " + block.number() + " with this hash and state root";
+            return "proved: the execution client has block " + block.number() + " with this hash and state root";
         }
         if (stateRoot.isPresent()) {
             return "the state root is the one that you gave"
@@ -48,7 +48,7 @@ final class BlockCheck {
         }
         return "not proved: that block " + block.number()
                 + " has this state root is what the snapshot's maker says. Add"
-                + " --ethereum-node with your own node, or --state-root";
+                + " --ethereum-node with your own execution client, or --state-root";
     }
 
     private static void requireOnChain(BlockInfo block, URI url) {

@@ -115,7 +115,7 @@ final class BuildProgress implements BuildListener, AutoCloseable {
                 entries == 0
                         ? "The stopped build has read another export, or its files are gone; reading from the start."
                         : "Going on after entry " + entries
-                                + " of the state, where the stopped build was. A pipe or a packed file is first read up to there.");
+                                + " of the state, where the stopped build was. A pipe or a compressed file is first read up to there.");
     }
 
     private void print(String line) {

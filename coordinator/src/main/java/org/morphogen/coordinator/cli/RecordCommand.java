@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Records what each new block of an Ethereum node changes, until Ctrl-C.",
-            "Start it half an hour before you export the state from another node. A party that starts from the snapshot",
+            "Records what each new block of an execution client changes, until Ctrl-C.",
+            "Start it half an hour before you export the state from another execution client. A party that starts from the snapshot",
             "then takes the blocks since the export from the file: name it as 'blockFile' beside 'ethereumNode'.",
             "With a file that exists, the recording goes on after its last block."
         })
@@ -40,7 +40,7 @@ public final class RecordCommand implements Callable<Integer> {
             names = "--ethereum-node",
             required = true,
             paramLabel = "URL",
-            description = "JSON-RPC address of your node; it must answer debug_traceBlockByHash.")
+            description = "JSON-RPC address of your execution client; it must answer debug_traceBlockByHash.")
     private URI node = URI.create("");
 
     @Option(
@@ -53,7 +53,7 @@ public final class RecordCommand implements Callable<Integer> {
     @Option(
             names = "--after",
             paramLabel = "NUMBER",
-            description = "Begin after this block; default: after the node's newest.")
+            description = "Begin after this block; default: after the execution client's newest.")
     private @Nullable Long after;
 
     @Option(names = "--until", paramLabel = "NUMBER", description = "End after this block; default: never.")
@@ -107,8 +107,8 @@ public final class RecordCommand implements Callable<Integer> {
         if (number.isPresent()) {
             return feed.block(number.getAsLong(), START_PATIENCE)
                     .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
-                            "--after: the node does not have block " + number.getAsLong() + "."));
+                            "--after: the execution client does not have block " + number.getAsLong() + "."));
         }
-        throw FailureReason.UNAVAILABLE.because("The Ethereum node has no block yet.");
+        throw FailureReason.UNAVAILABLE.because("The execution client has no block yet.");
     }
 }

@@ -78,7 +78,7 @@ public final class SnapshotCommand {
             @Option(
                             names = "--threads",
                             paramLabel = "N",
-                            description = "Number of threads; default: one for each processor.")
+                            description = "Number of threads; default: one for each CPU.")
                     Optional<Integer> threads,
             @Option(
                             names = "--renew-blocks",

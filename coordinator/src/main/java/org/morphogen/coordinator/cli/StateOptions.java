@@ -40,7 +40,7 @@ final class StateOptions {
     @Option(
             names = "--ethereum-node",
             paramLabel = "URL",
-            description = "Node that tells which block the state belongs to, and code that no file has.")
+            description = "Execution client that reports which block the state belongs to, and code that no file has.")
     private Optional<URI> node = Optional.empty();
 
     @Option(names = "--accounts", description = "Also build the small table of accounts, without proofs.")
@@ -49,7 +49,7 @@ final class StateOptions {
     @Option(
             names = "--block-number",
             paramLabel = "N",
-            description = "Block of the state, if no node is named or it is too old to be found.")
+            description = "Block of the state, if no execution client is named or it is too old to be found.")
     private Optional<Long> number = Optional.empty();
 
     @Option(names = "--block-hash", paramLabel = "0xHASH", description = "Its hash.")
@@ -85,7 +85,9 @@ final class StateOptions {
             }
             if (node.isEmpty() || state.isEmpty()) {
                 throw FailureReason.SETTINGS_INVALID.because("block: name it with --block-number and --block-hash"
-                        + (state.isEmpty() ? "." : ", or name an Ethereum node that knows it with --ethereum-node."));
+                        + (state.isEmpty()
+                                ? "."
+                                : ", or name an execution client that knows it with --ethereum-node."));
             }
             return new SnapshotBlock.FoundByNode();
         }

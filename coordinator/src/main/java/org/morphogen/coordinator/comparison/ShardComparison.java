@@ -165,13 +165,13 @@ record ShardComparison(KnownNodes nodes, int party, long term, ServedGeneration 
                             .join();
             if (renewed) {
                 LOG.error(
-                        "{} has wrong rows in chunk {} and takes them anew from others. Check its machine.",
+                        "{} has wrong rows in chunk {} and copies them again from others. Check its machine.",
                         node,
                         chunk);
             }
             return renewed;
         } catch (CompletionException e) {
-            LOG.warn("{} cannot take chunk {} anew", node, chunk, e);
+            LOG.warn("{} cannot copy chunk {} again", node, chunk, e);
             return false;
         }
     }

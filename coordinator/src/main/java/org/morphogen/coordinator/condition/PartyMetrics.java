@@ -11,7 +11,7 @@ import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
 
-/** The metrics of one coordinator; docs/operators-guide.md lists them. Thread-safe. */
+/** The metrics of one coordinator; docs/operating/monitoring.md lists them. Thread-safe. */
 public final class PartyMetrics {
     private final MeterRegistry registry;
     private final ConditionWatch watch;
@@ -61,7 +61,7 @@ public final class PartyMetrics {
                 party -> party.overflowUsed() ? 1 : 0);
         party(
                 "morphogen.party.blocks.behind",
-                "Blocks that the Ethereum node has and the party does not answer for yet.",
+                "Blocks that the execution client has and the party does not answer for yet.",
                 party -> party.blocksBehind().isPresent() ? party.blocksBehind().getAsLong() : Double.NaN);
         party(
                 "morphogen.view.version",

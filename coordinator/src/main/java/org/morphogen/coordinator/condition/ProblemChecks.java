@@ -15,7 +15,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
 
 /**
  * Finds the problems of a party. A new kind of problem needs a value of {@link Kind}, a method here, its place in
- * {@link #CHECKS}, and an entry in docs/operators-guide.md. Stateless.
+ * {@link #CHECKS}, and an entry in docs/operating/troubleshooting.md. Stateless.
  */
 final class ProblemChecks {
     /** All checks, for the gravest problems first: operators read the problems in this order. */
@@ -84,7 +84,7 @@ final class ProblemChecks {
                         "",
                         "Nothing has been published, so there is nothing to look up.",
                         party.nodes().isEmpty()
-                                ? "Start the nodes. If they hold rows from before, this command then tells how to"
+                                ? "Start the nodes. If they hold rows from before, this command then shows how to"
                                         + " serve them again; otherwise publish a snapshot with 'morphogen admin"
                                         + " publish'."
                                 : "Publish a snapshot with 'morphogen admin publish'."));
@@ -128,7 +128,7 @@ final class ProblemChecks {
                                         + party.headBlock()
                                         + ", and no newer one is taken in. "
                                         + party.stalled(),
-                                "See 'Follow the chain' in the operators' guide for each reason.")
+                                "See 'When the head stalls' in docs/operating/troubleshooting.md for each reason.")
                         .toBuilder()
                         .setSince(party.view().getServing().getHeadSince())
                         .build());
@@ -140,9 +140,9 @@ final class ProblemChecks {
                 ? Stream.of(problem(
                         Kind.HEAD_BEHIND,
                         "",
-                        "Lookups are answered for block %d, and the Ethereum node has %d blocks more."
+                        "Lookups are answered for block %d, and the execution client has %d blocks more."
                                 .formatted(party.headBlock(), behind),
-                        "After a publication, or when nodes were away, check again in a minute. If the number does"
+                        "After a publication, or when nodes were down, check again in a minute. If the number does"
                                 + " not fall, read the leader's log."))
                 : Stream.empty();
     }
@@ -174,7 +174,7 @@ final class ProblemChecks {
                 party.coordinatorId(),
                 due + renewal.getProblem(),
                 "The generation before is served meanwhile." + (isDue ? " It is tried again within an hour." : "")
-                        + " See 'Renew generations' in the operators' guide."));
+                        + " See 'Renew generations' in docs/operating/publishing.md."));
     }
 
     private static Stream<Problem> backups(ObservedParty party) {

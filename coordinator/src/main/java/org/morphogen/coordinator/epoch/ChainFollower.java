@@ -33,7 +33,7 @@ final class ChainFollower implements AutoCloseable {
      */
     private static final Duration MAX_BLOCK_AGE = Duration.ofMinutes(5);
 
-    private static final String NO_NEW_BLOCK = "The Ethereum node's newest block was made more than "
+    private static final String NO_NEW_BLOCK = "The execution client's newest block was produced more than "
             + MAX_BLOCK_AGE.toMinutes() + " minutes ago. Check whether it has peers and is synchronised.";
     private static final String WORK = "the leader's own work";
 

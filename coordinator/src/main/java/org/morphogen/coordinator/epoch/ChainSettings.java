@@ -41,7 +41,7 @@ public final class ChainSettings {
             throw new IllegalArgumentException("windowEpochs: 2 to " + MAX_EPOCHS);
         }
         if (node.isEmpty() && !spareNodes.isEmpty()) {
-            throw new IllegalArgumentException("spareEthereumNodes: name the first node as ethereumNode");
+            throw new IllegalArgumentException("spareEthereumNodes: name the first execution client as ethereumNode");
         }
         List<URI> addresses = new ArrayList<>();
         node.ifPresent(text -> addresses.add(address("ethereumNode", text)));

@@ -159,11 +159,11 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
     private static BuiltDelta wrongState(BlockChanges block, Bytes32 root) {
         return new BuiltDelta.Impossible(new Stall(
                 StallReason.WRONG_STATE,
-                "What the Ethereum node told of block " + block.block().number() + " ("
+                "What the execution client reported for block " + block.block().number() + " ("
                         + block.block().hash()
                         + ") does not lead to its state root " + block.block().stateRoot() + ", but to " + root
-                        + ". The party serves the block before, and asks again. Check that the node is in sync and that its"
-                        + " traces are complete; if it stays so, follow a node of another make. If this is the first"
+                        + ". The party serves the block before, and asks again. Check that the execution client is in sync and that its"
+                        + " traces are complete; if it stays so, follow one of another make. If this is the first"
                         + " block after a snapshot, check that with 'morphogen snapshot verify --ethereum-node'."));
     }
 

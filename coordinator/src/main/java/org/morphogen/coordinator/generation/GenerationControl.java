@@ -416,7 +416,7 @@ public final class GenerationControl implements AutoCloseable {
         } catch (LeadershipLostException e) {
             loop.endTerm(e.failure());
         } catch (RuntimeException e) {
-            LOG.error("A round of the leader's loop failed; the loop continues", e);
+            LOG.error("An iteration of the leader's loop failed; the loop continues", e);
         } catch (Error e) {
             // The error ends the loop that does the leader's work, so this coordinator must give up its term.
             LOG.error("The leader's loop ended with an error", e);

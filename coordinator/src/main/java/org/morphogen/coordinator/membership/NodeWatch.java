@@ -114,7 +114,7 @@ public final class NodeWatch implements KnownNodes, AutoCloseable {
             registered.forEach((id, registration) ->
                     watched.computeIfAbsent(id, _ -> new Watched(registration)).poll());
         } catch (RuntimeException e) {
-            LOG.error("A round of polls failed; the next one follows", e);
+            LOG.error("An iteration of the polling loop failed; the next one follows", e);
         }
     }
 

@@ -88,7 +88,8 @@ class BuildWithNodeTest {
         node.serve(chainUpTo(NUMBER - 1));
 
         assertRefused(
-                ExitCode.USAGE, "none of the node's blocks from 0 to 39 has the state root " + block().stateRoot());
+                ExitCode.USAGE,
+                "none of the execution client's blocks from 0 to 39 has the state root " + block().stateRoot());
 
         node.serve(chainUpTo(NUMBER));
         assertAsExpected(build());

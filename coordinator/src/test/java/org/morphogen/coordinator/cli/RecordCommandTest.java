@@ -96,7 +96,7 @@ class RecordCommandTest {
 
     @Test
     void refusesAStartThatTheNodeDoesNotHave() {
-        assertUsageError(record("--after", 21, "--until", 21), "the node does not have block 21");
+        assertUsageError(record("--after", 21, "--until", 21), "the execution client does not have block 21");
         assertThat(file()).doesNotExist();
     }
 

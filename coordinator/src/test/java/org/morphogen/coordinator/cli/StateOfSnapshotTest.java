@@ -73,7 +73,7 @@ class StateOfSnapshotTest {
                 .contains("proved: 100 accounts")
                 .contains("not proved: that block 7 has this state root");
         assertThat(SnapshotMain.run("verify", first(), "--ethereum-node", url()).out())
-                .contains("proved: the Ethereum node has block 7 with this hash and state root");
+                .contains("proved: the execution client has block 7 with this hash and state root");
         assertThat(SnapshotMain.run("verify", first(), "--state-root", stateRoot.substring(2))
                         .out())
                 .contains("the state root is the one that you gave; number and hash of the block are not proved");

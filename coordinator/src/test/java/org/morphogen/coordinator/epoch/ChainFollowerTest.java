@@ -95,7 +95,7 @@ class ChainFollowerTest {
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
         await().untilAsserted(() -> assertThat(party.ledger().status().stalled())
-                .contains("newest block was made more than 5 minutes ago"));
+                .contains("newest block was produced more than 5 minutes ago"));
         assertThat(party.ledger().status().position()).isEqualTo(HeadPosition.NEWEST);
         assertThat(party.ledger().status().stall().reason()).isEqualTo(StallReason.NO_BLOCKS);
         party.chain().grow(1);

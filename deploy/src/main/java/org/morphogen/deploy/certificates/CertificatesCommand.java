@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "certificates",
         description = {
             "Make and renew the certificates with which a party's processes and administrators know each other.",
-            "For parties without an authority of their own. Clients get a certificate of a public authority; see 'clients' in"
+            "For parties without a CA of their own. Clients get a certificate of a public CA; see 'clients' in"
                     + " 'morphogen settings node'."
         },
         mixinStandardHelpOptions = true)
@@ -42,12 +42,11 @@ public final class CertificatesCommand {
             },
             mixinStandardHelpOptions = true)
     int make(
-            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Holds the authority.")
-                    Path folder,
+            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Holds the CA.") Path folder,
             @Option(
                             names = "--party",
                             defaultValue = "Morphogen party",
-                            description = "Name of a new authority (${DEFAULT-VALUE}).")
+                            description = "Name of a new CA (${DEFAULT-VALUE}).")
                     String party,
             @Parameters(
                             arity = "1..*",
@@ -83,8 +82,7 @@ public final class CertificatesCommand {
             },
             mixinStandardHelpOptions = true)
     int renew(
-            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Holds the authority.")
-                    Path folder,
+            @Option(names = "--folder", required = true, paramLabel = "DIR", description = "Holds the CA.") Path folder,
             @Parameters(arity = "0..*", paramLabel = "NAME", description = "Whose certificates to replace.")
                     List<String> names) {
         PartyCa authority = PartyCa.existing(folder);

@@ -72,7 +72,7 @@ final class PartyCa {
     static PartyCa existing(Path folder) {
         if (!Files.exists(folder.resolve(NAME + ".pem"))) {
             throw FailureReason.REQUEST_INVALID.because(
-                    "--folder: there is no authority in " + folder + ". 'morphogen certificates make' makes one.");
+                    "--folder: there is no CA in " + folder + ". 'morphogen certificates make' makes one.");
         }
         return in(folder, "");
     }
@@ -271,7 +271,7 @@ final class PartyCa {
 
     private static MorphogenException failed(Path folder, IOException e) {
         return FailureReason.STORAGE_FAILED
-                .because("The authority in " + folder + " cannot be used: " + e.getMessage() + ".")
+                .because("The CA in " + folder + " cannot be used: " + e.getMessage() + ".")
                 .causedBy(e);
     }
 }

@@ -47,7 +47,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--chain",
             defaultValue = "auto",
             description = {
-                "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}). live: the parties follow a local Ethereum node that makes"
+                "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}). live: the parties follow a local execution client that makes"
                         + " new blocks; npm installs it into the demo's own folder. recorded: they follow blocks that"
                         + " come with this program. auto: live if that works within seconds, else recorded."
             })
@@ -56,7 +56,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--anvil",
             paramLabel = "FILE",
-            description = "Foundry's anvil, to use as the Ethereum node instead of installing one.")
+            description = "Foundry's anvil, to use as the execution client instead of installing one.")
     private @Nullable Path anvil;
 
     @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
@@ -72,7 +72,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         if (chain == ChainChoice.ChainMode.RECORDED && anvil != null) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "--anvil: recorded blocks need no Ethereum node; leave out --anvil or --chain=recorded.");
+                    "--anvil: recorded blocks need no execution client; leave out --anvil or --chain=recorded.");
         }
         PrintWriter out = spec.commandLine().getOut();
         DemoPrinter story = new DemoPrinter(output == OutputFormat.TEXT ? out : new PrintWriter(Writer.nullWriter()));

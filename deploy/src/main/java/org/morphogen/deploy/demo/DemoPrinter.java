@@ -77,10 +77,10 @@ final class DemoPrinter {
                 chosen.chain().node().map(node -> " (" + node.pid() + ")").orElse("");
         say("   Both parties follow %s%s, each on its own.", chosen.chain().description(), process);
         if (!chosen.why().isEmpty()) {
-            say("   No live Ethereum node could be used: %s.", chosen.why().replaceFirst("\\.$", ""));
+            say("   No live execution client could be used: %s.", chosen.why().replaceFirst("\\.$", ""));
         }
         say("");
-        say("3. The questions");
+        say("3. The lookups");
     }
 
     void printLookup(LookupLine line) {
@@ -141,15 +141,15 @@ final class DemoPrinter {
                 "   %s",
                 report.changed().stream().allMatch(ChangedAccount::expected)
                                 && report.tokens().stream().allMatch(TokenBalance::expected)
-                        ? "Every answer for a later block matches what the Ethereum node reports."
-                        : "WRONG: some answer for a later block differs from what the Ethereum node reports.");
+                        ? "Every answer for a later block matches what the execution client reports."
+                        : "WRONG: some answer for a later block differs from what the execution client reports.");
         say("   The client has checked the Merkle proof of every answer against the header of its block.");
         say(
                 "   %s",
                 report.sameShape()
-                        ? "Each node got messages of the same size for every question; the keys look random."
-                        : "WRONG: the message sizes depended on the question.");
-        say("   Each node read all of its rows for every question. So neither party alone can know what was asked.");
+                        ? "Each node got messages of the same size for every lookup; the keys look random."
+                        : "WRONG: the message sizes depended on the lookup.");
+        say("   Each node read all of its rows for every lookup. So neither party alone can know what was asked.");
     }
 
     void printPage(String where) {
@@ -171,7 +171,7 @@ final class DemoPrinter {
         report.chain()
                 .node()
                 .ifPresent(node -> say(
-                        "The Ethereum node is at %s. It accepts transactions from any account; evm_mine makes a block.",
+                        "The execution client is at %s. It accepts transactions from any account; evm_mine makes a block.",
                         node.url()));
     }
 

@@ -66,7 +66,7 @@ final class LiveChain implements DemoChain {
             this.headers = new NodeHeaders(node.url(), BLOCK_INTERVAL);
         } catch (IOException | RuntimeException e) {
             node.close();
-            throw FailureReason.UNAVAILABLE.because("no live node: " + e.getMessage());
+            throw FailureReason.UNAVAILABLE.because("no live execution client: " + e.getMessage());
         }
     }
 
@@ -150,7 +150,7 @@ final class LiveChain implements DemoChain {
 
     @Override
     public String description() {
-        return "a live Ethereum node, anvil";
+        return "a live execution client, anvil";
     }
 
     @Override
@@ -182,7 +182,7 @@ final class LiveChain implements DemoChain {
     public DemoToken token() {
         String contract = token;
         if (contract == null) {
-            throw FailureReason.UNAVAILABLE.because("The Ethereum node has not created the token contract yet.");
+            throw FailureReason.UNAVAILABLE.because("The execution client has not created the token contract yet.");
         }
         return new DemoToken(contract, PAYEES.getFirst());
     }
@@ -203,7 +203,7 @@ final class LiveChain implements DemoChain {
         RuntimeException failed = failure;
         if (failed != null) {
             throw FailureReason.UNAVAILABLE
-                    .because("The Ethereum node has stopped making blocks.")
+                    .because("The execution client has stopped making blocks.")
                     .causedBy(failed);
         }
     }

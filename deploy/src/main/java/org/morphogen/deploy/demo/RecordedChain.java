@@ -67,7 +67,7 @@ final class RecordedChain implements DemoChain {
 
     @Override
     public String description() {
-        return (last() - base().number()) + " blocks recorded from an Ethereum node";
+        return (last() - base().number()) + " blocks recorded from an execution client";
     }
 
     @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "gateway",
         description = {
-            "Serve wallets and light clients on this machine as an Ethereum node does.",
+            "Serve wallets and light clients on this machine as an execution client does.",
             "Balances, nonces, code, storage and proofs are looked up at both parties; neither learns which.",
             "With --consensus, the light client Helios runs contracts on this machine."
         },
@@ -51,26 +51,27 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--headers",
             paramLabel = "URL",
-            description = "Ethereum node whose headers the proofs must lead to; by default, both parties are believed.")
+            description =
+                    "Execution client whose headers the proofs must lead to; by default, both parties are trusted.")
     private @Nullable URI headers;
 
     @Option(
             names = "--upstream",
             paramLabel = "URL",
             description =
-                    "Ethereum node for fees, blocks, receipts and logs. It learns which blocks you ask for, no more.")
+                    "Execution client for fees, blocks, receipts and logs. It learns which blocks you ask for, no more.")
     private @Nullable URI upstream;
 
     @Option(
             names = "--relay",
             paramLabel = "URL",
-            description = "Ethereum node that gets your transactions. It learns that they come from here.")
+            description = "Execution client that gets your transactions. It learns that they come from here.")
     private @Nullable URI relay;
 
     @Option(
             names = "--consensus",
             paramLabel = "URL",
-            description = "Consensus node from which Helios learns the newest block. Needs Node.js 20 or newer.")
+            description = "Consensus client from which Helios learns the newest block. Needs Node.js 20 or newer.")
     private @Nullable URI consensus;
 
     @Option(

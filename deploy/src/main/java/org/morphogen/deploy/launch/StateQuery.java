@@ -68,8 +68,8 @@ final class StateQuery {
             names = "--headers",
             paramLabel = "URL",
             description = {
-                "Ethereum node whose headers the proofs must lead to, usually your own.",
-                "Without it, the state root that both parties state is believed. The node sees only the block's hash."
+                "Execution client whose headers the proofs must lead to, usually your own.",
+                "Without it, the state root that both parties state is trusted. The execution client sees only the block's hash."
             })
     private @Nullable URI headers;
 

@@ -44,7 +44,7 @@ final class SystemdNotifier {
             send(socket, line);
         } catch (Throwable e) {
             // Calls of the C library declare to throw anything. The service runs as well without systemd knowing.
-            LOG.warn("systemd could not be told {}: {}", line, e.toString());
+            LOG.warn("systemd could not be notified of {}: {}", line, e.toString());
         }
     }
 

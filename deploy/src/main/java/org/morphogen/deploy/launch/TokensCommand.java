@@ -31,13 +31,13 @@ final class TokensCommand {
     @Command(
             name = "find",
             description = {
-                "Compare what a token's contract says of its holders with its storage, at an Ethereum node.",
-                "That node learns which token you look at; use your own, or ask for tokens that are no secret.",
+                "Compare what a token's contract says of its holders with its storage, at an execution client.",
+                "It learns which token you look at; use your own, or ask for tokens that are no secret.",
                 "Exit code 1 means that the balances are not in a mapping of the usual kinds."
             },
             mixinStandardHelpOptions = true)
     int find(
-            @Option(names = "--node", required = true, paramLabel = "URL", description = "The Ethereum node to ask.")
+            @Option(names = "--node", required = true, paramLabel = "URL", description = "The execution client to ask.")
                     URI node,
             @Option(
                             names = "--holder",

@@ -26,7 +26,7 @@ import org.morphogen.snapshot.BlockInfo;
 @EnabledIfSystemProperty(
         named = "anvil.path",
         matches = ".+",
-        disabledReason = "needs an Ethereum node: -Danvil.path=FILE of foundry's anvil")
+        disabledReason = "needs an execution client: -Danvil.path=FILE of foundry's anvil")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LiveChainIT {
     private static final int EARLIER_BLOCKS = 20;

@@ -42,7 +42,7 @@ class LostDiskIT {
             // The leader may need a moment to notice that the node has lost its data.
             await().atMost(Duration.ofMinutes(3))
                     .untilAsserted(() -> assertThat(log(cluster.party(0), 1))
-                            .contains("begins anew at epoch")
+                            .contains("begins again at epoch")
                             .contains("taken over from"));
             cluster.awaitAllReplicasReady(0);
 

@@ -58,7 +58,7 @@ class LostZooKeeperIT {
 
                 await("the records to be written again")
                         .atMost(PATIENCE)
-                        .until(() -> admin(party, "adopt").contains("written anew from nodes node-0a, node-0b"));
+                        .until(() -> admin(party, "adopt").contains("rebuilt from nodes node-0a, node-0b"));
                 cluster.awaitAllReplicasReady(0);
                 assertThat(served(party)).isEqualTo(before);
                 assertThat(chunkFiles(party)).isEqualTo(files);

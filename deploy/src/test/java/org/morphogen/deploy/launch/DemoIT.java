@@ -34,7 +34,7 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 class DemoIT {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
     /** What the demo prints when its processes run, and when it has told everything. */
-    private static final String QUESTIONS = "3. The questions";
+    private static final String QUESTIONS = "3. The lookups";
 
     private static final String TOLD = "until Ctrl-C";
 

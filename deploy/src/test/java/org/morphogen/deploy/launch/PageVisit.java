@@ -43,7 +43,7 @@ final class PageVisit {
                         "node",
                         "demo-page.mjs",
                         find("Ask yourself.*\n +(http\\S+)", story),
-                        find("The Ethereum node is at (http\\S+)\\.", story),
+                        find("The execution client is at (http\\S+)\\.", story),
                         PICTURES.toString(),
                         BROWSER.toString())
                 .directory(SCRIPTS.toFile())
@@ -62,7 +62,7 @@ final class PageVisit {
             assertThat(seen.path("phoneFits").asBoolean()).isTrue();
             assertThat(seen.path("elsewhere")).isEmpty();
             assertThat(seen.path("errors")).isEmpty();
-            System.out.println("A proven account with the client for web pages: " + seen.path("time"));
+            System.out.println("A proven account with the client for browsers: " + seen.path("time"));
         } finally {
             process.destroy();
         }
@@ -73,7 +73,7 @@ final class PageVisit {
      * lacks the id of each message.
      */
     private static String sentByJava(String story) {
-        String lookup = story.substring(story.indexOf("3. The questions"));
+        String lookup = story.substring(story.indexOf("3. The lookups"));
         int bytes = Pattern.compile("of party 0 saw ([0-9,]+) bytes")
                 .matcher(lookup.substring(0, lookup.indexOf("\n\n")))
                 .results()

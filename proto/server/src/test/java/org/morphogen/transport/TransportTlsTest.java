@@ -83,8 +83,7 @@ final class TransportTlsTest {
     @Test
     void aClientDoesNotTalkToAServerThatItDoesNotTrust() {
         assertThat(failure(FailureReason.UNAVAILABLE, () -> server.callOpen(trusting(folder.resolve("other.pem")))))
-                .hasMessageContaining(
-                        "the authority of its certificate is not among those in " + folder.resolve("other.pem"));
+                .hasMessageContaining("the CA of its certificate is not among those in " + folder.resolve("other.pem"));
     }
 
     @Test
@@ -106,7 +105,7 @@ final class TransportTlsTest {
         TlsSettings publicTrust = new TrustSettings(Optional.empty(), true, Optional.empty()).asTls();
 
         assertThat(failure(FailureReason.UNAVAILABLE, () -> server.callOpen(publicTrust)))
-                .hasMessageContaining("the authority of its certificate is not known to Java");
+                .hasMessageContaining("the CA of its certificate is not known to Java");
         // With plain text, opening this channel would fail.
         GrpcChannels.channel(new Endpoint("192.0.2.1", 7000), publicTrust, Runnable::run)
                 .shutdownNow();

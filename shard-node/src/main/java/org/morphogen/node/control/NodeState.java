@@ -1,6 +1,6 @@
 package org.morphogen.node.control;
 
-/** A node's state, as NodeStatus reports it; docs/operators-guide.md explains the states too. */
+/** A node's state, as NodeStatus reports it; docs/operating/troubleshooting.md explains the states too. */
 public enum NodeState {
     /** The node reads its disk and starts its services. */
     STARTING,

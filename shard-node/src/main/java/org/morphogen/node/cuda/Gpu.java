@@ -57,7 +57,7 @@ final class Gpu implements AutoCloseable {
     }
 
     private String fault(String what) {
-        return "GPU " + facts.index() + " (" + facts.name() + ") " + what + "; start the node anew";
+        return "GPU " + facts.index() + " (" + facts.name() + ") " + what + "; restart the node";
     }
 
     private String fault(String what, Throwable failure, String more) {

@@ -6,9 +6,9 @@ package org.morphogen.node.engine;
  */
 enum ScanPlan {
     /** AVX-512 with GFNI; prefetches into the second-level cache. */
-    GFNI_SECOND_CACHE(0, "prefetching into the second-level cache"),
+    GFNI_SECOND_CACHE(0, "prefetching into the L2 cache"),
     /** AVX-512 with GFNI; prefetches into the first-level cache, which some processors do faster. */
-    GFNI_FIRST_CACHE(1, "prefetching into the first-level cache"),
+    GFNI_FIRST_CACHE(1, "prefetching into the L1 cache"),
     /** AVX2, for processors without these instructions; reads rows in their order. */
     AVX2_ONE_STREAM(2, "reading in order"),
     /** AVX2; reads at four places side by side for up to eight keys, which some processors do much faster. */

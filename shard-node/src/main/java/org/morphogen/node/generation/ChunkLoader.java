@@ -157,7 +157,7 @@ final class ChunkLoader {
             flaws.remove(chunk);
             if (!loadCheckpoint(chunk)) {
                 throw FailureReason.EPOCH_OUTSIDE_WINDOW.because(
-                        "A reorganisation has undone the epoch at which chunk " + chunk + " was copied.");
+                        "A reorg has undone the epoch at which chunk " + chunk + " was copied.");
             }
         } catch (MorphogenException e) {
             String flaw = flaws.getOrDefault(chunk, "");

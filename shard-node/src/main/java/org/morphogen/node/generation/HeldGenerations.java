@@ -225,7 +225,8 @@ public final class HeldGenerations implements AutoCloseable {
     }
 
     private void restartAt(long generation, RecoveryCommand.EpochRestart beginning) {
-        LOG.warn("Generation {} begins anew at epoch {}, with rows from other replicas", generation, beginning.epoch());
+        LOG.warn(
+                "Generation {} begins again at epoch {}, with rows from other replicas", generation, beginning.epoch());
         EpochStore.restartAt(
                 directory.generation(generation),
                 beginning.epoch(),

@@ -21,7 +21,7 @@ import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
-/** The metrics of one node, as listed in docs/operators-guide.md. Thread-safe. */
+/** The metrics of one node, as listed in docs/operating/monitoring.md. Thread-safe. */
 public final class NodeMetrics {
     private final MeterRegistry registry;
 

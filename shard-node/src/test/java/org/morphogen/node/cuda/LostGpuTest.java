@@ -241,7 +241,7 @@ class LostGpuTest {
         await().until(() -> state() == NodeState.DEGRADED);
 
         assertRefused(ask(chain.head()));
-        assertThat(leader.status().getGenerations(0).getProblem()).contains("merge", "start the node anew");
+        assertThat(leader.status().getGenerations(0).getProblem()).contains("merge", "restart the node");
         assertThatThrownBy(() -> leader.control()
                         .chunkDigests(ChunkDigestsRequest.newBuilder()
                                 .setTerm(1)
@@ -262,7 +262,7 @@ class LostGpuTest {
         assertThat(status.getGenerations(0).getProblem())
                 .contains("GPU 0")
                 .contains(reason)
-                .contains("start the node anew");
+                .contains("restart the node");
         assertThat(status.getGenerations(0).getWantsReplica()).isFalse();
         assertRefused(ask(chain.head()));
     }

@@ -40,7 +40,7 @@ public final class EthereumNodeClient implements AutoCloseable {
     public EthereumNodeClient(URI url) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
-                    "An Ethereum node must be named by a URL such as http://127.0.0.1:8545.");
+                    "An execution client must be named by a URL such as http://127.0.0.1:8545.");
         }
         this.url = EthereumNodeUrl.of(url);
     }
@@ -85,7 +85,7 @@ public final class EthereumNodeClient implements AutoCloseable {
 
     private MorphogenException failed(String method, String why, @Nullable Throwable cause) {
         return FailureReason.UNAVAILABLE
-                .because("The Ethereum node at " + url.target().getHost() + " failed at " + method + ": "
+                .because("The execution client at " + url.target().getHost() + " failed at " + method + ": "
                         + why.replaceAll("\\p{Cntrl}", "?") + ".")
                 .causedBy(cause);
     }

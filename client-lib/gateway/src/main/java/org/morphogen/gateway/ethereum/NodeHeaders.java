@@ -47,14 +47,14 @@ public final class NodeHeaders implements HeaderSource, AutoCloseable {
             return block.filter(found -> found.hash().equals(hash)).map(BlockInfo::stateRoot);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("Interrupted while the Ethereum node was asked for a header.");
+            throw FailureReason.UNAVAILABLE.because("Interrupted while the execution client was asked for a header.");
         }
     }
 
     private Optional<BlockInfo> ask(long number) throws InterruptedException {
         if (!asking.tryLock(MOST_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
             throw FailureReason.UNAVAILABLE.because(
-                    "The Ethereum node does not answer for headers. Check that it runs and can be reached.");
+                    "The execution client does not answer for headers. Check that it runs and can be reached.");
         }
         try {
             JsonNode header = node.call("eth_getBlockByNumber", "0x" + Long.toHexString(number), false);

@@ -30,6 +30,6 @@ record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<
 
     @Override
     public String toString() {
-        return "TableQuestion[" + table + "]";
+        return "TableLookup[" + table + "]";
     }
 }

@@ -50,7 +50,7 @@ final class ProofWarmUp {
                     prover.proof(TrieId.WORLD, trie.root(), key, piece -> pieces.getOrDefault(piece, List.of()));
             Optional<byte[]> found = ProofVerifier.verify(trie.root(), key, nodes);
             if (found.isPresent() && !keys.contains(key)) {
-                throw new IllegalStateException("a proof of a made trie is wrong");
+                throw new IllegalStateException("a proof of a synthetic trie is wrong");
             }
         }
     }

@@ -120,7 +120,7 @@ record CommonEpochs(Window party0, Window party1) {
                         + zero.block().number() + ", epoch " + number + " (party 0: hash "
                         + zero.block().hash() + ", digest " + zero.digest() + "; party 1: hash "
                         + one.block().hash() + ", digest " + one.digest()
-                        + "). If only one has followed a reorganisation yet, this passes.")
+                        + "). If only one has followed a reorg yet, this passes.")
                 .with(facts);
     }
 

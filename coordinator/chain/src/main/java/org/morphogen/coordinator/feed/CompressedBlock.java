@@ -69,7 +69,7 @@ public final class CompressedBlock {
     public static CompressedBlock parse(byte[] bytes) {
         ArchivedHeader header = ArchivedHeader.read(bytes)
                 .filter(read -> read.bytes() == bytes.length)
-                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("These bytes are no packed block."));
+                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("These bytes are no compressed block."));
         return new CompressedBlock(header, bytes.clone());
     }
 

@@ -90,7 +90,7 @@ final class EthereumBlockReader implements AutoCloseable {
         return node.unavailable(
                 "has block " + newest + " for its newest, and block " + applied
                         + " was taken before: it lags behind, or has lost blocks",
-                "Nothing is undone; the feed goes on once the node has caught up, or has other blocks in their place.",
+                "Nothing is undone; the feed goes on once the execution client has caught up, or has other blocks in their place.",
                 null);
     }
 

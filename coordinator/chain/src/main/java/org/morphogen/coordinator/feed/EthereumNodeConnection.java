@@ -72,7 +72,7 @@ final class EthereumNodeConnection implements AutoCloseable {
     /** Creates a failure that states what the node did, and adds this advice, which must be a full sentence. */
     MorphogenException unavailable(String did, String advice, @Nullable Throwable cause) {
         return FailureReason.UNAVAILABLE
-                .because("node " + url + " " + did + ". " + advice)
+                .because("execution client " + url + " " + did + ". " + advice)
                 .causedBy(cause);
     }
 

@@ -22,10 +22,10 @@ final class EthereumStateReader {
     private static final String AT_BLOCK_HASH =
             " at a block's hash (EIP-1898) and still has the state of that block: follow"
                     + " an archive node, or publish a snapshot of a newer block.";
-    private static final String ACCOUNT_ADVICE = "Accounts whose new value is not in the trace need a node"
+    private static final String ACCOUNT_ADVICE = "Accounts whose new value is not in the trace need an execution client"
             + " that serves eth_getBalance, eth_getTransactionCount and eth_getCode" + AT_BLOCK_HASH;
     private static final String STORAGE_ADVICE =
-            "Tries of storage slots need a node that serves eth_getStorageAt" + AT_BLOCK_HASH;
+            "Tries of storage slots need an execution client that serves eth_getStorageAt" + AT_BLOCK_HASH;
 
     private static final int SLOTS_AT_A_TIME = 32;
     private static final int CALLS_FOR_ACCOUNT = 3;

@@ -177,8 +177,8 @@ public final class JsonRpcFeed implements NodeFeed {
             }
             return Optional.of(
                     new FeedStep.TooDeep("block " + applied.getFirst().number()
-                            + ", the oldest that undoing can go back to, is not on the node's chain: the chain was"
-                            + " reorganised deeper than that, or the node belongs to another network"));
+                            + ", the oldest that undoing can go back to, is not on the execution client's chain: a reorg went"
+                            + " deeper than that, or the execution client belongs to another network"));
         }
         BlockInfo to = fork.shared().get();
         if (to.equals(applied.getLast())) {

@@ -54,9 +54,10 @@ public final class StateLookup implements AutoCloseable {
         }
         return blockWith(stateRoot, 0, 0)
                 .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because("ethereum-node: none of the"
-                        + " node's blocks from " + oldest + " to " + newest.number() + " has the state root "
+                        + " execution client's blocks from " + oldest + " to " + newest.number()
+                        + " has the state root "
                         + stateRoot
-                        + ", which the input proves. Is the node in sync, and on the same chain? For an older block, name it with"
+                        + ", which the input proves. Is the execution client in sync, and on the same chain? For an older block, name it with"
                         + " --block-number and --block-hash."));
     }
 
@@ -103,7 +104,7 @@ public final class StateLookup implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE
-                    .because("The question to the Ethereum node was interrupted.")
+                    .because("The request to the execution client was interrupted.")
                     .causedBy(e);
         }
     }
@@ -111,7 +112,7 @@ public final class StateLookup implements AutoCloseable {
     private MorphogenException refused(RpcCall call, RpcAnswer.Refusal<?> refusal) {
         return node.unavailable(
                 "refused " + call.method() + " with " + refusal.explained(),
-                "Code needs a geth node that serves its debug calls (--http.api eth,debug) and has the state's contracts.",
+                "Code needs a geth that serves its debug calls (--http.api eth,debug) and has the state's contracts.",
                 null);
     }
 

@@ -134,7 +134,7 @@ class JsonRpcFeedTest {
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.UNAVAILABLE))
                 .hasMessageContaining("has block 12 for its newest, and block 15 was taken before")
-                .hasMessageContaining("goes on once the node has caught up");
+                .hasMessageContaining("goes on once the execution client has caught up");
         node.serve(CHAIN);
         assertThat(appended(feed.next(applied, ChangeScope.ACCOUNTS, LONG))).isEqualTo(Chains.info('a', 16));
     }

@@ -54,7 +54,8 @@ class StateLookupTest {
             assertThat(lookup.blockWith(root(number)).number()).isEqualTo(number);
         }
         assertThatThrownBy(() -> lookup.blockWith(root(NEWEST + 1)))
-                .hasMessageContaining("none of the node's blocks from 0 to 320 has the state root " + root(NEWEST + 1))
+                .hasMessageContaining(
+                        "none of the execution client's blocks from 0 to 320 has the state root " + root(NEWEST + 1))
                 .hasMessageContaining("--block-number");
     }
 

@@ -31,7 +31,7 @@ public sealed interface SnapshotBlock {
                             "state-root: that of the state is " + stateRoot.get() + ", not "
                                     + given.block.stateRoot()
                                     + " as --state-root says. The input is of another block: name that"
-                                    + " one, or an Ethereum node with --ethereum-node, which finds it.");
+                                    + " one, or an execution client with --ethereum-node, which finds it.");
                 }
                 yield given.block;
             }
@@ -58,7 +58,7 @@ public sealed interface SnapshotBlock {
 
     private static void requireSame(BlockInfo block, BlockInfo ofNode) {
         if (!block.equals(ofNode)) {
-            throw FailureReason.SETTINGS_INVALID.because("block: at the Ethereum node, block " + ofNode.number()
+            throw FailureReason.SETTINGS_INVALID.because("block: at the execution client, block " + ofNode.number()
                     + " has the hash " + ofNode.hash() + " and the state root " + ofNode.stateRoot()
                     + ", but the input proves the root " + block.stateRoot() + " and --block-hash says " + block.hash()
                     + ". Name the block that the state is of.");

@@ -48,7 +48,7 @@ class InvalidStateTest {
     @Test
     void cutPackingIsAnErrorOfTheInput() throws Exception {
         byte[] packed = Plans.packed(STATE.export());
-        fails(Arrays.copyOf(packed, packed.length / 2)).hasMessageContaining("cannot be unpacked");
+        fails(Arrays.copyOf(packed, packed.length / 2)).hasMessageContaining("cannot be decompressed");
     }
 
     @Test

@@ -116,7 +116,7 @@ class SnapshotBuilderFailureTest {
         Path file = Files.write(folder.resolve("a.csv.gz"), Arrays.copyOf(packed, packed.length - 9));
 
         fails(Plans.plan(TablePlan.of("accounts", RowSchema.parse("account-32"), file)), FailureReason.REQUEST_INVALID)
-                .hasMessageContaining("a.csv.gz: cannot be unpacked");
+                .hasMessageContaining("a.csv.gz: cannot be decompressed");
     }
 
     @Test

@@ -53,7 +53,7 @@ final class AdoptCommand implements Callable<Integer> {
     }
 
     private static String text(AdminReports.Adopted adopted) {
-        return "The records of cluster %s are written anew from nodes %s. Generation %d (snapshot %s) is served at block %d."
+        return "The records of cluster %s are rebuilt from nodes %s. Generation %d (snapshot %s) is served at block %d."
                 .formatted(
                         adopted.clusterId(),
                         String.join(", ", adopted.nodes()),

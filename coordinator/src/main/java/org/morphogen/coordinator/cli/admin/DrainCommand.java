@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Moves everything that a node holds to others, so that it can be switched off. Lookups go on.",
-            "'morphogen admin nodes' says DRAINED when it holds nothing any more; 'morphogen admin plan' tells before what would"
+            "'morphogen admin nodes' says DRAINED when it holds nothing any more; 'morphogen admin plan' shows beforehand what would"
                     + " move."
         },
         exitCodeListHeading = "Exit codes:%n",

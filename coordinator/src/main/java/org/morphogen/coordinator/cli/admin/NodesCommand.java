@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "0:done",
             "1:failed",
             "2:usage",
-            "3:done, but ZooKeeper is away or has lost its data: standard error says what to do"
+            "3:done, but ZooKeeper is down or has lost its data: standard error says what to do"
         },
         footer =
                 "JSON: a list of node, endpoint, alive, state, engine, memoryLimitBytes, memoryUsedBytes, chunksWanted,"

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         name = "plan",
         mixinStandardHelpOptions = true,
         description =
-                "Tells which chunks will move until each has its replicas and nodes hold alike, or would move if nodes"
+                "Shows which chunks will move until each has its replicas and nodes hold alike, or would move if nodes"
                         + " were drained or lost. Changes nothing.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:done", "1:failed", "2:usage", "3:some chunks cannot have all their replicas"},

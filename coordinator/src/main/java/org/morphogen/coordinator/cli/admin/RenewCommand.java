@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Has the party build its next generation from its own tables, as they are at one block, with new hash seeds and room"
                     + " for growth, and serve it. Lookups and blocks go on.",
-            "Give the same command at the other party: both must build from the same block. 'morphogen admin status' tells how"
+            "Give the same command at the other party: both must build from the same block. 'morphogen admin status' shows how"
                     + " far it is."
         },
         exitCodeListHeading = "Exit codes:%n",
@@ -67,7 +67,7 @@ final class RenewCommand implements Callable<Integer> {
     private static String text(Renewed renewed) {
         return renewed.blockNumber() == 0
                 ? "No block is named for the next generation any more."
-                : ("The next generation is built from block %1$d. 'morphogen admin status' tells how far it is.\nThe other party"
+                : ("The next generation is built from block %1$d. 'morphogen admin status' shows how far it is.\nThe other party"
                                 + " must do the same: morphogen admin renew --block %1$d")
                         .formatted(renewed.blockNumber());
     }

@@ -13,7 +13,7 @@ import org.morphogen.protocol.v1.SilentReplica;
 
 class AdminReportsTest {
     private static final ClusterView VIEW = ClusterView.newBuilder()
-            .addEarlier(stalled(3, "No blocks come from the Ethereum node."))
+            .addEarlier(stalled(3, "No blocks come from the execution client."))
             .addEarlier(stalled(2, "Nodes do not take the next block."))
             .addEarlier(stalled(1, ""))
             .build();
@@ -26,7 +26,7 @@ class AdminReportsTest {
                 .build());
 
         assertThat(status.earlier().stream().map(AdminReports.EarlierLine::stalled))
-                .containsExactly("No blocks come from the Ethereum node.", "Block 7 is not taken in.", "");
+                .containsExactly("No blocks come from the execution client.", "Block 7 is not taken in.", "");
     }
 
     @Test

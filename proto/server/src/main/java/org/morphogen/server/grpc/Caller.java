@@ -24,7 +24,7 @@ public record Caller(Set<Role> roles, String name, String problem) {
     public static final Caller LOCAL = new Caller(EnumSet.allOf(Role.class), "somebody on this machine", "");
 
     /** Somebody without a certificate. */
-    public static final Caller STRANGER = new Caller(Set.of(), "a stranger", "");
+    public static final Caller STRANGER = new Caller(Set.of(), "an unauthenticated caller", "");
 
     private static final Context.Key<Caller> CURRENT = Context.keyWithDefault("morphogen-caller", STRANGER);
 

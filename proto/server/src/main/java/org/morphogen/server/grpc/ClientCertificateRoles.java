@@ -40,8 +40,8 @@ final class ClientCertificateRoles {
         authorities.stream()
                 .filter(known::contains)
                 .forEach(authority -> LOG.warn(
-                        "tls.members: {} has {}, which Java believes by default. If it gives certificates to others than your"
-                                + " party, they may be able to command this process: name an authority of your own",
+                        "tls.members: {} has {}, which Java trusts by default. If it gives certificates to others than your"
+                                + " party, they may be able to command this process: name a CA of your own",
                         file,
                         authority.getSubjectX500Principal()));
     }
@@ -70,7 +70,7 @@ final class ClientCertificateRoles {
         } catch (CertificateException e) {
             return stranger(
                     name,
-                    "does not count here: it must be of an authority in this process's setting tls.members, and valid for clients ("
+                    "does not count here: it must be issued by a CA in this process's setting tls.members, and valid for clients ("
                             + e.getMessage() + ")");
         }
         Set<Role> roles = roles(name);

@@ -25,7 +25,7 @@ public record ClientListenerSettings(
         @Setting("Address at which clients reach this process, if it differs from clients.listen.")
         Optional<Endpoint> advertise,
 
-        @Setting("Certificate chain that clients see, PEM; usually of a public authority.")
+        @Setting("Certificate chain that clients see, PEM; usually of a public CA.")
         Optional<Path> certificate,
 
         @Setting("Private key of that certificate, PEM, PKCS#8.")

@@ -171,7 +171,7 @@ public final class GrpcServers {
         if (!tls.isEmpty() && tls.members().isEmpty()) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "tls.members: is missing, so nobody could command this process. Name the"
-                            + " authority of the party's own certificates.");
+                            + " CA of the party's own certificates.");
         }
     }
 

@@ -32,7 +32,7 @@ record WebCalls(int party, Map<String, ServerMethodDefinition<?, ?>> methods, Op
         token.ifPresent(sent -> BearerToken.put(headers, sent));
         ServerMethodDefinition<?, ?> called = methods.get(method);
         if (called == null) {
-            throw new IllegalArgumentException(method + " is not for web pages");
+            throw new IllegalArgumentException(method + " is not for browsers");
         }
         return WebCall.begin(connection, called, headers, this);
     }

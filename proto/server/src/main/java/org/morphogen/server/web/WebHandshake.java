@@ -90,8 +90,7 @@ final class WebHandshake extends ChannelInboundHandlerAdapter {
         }
         if (!calls.has(method(request))) {
             return Optional.of(new Refusal(
-                    HttpResponseStatus.NOT_FOUND,
-                    "Web pages can make no such call here; docs/protocol.md lists them."));
+                    HttpResponseStatus.NOT_FOUND, "Browsers can make no such call here; docs/protocol.md lists them."));
         }
         if (!origin.isEmpty() && !origins.isEmpty() && !origins.contains(origin)) {
             return Optional.of(new Refusal(

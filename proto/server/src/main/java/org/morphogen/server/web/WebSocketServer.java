@@ -149,7 +149,7 @@ public final class WebSocketServer {
             throw FailureReason.SETTINGS_INVALID
                     .because(
                             "web.listen: " + listen + " is not a loopback address, and browsers need a certificate of a"
-                                    + " public authority there: set clients.certificate, or use 127.0.0.1.")
+                                    + " public CA there: set clients.certificate, or use 127.0.0.1.")
                     .with("endpoint", listen.toString());
         }
         return identity.map(own -> TlsContexts.context(() ->

@@ -14,10 +14,10 @@ import org.morphogen.transport.Endpoint;
  * @param origins sites whose pages may ask; all if empty
  */
 public record WebSocketSettings(
-        @Setting("Address to listen on for web pages, if 'web' is set. Certificate and tokens are those of 'clients'.")
+        @Setting("Address to listen on for browsers, if 'web' is set. Certificate and tokens are those of 'clients'.")
         Endpoint listen,
 
-        @Setting("Address at which web pages reach this process, if it differs from web.listen.")
+        @Setting("Address at which browsers reach this process, if it differs from web.listen.")
         Optional<Endpoint> advertise,
 
         @Setting(

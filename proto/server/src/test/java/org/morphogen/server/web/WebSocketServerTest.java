@@ -132,7 +132,7 @@ final class WebSocketServerTest {
         page.next();
         page.send(GetViewRequest.getDefaultInstance()).join();
 
-        assertThat(ClusterView.parseFrom((ByteString) page.next()).getPaused()).isEqualTo("a stranger");
+        assertThat(ClusterView.parseFrom((ByteString) page.next()).getPaused()).isEqualTo("an unauthenticated caller");
         assertThat(page.next()).isEqualTo(WebSocket.NORMAL_CLOSURE);
     }
 

@@ -93,7 +93,7 @@ final class ZooKeeperTlsTest {
         assertThat(problem(process.keyStore(), ensemble.certificate())).isEmpty();
         assertThat(problem(process.keyStore(), untrusted.certificate()))
                 .hasValueSatisfying(text -> assertThat(text)
-                        .contains("the authority of its certificate is not among those in")
+                        .contains("the CA of its certificate is not among those in")
                         .contains(untrusted.certificate().toString()));
         assertThat(problem(untrusted.keyStore(), ensemble.certificate()))
                 .hasValueSatisfying(text -> assertThat(text)

@@ -43,7 +43,7 @@ public final class TableInputReader {
                     InputStream in = new DigestInputStream(InputStreams.unpacked(raw), sha256)) {
                 format.reader().read(in, Columns.of(schema), target);
             } catch (ZipException | EOFException e) {
-                errors.add(input.name(), "cannot be unpacked: " + e.getMessage());
+                errors.add(input.name(), "cannot be decompressed: " + e.getMessage());
             }
             writer.finish();
             return new ReadTable(writer.records(), Bytes32.of(sha256.digest()));

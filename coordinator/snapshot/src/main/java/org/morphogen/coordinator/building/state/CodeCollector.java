@@ -141,7 +141,7 @@ public final class CodeCollector implements AutoCloseable {
             throw FailureReason.SETTINGS_INVALID
                     .because("code: the code of " + missing.size() + " hashes is missing, among them "
                             + missing.iterator().next()
-                            + ". Name a file that has it with --code, or an Ethereum node with --ethereum-node, and give"
+                            + ". Name a file that has it with --code, or an execution client with --ethereum-node, and give"
                             + " the same command again; what is done is kept.")
                     .with("missing", Long.toString(missing.size()));
         }

@@ -42,8 +42,8 @@ final class ContractRoots implements TrieAssembler.Tries {
             throw FailureReason.REQUEST_INVALID.because("state: the slots of the account whose address has the hash "
                     + trie.contract().orElseThrow() + " have the storage root " + built.root()
                     + ", but the account names " + Bytes32.of(contracts.content())
-                    + ". If a pipe broke, send the same bytes again. Else the input is damaged, or the node went on while it"
-                    + " was exported: stop the node, and export the state again.");
+                    + ". If a pipe broke, send the same bytes again. Else the input is damaged, or the execution client went on while it"
+                    + " was exported: stop it, and export the state again.");
         }
         advance();
     }
@@ -71,7 +71,7 @@ final class ContractRoots implements TrieAssembler.Tries {
             throw FailureReason.REQUEST_INVALID.because("state: the slots of the account whose address has the hash "
                     + Bytes32.of(contracts.key())
                     + " are missing. If a pipe broke, send the same bytes again. Else the file was cut off, or is the export"
-                    + " of a node that is not in sync: export the state again.");
+                    + " of an execution client that is not in sync: export the state again.");
         }
     }
 

@@ -231,9 +231,9 @@ final class GethExport implements StateSource {
             limit += Math.max(0, read);
             return read > 0;
         } catch (EOFException e) {
-            throw cutOff("cannot be unpacked: " + e.getMessage(), "Copy the file again");
+            throw cutOff("cannot be decompressed: " + e.getMessage(), "Copy the file again");
         } catch (ZipException e) {
-            throw invalid("cannot be unpacked: " + e.getMessage() + ". Copy the file again");
+            throw invalid("cannot be decompressed: " + e.getMessage() + ". Copy the file again");
         }
     }
 
@@ -247,7 +247,7 @@ final class GethExport implements StateSource {
     private MorphogenException invalid(String what) {
         return FailureReason.REQUEST_INVALID
                 .because(in.name() + ": " + what + " (entry " + (entries + 1) + ", byte " + (passed + start)
-                        + " of the unpacked input).")
+                        + " of the decompressed input).")
                 .with("entry", Long.toString(entries + 1));
     }
 
