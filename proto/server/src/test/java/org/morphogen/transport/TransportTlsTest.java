@@ -66,7 +66,7 @@ final class TransportTlsTest {
     void aCertificateOfAnotherAuthorityMakesNoPartyMember() {
         assertThat(server.isMember(foreigner)).isFalse();
         assertThat(failure(FailureReason.NOT_ALLOWED, () -> server.callPartyOnly(foreigner, DATA)))
-                .hasMessageContaining("does not count here: it must be of an authority");
+                .hasMessageContaining("does not count here: it must be issued by a CA");
     }
 
     @Test
