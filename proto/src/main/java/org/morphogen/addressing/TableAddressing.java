@@ -27,12 +27,10 @@ public final class TableAddressing {
         this.rowsPerWay = rowsPerWay;
     }
 
-    /** Returns the number of ways. */
     public int ways() {
         return seeds.ways().size();
     }
 
-    /** Returns the number of rows in each way. */
     public long rowsPerWay() {
         return rowsPerWay;
     }

@@ -13,12 +13,10 @@ public final class DpfKeyPair {
         this.party1 = party1;
     }
 
-    /** Returns the key for party 0. */
     public DpfKey party0() {
         return party0;
     }
 
-    /** Returns the key for party 1. */
     public DpfKey party1() {
         return party1;
     }

@@ -51,7 +51,6 @@ public final class DpfNodes {
         return first;
     }
 
-    /** Returns the number of nodes. */
     public int count() {
         return count;
     }

@@ -28,7 +28,6 @@ import org.morphogen.snapshot.TableManifest;
 public final class DeltaCodec {
     private DeltaCodec() {}
 
-    /** Writes a delta. */
     public static DeltaMessage write(Delta delta) {
         var message = DeltaMessage.newBuilder().setHeader(write(delta.header())).setOverflow(write(delta.overflow()));
         new TreeMap<>(delta.pieces()).values().forEach(piece -> message.addPieces(write(piece)));
@@ -55,7 +54,6 @@ public final class DeltaCodec {
         return Delta.of(read(header), read(overflow), read);
     }
 
-    /** Writes a header. */
     public static DeltaHeaderMessage write(DeltaHeader header) {
         var message = DeltaHeaderMessage.newBuilder()
                 .setParentDigest(bytes(header.parentDigest()))
@@ -69,7 +67,6 @@ public final class DeltaCodec {
         return message.build();
     }
 
-    /** Reads a header. */
     public static DeltaHeader read(DeltaHeaderMessage message) {
         return new DeltaHeader(
                 bytes32("parent_digest", message.getParentDigest()),
@@ -94,7 +91,6 @@ public final class DeltaCodec {
                 .build();
     }
 
-    /** Writes an epoch. */
     public static EpochBinding write(Epoch epoch) {
         return EpochBinding.newBuilder()
                 .setEpoch(epoch.number())
@@ -106,7 +102,6 @@ public final class DeltaCodec {
                 .build();
     }
 
-    /** Reads an epoch. */
     public static Epoch read(EpochBinding message) {
         return new Epoch(
                 message.getEpoch(),
@@ -132,7 +127,6 @@ public final class DeltaCodec {
                 Overflow.entries(message.getEntering().toByteArray()));
     }
 
-    /** Writes a piece. */
     public static DeltaPieceMessage write(DeltaPiece piece) {
         return DeltaPieceMessage.newBuilder()
                 .setChunk(write(piece.chunk()))
@@ -180,7 +174,6 @@ public final class DeltaCodec {
         return ByteString.copyFrom(value.bytes());
     }
 
-    /** Writes a chunk id. */
     public static ChunkRef write(ChunkId chunk) {
         return ChunkRef.newBuilder()
                 .setTable(chunk.table())

@@ -101,7 +101,6 @@ public final class OverflowEntry implements Comparable<OverflowEntry> {
         return this;
     }
 
-    /** Returns the name of the table. */
     public String table() {
         return table;
     }
@@ -111,7 +110,6 @@ public final class OverflowEntry implements Comparable<OverflowEntry> {
         return firstRow;
     }
 
-    /** Returns the tag of the key. */
     public long tag() {
         return tag;
     }

@@ -21,12 +21,10 @@ public final class RowPositions {
         return addressing.ways();
     }
 
-    /** Returns the position of a row. */
     public long position(int way, long row) {
         return way * rowsPerWay + row;
     }
 
-    /** Returns the way of the row at a position. */
     public int way(long position) {
         return (int) (position / rowsPerWay);
     }

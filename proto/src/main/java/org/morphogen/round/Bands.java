@@ -104,7 +104,7 @@ final class Bands {
         }
     }
 
-    /** Repeats with a record's words what elimination did with its band, and leaves them at its pivot. */
+    /** Replays the row operations of Gaussian elimination on the record's value, and stores it at the pivot row. */
     private void addRecord(RoundRecords from, int i, int firstWord, int words, long[] into) {
         int row = starts[i];
         long low = lows[i];

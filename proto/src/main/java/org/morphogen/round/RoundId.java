@@ -29,7 +29,6 @@ public record RoundId(long first, long second) {
         return of(HexFormat.of().parseHex(hex));
     }
 
-    /** Returns the id's bytes. */
     public byte[] bytes() {
         return ByteBuffer.allocate(BYTES).putLong(first).putLong(second).array();
     }

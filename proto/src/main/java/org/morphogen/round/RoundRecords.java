@@ -8,7 +8,6 @@ public interface RoundRecords {
     /** Bytes of a handle. */
     int HANDLE_BYTES = 16;
 
-    /** Returns the number of records. */
     int count();
 
     /** Returns 8 bytes of a record, little endian. Words 0 and 1 are the handle, the others the row. */

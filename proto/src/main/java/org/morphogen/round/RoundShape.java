@@ -27,7 +27,6 @@ public record RoundShape(int leavesPerWay) {
         return WAYS * rowsPerWay();
     }
 
-    /** Returns the number of rows of a way. */
     public int rowsPerWay() {
         return DpfDomain.ROWS_PER_LEAF * leavesPerWay;
     }

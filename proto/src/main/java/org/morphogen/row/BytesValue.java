@@ -16,7 +16,6 @@ public final class BytesValue implements RowValue {
         return bytes.clone();
     }
 
-    /** Returns the number of bytes. */
     public int length() {
         return bytes.length;
     }

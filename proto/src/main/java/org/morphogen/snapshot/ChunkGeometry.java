@@ -46,7 +46,6 @@ public record ChunkGeometry(int rowBytes, long rowsPerWay, int chunkRows) {
         return Integer.highestOneBit((int) (MAX_CHUNK_BYTES / rowBytes));
     }
 
-    /** Returns the number of chunks in each way. */
     public int chunksPerWay() {
         return (int) ((rowsPerWay - 1) / chunkRows) + 1;
     }
@@ -56,12 +55,10 @@ public record ChunkGeometry(int rowBytes, long rowsPerWay, int chunkRows) {
         return (long) checkIndex(index) * chunkRows;
     }
 
-    /** Returns the number of rows in a chunk. */
     public int rows(int index) {
         return (int) Math.min(chunkRows, rowsPerWay - firstRow(index));
     }
 
-    /** Returns the number of bytes in a chunk. */
     public long bytes(int index) {
         return (long) rows(index) * rowBytes;
     }

@@ -55,7 +55,6 @@ public record TableManifest(
         return new TableAddressing(seeds, rowsPerWay);
     }
 
-    /** Returns the schema that decodes this table's rows. */
     public RowSchema rowSchema() {
         return RowSchema.parse(schema);
     }

@@ -53,7 +53,7 @@ public final class TrustedCas extends X509ExtendedTrustManager {
         }
     }
 
-    /** Returns the authorities that Java believes. */
+    /** Returns the CAs that Java trusts. */
     public static X509ExtendedTrustManager ofJava() {
         try {
             return manager(null);

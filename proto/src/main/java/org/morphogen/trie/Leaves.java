@@ -21,7 +21,6 @@ public final class Leaves implements Subtrie {
 
     private int count;
 
-    /** Returns the number of leaves. */
     public int count() {
         return count;
     }
@@ -36,7 +35,6 @@ public final class Leaves implements Subtrie {
         return (long) KEY_BYTES * (to - from) + start(to) - start(from);
     }
 
-    /** Returns a leaf's key. */
     public Bytes32 key(int leaf) {
         return Bytes32.read(keys, leaf * KEY_BYTES);
     }
@@ -149,7 +147,6 @@ public final class Leaves implements Subtrie {
         }
     }
 
-    /** Removes the first leaves. */
     void removeFirst(int leaves) {
         int start = start(leaves);
         System.arraycopy(values, start, values, 0, start(count) - start);

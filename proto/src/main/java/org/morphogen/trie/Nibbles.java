@@ -38,7 +38,6 @@ public final class Nibbles {
         return first(key.bytes(), length);
     }
 
-    /** Returns the number of nibbles. */
     public int length() {
         return length;
     }

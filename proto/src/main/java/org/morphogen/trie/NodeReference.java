@@ -30,7 +30,6 @@ public final class NodeReference {
         return new NodeReference(hash.bytes());
     }
 
-    /** Returns whether there is no node. */
     public boolean isNone() {
         return bytes.length == 0;
     }

@@ -20,12 +20,10 @@ public record PieceKey(TrieId trie, Shape shape, Nibbles prefix) {
         GROUP
     }
 
-    /** Returns the key of a branch. */
     public static PieceKey branch(TrieId trie, Nibbles prefix) {
         return new PieceKey(trie, Shape.BRANCH, prefix);
     }
 
-    /** Returns the key of a group. */
     public static PieceKey group(TrieId trie, Nibbles prefix) {
         return new PieceKey(trie, Shape.GROUP, prefix);
     }

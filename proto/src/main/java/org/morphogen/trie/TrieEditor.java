@@ -74,7 +74,7 @@ public final class TrieEditor {
     }
 
     /**
-     * Returns the stored values that leaves have before the block, by key, without those that do not exist.
+     * Returns each key's stored value before the block; absent keys are left out.
      *
      * @param root the trie's root before the block
      */

@@ -233,7 +233,7 @@ public final class ShardNode implements AutoCloseable {
         }
         parts.add(server, port -> GrpcServers.stop(port, grace(carousel)));
         parts.add(query, QueryEndpoint::finish);
-        // All ports stop to accept calls before those that run are finished.
+        // Closed in reverse order: every port stops accepting calls first, then the running calls are drained.
         parts.add(server, Server::shutdown);
         clients.ifPresent(door -> parts.add(door, ClientListener::shutdown));
         web.ifPresent(door -> parts.add(door, WebSocketServer::shutdown));

@@ -121,7 +121,6 @@ public final class BuildBench {
                 new StatePlan(origin, Optional.empty(), Optional.empty(), accounts));
     }
 
-    /** Returns the folder of the snapshot. */
     public Path snapshot() {
         return folder.resolve("snapshot");
     }

@@ -131,7 +131,7 @@ public final class FollowChainBench implements AutoCloseable {
         return table.ways() * table.geometry().rowsPerWay() * table.rowBytes();
     }
 
-    /** Gives a party the snapshot without a second copy on disk, unless it is where the party looks for it. */
+    /** Hard-links the snapshot into the party's directory, unless it is there already. */
     private static void link(SnapshotDirectory snapshot, Path into) throws IOException {
         Path from = snapshot.folder();
         if (Files.exists(into)) {

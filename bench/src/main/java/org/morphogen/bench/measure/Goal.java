@@ -27,7 +27,6 @@ public record Goal(Bound bound, double value) {
         return new Goal(Bound.AT_MOST, value);
     }
 
-    /** Returns whether a figure reaches the goal. */
     public boolean isReachedBy(double figure) {
         return bound == Bound.AT_LEAST ? figure >= value : figure <= value;
     }

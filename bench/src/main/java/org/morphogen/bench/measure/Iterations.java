@@ -57,12 +57,10 @@ public record Iterations(List<Long> baselineNanos, List<Long> subjectNanos) {
         return new Spread(subject.least() / baseline, subject.median() / baseline, subject.most() / baseline);
     }
 
-    /** Returns the baseline's times in milliseconds. */
     public Spread baselineMillis() {
         return millis(baselineNanos);
     }
 
-    /** Returns the subject's times in milliseconds. */
     public Spread subjectMillis() {
         return millis(subjectNanos);
     }

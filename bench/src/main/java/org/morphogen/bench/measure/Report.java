@@ -61,7 +61,6 @@ public record Report(String command, String baseline, Machine machine, List<Resu
                 result.detail());
     }
 
-    /** Writes the report to a JSON file. */
     public void writeJson(Path file) throws IOException {
         ObjectMapper mapper =
                 new ObjectMapper().registerModule(new Jdk8Module()).enable(SerializationFeature.INDENT_OUTPUT);

@@ -4,11 +4,8 @@ package org.morphogen.bench.measure;
 public enum Unit {
     /** A multiple of the baseline. */
     RATIO(""),
-    /** Microseconds. */
     MICROS(" µs"),
-    /** Milliseconds. */
     MILLIS(" ms"),
-    /** Seconds. */
     SECONDS(" s");
 
     private final String suffix;

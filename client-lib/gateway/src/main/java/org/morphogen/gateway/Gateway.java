@@ -27,7 +27,7 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.transport.Endpoint;
 
 /**
- * A JSON-RPC server that wallets and light clients take for an Ethereum node. What they ask for, neither party learns. At most
+ * An Ethereum JSON-RPC endpoint for wallets and light clients that reads state through PIR. At most
  * {@value #MOST_CONNECTIONS} connections are open; one that is silent or too slow is closed.
  */
 public final class Gateway implements AutoCloseable {

@@ -4,6 +4,6 @@ package org.morphogen.client.proof;
 public enum ProofRoot {
     /** From the application's {@link HeaderSource}. Even both parties together cannot lie. */
     HEADER,
-    /** From both parties, which state the same. Only both parties together can lie. */
+    /** Both parties reported this root; it is wrong only if they collude. */
     BOTH_PARTIES
 }

@@ -68,7 +68,6 @@ record SnapshotSummary(
                 snapshot.manifest().tables().stream().map(Table::of).toList());
     }
 
-    /** Returns the summary as text for people to read. */
     String text() {
         TextTable table = new TextTable(
                 "TABLE", "SCHEMA", "KEYS", "KEYS/ROW", "WAYS", "ROWS/WAY", "ROW BYTES", "CHUNKS", "BYTES");

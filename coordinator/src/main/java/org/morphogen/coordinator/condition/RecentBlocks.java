@@ -50,7 +50,6 @@ public final class RecentBlocks implements ChainStepListener {
         next.taken(generation, block, took);
     }
 
-    /** Returns the blocks, the newest first. */
     public synchronized List<TakenBlock> newestFirst() {
         return List.copyOf(blocks);
     }

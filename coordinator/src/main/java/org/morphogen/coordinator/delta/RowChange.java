@@ -13,7 +13,6 @@ public final class RowChange {
         this.diff = diff.clone();
     }
 
-    /** Returns the place of the row that changes. */
     public RowPlace place() {
         return place;
     }

@@ -48,7 +48,6 @@ final class LeaderLoop implements Executor, AutoCloseable {
         var _ = thread.scheduleWithFixedDelay(task, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Whether the leader's term is over. */
     boolean isOver() {
         return over;
     }

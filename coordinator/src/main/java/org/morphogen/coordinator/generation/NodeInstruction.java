@@ -4,7 +4,6 @@ import java.util.List;
 
 /** A command that the leader sends to a node: to hold or to drop a generation. */
 sealed interface NodeInstruction {
-    /** Returns the id of the node. */
     String nodeId();
 
     /** Returns the generation that the node has to hold or drop. */

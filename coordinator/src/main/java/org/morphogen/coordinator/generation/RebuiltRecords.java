@@ -29,7 +29,6 @@ public record RebuiltRecords(
         nodes = List.copyOf(nodes);
     }
 
-    /** Returns the record of the generation that is served. */
     public GenerationRecord served() {
         return generations.stream()
                 .filter(record -> record.generation() == serving.generation())

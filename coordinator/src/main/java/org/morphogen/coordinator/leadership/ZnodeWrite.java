@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 
 /** A change of one znode, as a part of a transaction in ZooKeeper. */
 public sealed interface ZnodeWrite {
-    /** Returns the path of the znode. */
     String path();
 
     /** Returns the size of the znode's path and new contents in bytes. */

@@ -26,7 +26,7 @@ public record RebalancePlanner(
         nodes = Map.copyOf(nodes);
     }
 
-    /** Creates a plan that leaves surplus replicas where they do no harm. */
+    /** Creates a planner that keeps surplus replicas unless they take room from other shards. */
     public RebalancePlanner(List<SizedChunk> chunks, Map<String, PlannedNode> nodes, int replicas) {
         this(chunks, nodes, replicas, false);
     }

@@ -13,7 +13,6 @@ import org.morphogen.protocol.v1.RoundServiceGrpc;
 public final class NoRounds implements ServerInterceptor {
     private NoRounds() {}
 
-    /** Returns the service. */
     public static BindableService service() {
         return () -> ServerInterceptors.intercept(new RoundServiceGrpc.RoundServiceImplBase() {}, new NoRounds());
     }

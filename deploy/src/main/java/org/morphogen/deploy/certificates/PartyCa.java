@@ -55,7 +55,6 @@ final class PartyCa {
     private final X509Certificate certificate;
     private final PrivateKey key;
 
-    /** The files of one certificate. */
     record CertificateFiles(Path certificate, Path key, Path both) {}
 
     private interface Making<T> {

@@ -65,7 +65,6 @@ public final class LocalCluster implements AutoCloseable {
         return ports.next();
     }
 
-    /** Returns the settings file for clients of this cluster. */
     public Path clientSettings() {
         return plan.folder().resolve("client.yaml");
     }

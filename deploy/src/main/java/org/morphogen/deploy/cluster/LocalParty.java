@@ -56,7 +56,6 @@ public final class LocalParty {
         return folder.resolve("snapshots");
     }
 
-    /** Returns the coordinator's endpoint. */
     public Endpoint coordinator() {
         return coordinatorEndpoint;
     }
@@ -71,17 +70,14 @@ public final class LocalParty {
         return nodeEndpoints.get(index);
     }
 
-    /** Returns ZooKeeper's endpoint. */
     public Endpoint zooKeeper() {
         return zooKeeperEndpoint;
     }
 
-    /** Returns ZooKeeper's data folder. */
     public Path zooKeeperData() {
         return folder.resolve("zookeeper");
     }
 
-    /** Returns the coordinator's settings file. */
     public Path coordinatorSettings() {
         return folder.resolve("coordinator.yaml");
     }

@@ -33,7 +33,6 @@ public final class NodeStateTracker {
         phase = Phase.STOPPING;
     }
 
-    /** Returns the node's current state. */
     public NodeState state() {
         return switch (phase) {
             case STARTING -> NodeState.STARTING;

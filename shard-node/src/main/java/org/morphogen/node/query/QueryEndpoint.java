@@ -89,7 +89,6 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         return Math.clamp(turnMillis, MIN_RETRY_MILLIS, MAX_RETRY_MILLIS);
     }
 
-    /** Returns how many streams of queries are open. */
     public int openStreams() {
         return streams.size();
     }

@@ -68,12 +68,10 @@ public final class OpenRound {
         this.connections = new RoundLookups.Connections(streams, trust, executor, deadline);
     }
 
-    /** Returns the round's id. */
     public RoundId id() {
         return id;
     }
 
-    /** Returns the round's plan. */
     public RoundPlan plan() {
         return plan;
     }

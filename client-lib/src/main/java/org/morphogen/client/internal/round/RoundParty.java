@@ -29,7 +29,6 @@ interface RoundParty {
     /** Returns the records of a publication that the party has. */
     ByteString publication(RoundId id, ByteString sha256);
 
-    /** Returns all rounds. */
     List<Round> all();
 
     /** Returns a round as it is now; empty if the party does not have it. */

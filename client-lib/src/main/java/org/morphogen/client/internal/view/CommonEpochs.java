@@ -21,7 +21,6 @@ record CommonEpochs(Window party0, Window party1) {
         return new CommonEpochs(party0.window(), party1.window());
     }
 
-    /** Returns whether the parties have an epoch in common. */
     boolean anyInCommon() {
         return first(lastListed(), number -> number - 1).isPresent();
     }

@@ -31,10 +31,7 @@ public final class PartySeparationCheck {
     private static final int MAX_NAMES = 1024;
     /** A number of an IPv4 address. */
     private static final String PART = "(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)";
-    /**
-     * An IPv4 address, also a short form such as 127.1, or a text that can only be an IPv6 address: reading either never
-     * asks a name server.
-     */
+    /** Matches IP literals, short forms such as 127.1 included, which parse without a DNS lookup. */
     private static final Pattern ADDRESS = Pattern.compile("(?:" + PART + "\\.){0,3}" + PART + "|[0-9a-f:\\[].*:.*");
 
     private static final long RESOLVING_SECONDS = 2;

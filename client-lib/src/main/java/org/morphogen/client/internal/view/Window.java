@@ -29,7 +29,6 @@ public record Window(List<Epoch> epochs) {
         }
     }
 
-    /** Returns the oldest epoch. */
     public Epoch oldest() {
         return epochs.getFirst();
     }

@@ -21,7 +21,6 @@ public record AccountValue(BigInteger balance, long nonce, Bytes32 codeHash) {
         }
     }
 
-    /** Returns whether the account has code. */
     public boolean hasCode() {
         return !codeHash.equals(AccountLeaf.NO_CODE);
     }

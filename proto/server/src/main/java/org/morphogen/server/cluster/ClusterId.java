@@ -21,7 +21,6 @@ public record ClusterId(String hex) {
         }
     }
 
-    /** Returns a new random id. */
     public static ClusterId random() {
         byte[] bytes = new byte[BYTES];
         RANDOM.nextBytes(bytes);

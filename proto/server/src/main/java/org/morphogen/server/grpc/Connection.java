@@ -74,7 +74,6 @@ public final class Connection {
         return peer;
     }
 
-    /** Returns who calls. */
     public Caller caller() {
         Check check = last;
         if (Instant.now().isAfter(check.until()) || !check.authorities().equals(current())) {

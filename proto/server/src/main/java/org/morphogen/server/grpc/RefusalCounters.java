@@ -31,7 +31,6 @@ public final class RefusalCounters {
 
     private RefusalCounters() {}
 
-    /** Counts one refusal. */
     public static void count(Refusal refusal) {
         counter(refusal).increment();
     }

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks whether the server that answers has a certificate with the name that it should have. TLS itself checks only the address, which
+ * Verifies that the server's certificate carries the expected name. TLS itself checks only the address, which
  * several processes may share. Thread-safe.
  */
 public final class ServerName implements ClientInterceptor {

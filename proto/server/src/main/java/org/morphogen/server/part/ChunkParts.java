@@ -15,7 +15,6 @@ import org.morphogen.snapshot.ChunkDigest;
  * @param bytes size of all rows, at least one row
  */
 public record ChunkParts(int rowBytes, long bytes) {
-    /** Returns the number of parts. */
     public int count() {
         return (int) ((bytes - 1) / ChunkDigest.partBytes(rowBytes)) + 1;
     }

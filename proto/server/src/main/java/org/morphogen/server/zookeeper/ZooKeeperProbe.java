@@ -39,7 +39,10 @@ final class ZooKeeperProbe {
                 "zookeeper.trustStore", settings.trustStore(), "zookeeper.keyStore", settings.keyStore());
     }
 
-    /** Tries all servers in the background: now, and each time that the client loses its session. */
+    /**
+     * Probes each ZooKeeper server in the background, to log why no session can be opened: now, and whenever the
+     * session is lost.
+     */
     static void whileAway(CuratorFramework client, ZooKeeperSettings settings) {
         ZooKeeperProbe trial = new ZooKeeperProbe(settings);
         client.getConnectionStateListenable().addListener((same, state) -> {

@@ -40,12 +40,10 @@ public final class CandidateRows {
         return rows[way][key];
     }
 
-    /** Returns the number of keys. */
     public int keys() {
         return keys;
     }
 
-    /** Returns the number of rows in each way. */
     public int rowsPerWay() {
         return rowsPerWay;
     }

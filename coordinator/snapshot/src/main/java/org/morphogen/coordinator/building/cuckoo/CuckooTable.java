@@ -16,7 +16,6 @@ public final class CuckooTable {
         return occupants[way][row];
     }
 
-    /** Returns the number of rows in each way. */
     public int rowsPerWay() {
         return occupants[0].length;
     }

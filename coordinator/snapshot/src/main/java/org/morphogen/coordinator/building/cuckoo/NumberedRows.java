@@ -60,7 +60,6 @@ final class NumberedRows implements ItemRows<NumberedItem> {
         return sizes[item];
     }
 
-    /** Returns the item with this number. */
     NumberedItem item(int number) {
         return new NumberedItem(number, tags[number], sizes[number]);
     }

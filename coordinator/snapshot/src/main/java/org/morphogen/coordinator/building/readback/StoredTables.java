@@ -59,7 +59,6 @@ final class StoredTables {
         return new RecordSorter(folder, "readback-" + name + "-" + sorters++, bytes);
     }
 
-    /** Returns the table of that name. */
     TableManifest table(String name) {
         return snapshot.manifest()
                 .table(name)

@@ -30,7 +30,6 @@ final class WayRows implements AutoCloseable {
         this.blockRows = Math.min(table.chunkRows(), Integer.highestOneBit(BLOCK_BYTES / table.rowBytes()));
     }
 
-    /** Returns how many blocks the way has. */
     int blocks() {
         return (int) Math.ceilDiv(table.rowsPerWay(), blockRows);
     }
@@ -40,7 +39,6 @@ final class WayRows implements AutoCloseable {
         return (int) (row / blockRows);
     }
 
-    /** Returns the first row of a block. */
     long firstRow(int block) {
         return (long) block * blockRows;
     }

@@ -50,7 +50,6 @@ public final class RecordFile implements AutoCloseable {
         contentBytes = contents;
     }
 
-    /** Returns the number of records. */
     public long records() {
         return records;
     }
@@ -60,7 +59,6 @@ public final class RecordFile implements AutoCloseable {
         return contentBytes;
     }
 
-    /** Returns the number of blocks. */
     public int blocks() {
         return blocks.size();
     }

@@ -37,7 +37,6 @@ public final class RecordSorter implements AutoCloseable {
         this.maxBytes = maxBytes;
     }
 
-    /** Adds a record. */
     public void add(byte[] key, byte[] content) throws IOException {
         newest.add(key, content);
         if (newest.bytes() >= maxBytes) {

@@ -36,7 +36,6 @@ public final class RecordWriter implements Closeable {
         written = kept.records();
     }
 
-    /** Adds a record. */
     public void add(byte[] key, byte[] content) throws IOException {
         add(key, 0, key.length, content, 0, content.length);
     }

@@ -31,7 +31,6 @@ public final class Records {
         return new Records(keyEnds.length, keys.length, contents.length);
     }
 
-    /** Returns the number of records. */
     public int count() {
         return count;
     }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 
 /** Names the files that the first steps of a build leave for the later ones, in a folder of the build. */
 public record BuildFiles(Path folder) {
-    /** Returns the file with the records of a table. */
     public Path records(String table) {
         return folder.resolve(table + ".records");
     }

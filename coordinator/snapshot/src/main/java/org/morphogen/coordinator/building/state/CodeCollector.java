@@ -162,7 +162,6 @@ public final class CodeCollector implements AutoCloseable {
         }
     }
 
-    /** Returns the number of codes that are still missing. */
     public long missing() {
         return missing.size();
     }

@@ -9,13 +9,10 @@ import org.morphogen.trie.TrieId;
  * behind those of the part before.
  */
 sealed interface TriePart {
-    /** Returns the trie that the part belongs to. */
     TrieId trie();
 
-    /** Returns the end of the part's branches. */
     int branchesEnd();
 
-    /** Returns the end of the part's groups. */
     int groupsEnd();
 
     /** A whole trie, with all of its pieces. */

@@ -17,7 +17,6 @@ record Buckets(ChunkGeometry geometry, int rows) {
         return new Buckets(geometry, rows);
     }
 
-    /** Returns the number of buckets in each way. */
     int perWay() {
         return (int) Math.ceilDiv(geometry.rowsPerWay(), rows);
     }
