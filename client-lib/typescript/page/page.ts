@@ -146,7 +146,7 @@ function showProof(account: Account): void {
   element('root').replaceChildren(
     `The header of block ${block.number} names the state root `,
     code(block.stateRoot.slice(2)),
-    '. It came from an Ethereum node, not from the parties. An account’s place follows from the hash of its address, ',
+    '. It came from an execution client, not from the parties. An account’s place follows from the hash of its address, ',
     code(keccak(address.slice(2).toLowerCase())),
     '.',
   );

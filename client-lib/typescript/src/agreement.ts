@@ -93,7 +93,7 @@ function noneInCommon(generations: readonly [Generation, Generation]): Morphogen
 function differs({ block }: Epoch): MorphogenError {
   return new MorphogenError(
     'PARTIES_DISAGREE',
-    `The parties have different states of block ${block.number}. After a reorganisation, this passes.`,
+    `The parties have different states of block ${block.number}. After a reorg, this is temporary.`,
     { 'block number': `${block.number}` },
   );
 }

@@ -29,8 +29,9 @@ export class CorruptionLimit {
     if (times.length === MOST && times[0] + PERIOD_MILLIS > Date.now()) {
       throw new MorphogenError(
         'PARTY_MISBEHAVES',
-        `${MOST} answers within a day were corrupted. One of the parties lies, or its memory is damaged. This client` +
-          ' sends nothing more until its user decides so. Inform both operators, without naming what was looked up.',
+        `${MOST} answers within a day were corrupted. One of the parties is malicious, or its memory is damaged.` +
+          ' This client sends nothing more until its user decides so. Inform both operators, without naming what was' +
+          ' looked up.',
       );
     }
   }
