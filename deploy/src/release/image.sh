@@ -48,9 +48,8 @@ find "$out/java/bin" "$out/java/lib" \( -name '*.so' -o -name java \) -exec ldd 
 done
 
 # Java brings its licences itself, in /opt/java/legal. Those of this machine's packages go where Debian has them. All get an
-# entry in the image's list of components.
-printf '{"type":"platform","name":"OpenJDK","version":"%s","licenses":[{"expression":"GPL-2.0-only WITH Classpath-exception-2.0"}]},\n' \
-    "$(sed -n 's/^JAVA_RUNTIME_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")" >"$out/components"
+# entry in the image's SBOM.
+java_version=$(sed -n 's/^JAVA_RUNTIME_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")
 { echo "$busybox" && find "$base"/lib* -type f | sort | sed "s|^$base||"; } >"$out/files"
 while read -r file; do
     file=${file#/usr}
@@ -60,8 +59,7 @@ while read -r file; do
     if [ ! -d "$base/$doc" ]; then
         mkdir -p "$base/$doc"
         cp "/$doc/copyright" "$base/$doc"
-        dpkg-query -W -f '{"type":"library","name":"${Package}","version":"${Version}","purl":"pkg:deb/debian/${Package}@${Version}"},\n' \
-            "$package" | sed -e :a -e 's/\(@.*\)+/\1%2B/;ta' >>"$out/components"
+        dpkg-query -W -f '${Package}=${Version}\n' "$package" >>"$out/components"
     fi
 done <"$out/files"
 cp -rL /usr/share/common-licenses "$base/usr/share"
@@ -78,8 +76,8 @@ mv "$out/java" "$out/runtime/opt/java"
 layer "$out/runtime"
 
 mkdir -p "$out/program/opt/morphogen"
-cp -a "$stage/bin" "$stage/lib" "$stage/licences" "$stage/LICENSE" "$out/program/opt/morphogen"
-sed "/^  \"components\" : \[/r $out/components" "$stage/sbom.json" >"$out/program/opt/morphogen/sbom.json"
+cp -a "$stage/bin" "$stage/lib" "$stage/licences" "$stage/LICENSE" "$stage/sbom.json" "$out/program/opt/morphogen"
+xargs node "$here/sbom.mjs" add-image "$out/program/opt/morphogen/sbom.json" "$java_version" <"$out/components"
 layer "$out/program"
 
 cat >"$out/config.json" <<CONFIG

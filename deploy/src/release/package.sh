@@ -23,6 +23,7 @@ fail() {
 
 [ -d "$jars" ] || fail "nothing is built; run ./morphogen --version first"
 [ -n "$version" ] && [ -n "$time" ] || fail "cannot read the version from $root/pom.xml"
+command -v node >/dev/null || fail "the SBOM and the demo's page need Node.js 20 or newer with npm"
 
 rm -rf "$out"
 mkdir -p "$stage/lib" "$stage/licences" "$stage/share/man/man1" "$stage/share/bash-completion/completions"
@@ -34,13 +35,7 @@ sed 's|src/release/||' "$root/deploy/compose.yaml" >"$stage/compose.yaml"
 cp -r "$root/docs" "$root/CHANGELOG.md" "$root/LICENSE" "$stage"
 cp "$root/deploy/target/bom.json" "$stage/sbom.json"
 
-# terms JAR: the licences that the list of components states for a jar.
-terms() {
-    awk -F '"' -v jar="$1" '$2 == "name" { name = $4 } $2 == "version" { here = index(jar, name "-" $4) == 1 }
-        here && $2 == "id" { print $4 }' "$stage/sbom.json"
-}
-
-# Each jar's own licences and notices. Many jars have none: they get ours if the list of components states the same, or the
+# Each jar's own licences and notices. Many jars have none: they get ours if the SBOM states the same, or the
 # text in licences/ whose name theirs begins with.
 for jar in "$stage"/lib/*.jar; do
     jar_name=$(basename "$jar" .jar)
@@ -53,7 +48,8 @@ for jar in "$stage"/lib/*.jar; do
     for text in "$here"/licences/*.txt; do
         case $jar_name in "$(basename "$text" .txt)"*) cp "$text" "$folder" ;; esac
     done
-    if [ -z "$(find "$folder" -iname '*license*')" ] && terms "$jar_name" | grep -q '^Apache-2.0$'; then
+    if [ -z "$(find "$folder" -iname '*license*')" ] &&
+        node "$here/sbom.mjs" licences "$stage/sbom.json" "$jar_name" | grep -Fx Apache-2.0 >/dev/null; then
         cp "$root/LICENSE" "$folder"
     fi
     [ -n "$(ls "$folder")" ] || fail "$jar_name has no licence: put its text into $here/licences"
@@ -62,16 +58,17 @@ done
 # The demo's page, for people without npm. The packages in it are listed, and bring their licences, as jars do.
 sh "$root/client-lib/typescript/page/build.sh" "$out/page" >&2 || fail "the demo's page needs Node.js 20 or newer with npm"
 cp -r "$out/page/finished" "$stage/lib/page"
-component='const { name, version, license } = require(`${process.argv[1]}/package.json`);
-const purl = `pkg:npm/${name.replace("@", "%40")}@${version}`;
-`${JSON.stringify({ type: "library", name, version, licenses: [{ expression: license }], purl })},`'
-npm ls --prefix "$out/page" --all --omit=dev --parseable | sed 1d | while read -r package; do
+npm ls --prefix "$out/page" --all --omit=dev --parseable | sed 1d >"$out/packages"
+while read -r package; do
     folder=$stage/licences/${package##*/node_modules/}
     mkdir -p "$folder"
-    cp "$package"/LICENSE* "$folder"
-    node -p "$component" "$package"
-done >"$out/packages"
-sed -i "/^  \"components\" : \[/r $out/packages" "$stage/sbom.json"
+    case $package in
+    # It has no text of its licences: Apache-2.0, and Google's for the varint code.
+    */@bufbuild/protobuf) cp "$root/LICENSE" "$here/licences/protobuf.txt" "$folder" ;;
+    *) cp "$package"/LICENSE* "$folder" ;;
+    esac
+done <"$out/packages"
+xargs -d '\n' node "$here/sbom.mjs" add-npm "$stage/sbom.json" <"$out/packages"
 rm -rf "$out/page" "$out/packages"
 
 export MORPHOGEN_JAVA_HOME="$JAVA_HOME"
@@ -91,7 +88,7 @@ pack() {
 settle "$stage"
 (cd "$stage" && find . -type f ! -name SHA256SUMS -exec sha256sum {} + | LC_ALL=C sort -k 2 >SHA256SUMS)
 if [ "${1:-}" != --no-cache ]; then
-    "$stage/bin/morphogen" rehearse
+    "$stage/bin/morphogen" warm-up
     rm -f "$stage/cache/build.log"
     [ -f "$stage/cache/classes.aot" ] || fail "the start-up caches could not be made"
 fi

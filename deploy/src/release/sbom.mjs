@@ -1,0 +1,74 @@
+// Reads and extends a release's CycloneDX SBOM, for package.sh and image.sh. The same input gives the same bytes.
+//
+//   sbom.mjs licences SBOM JAR                    prints the SPDX ids of a jar's licences, one a line
+//   sbom.mjs add-npm SBOM FOLDER...               adds the npm packages that are installed in these folders
+//   sbom.mjs add-image SBOM JAVA NAME=VERSION...  adds OpenJDK in the version JAVA, and these Debian packages
+import { readFileSync, writeFileSync } from 'node:fs';
+
+/**
+ * @typedef {object} Component
+ * @property {string} type
+ * @property {string} name
+ * @property {string} version
+ * @property {{ expression?: string, license?: { id?: string } }[]} [licenses]
+ * @property {string} [purl]
+ */
+
+const [command, file, ...operands] = process.argv.slice(2);
+/** @type {{ metadata: { component: Component }, components: Component[] }} */
+const sbom = JSON.parse(readFileSync(file, 'utf8'));
+
+/** @param {string} jar the file's name, which may have a classifier after the version */
+function licencesOf(jar) {
+  return [sbom.metadata.component, ...sbom.components]
+    .filter(({ name, version }) => jar.startsWith(`${name}-${version}`))
+    .flatMap(({ licenses = [] }) => licenses.flatMap(({ license }) => license?.id ?? []));
+}
+
+/**
+ * @param {string} folder
+ * @returns {Component}
+ */
+function npmPackage(folder) {
+  const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'));
+  const purl = `pkg:npm/${name.replace('@', '%40')}@${version}`;
+  return { type: 'library', name, version, licenses: [{ expression: license }], purl };
+}
+
+/**
+ * @param {string} version
+ * @returns {Component}
+ */
+function openJdk(version) {
+  const licenses = [{ expression: 'GPL-2.0-only WITH Classpath-exception-2.0' }];
+  return { type: 'platform', name: 'OpenJDK', version, licenses };
+}
+
+/**
+ * @param {string} nameAndVersion
+ * @returns {Component}
+ */
+function debianPackage(nameAndVersion) {
+  const [name, version] = nameAndVersion.split('=');
+  return { type: 'library', name, version, purl: `pkg:deb/debian/${name}@${version.replaceAll('+', '%2B')}` };
+}
+
+/** @param {Component[]} components */
+function add(components) {
+  sbom.components.unshift(...components);
+  writeFileSync(file, `${JSON.stringify(sbom, null, 2)}\n`);
+}
+
+switch (command) {
+  case 'licences':
+    licencesOf(operands[0]).forEach((id) => console.log(id));
+    break;
+  case 'add-npm':
+    add(operands.map(npmPackage));
+    break;
+  case 'add-image':
+    add([openJdk(operands[0]), ...operands.slice(1).map(debianPackage)]);
+    break;
+  default:
+    throw new Error(`sbom.mjs has no command ${command}`);
+}
