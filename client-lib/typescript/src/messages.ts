@@ -1,6 +1,13 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import { type MorphogenError, reported } from './failure.js';
-import { bytes, Fields, fixed32, fixed64, message, text, uint } from './protobuf.js';
+import {
+  OverflowRequestSchema,
+  OverflowResponseSchema,
+  QueryAnswerSchema,
+  QueryRequestSchema,
+} from './generated/morphogen/v1/query_pb.js';
+import { FetchRequestSchema, FilePieceSchema } from './generated/morphogen/v1/snapshot_pb.js';
 
 /** Chunks `first` to `first + count - 1` of a way. */
 export interface Span {
@@ -29,26 +36,20 @@ export interface WayRows {
 
 /** Returns a QueryRequest without its id. */
 export function query(at: EpochName, table: string, ways: readonly WayKeys[], deadlineMillis: number): Uint8Array {
-  return concatBytes(
-    uint(2, at.generation),
-    fixed64(3, at.epoch),
-    text(4, table),
-    ...ways.map(({ way, chunks, keys }) =>
-      message(
-        5,
-        uint(1, way),
-        ...chunks.map(({ first, count }) => message(2, uint(1, first), uint(2, count))),
-        ...keys.map((key) => bytes(3, key)),
-      ),
-    ),
-    fixed32(6, deadlineMillis),
-    bytes(8, markOf(at)),
-  );
+  const request = create(QueryRequestSchema, {
+    generation: BigInt(at.generation),
+    epoch: BigInt(at.epoch),
+    table,
+    ways: ways.map(({ way, chunks, keys }) => ({ way, chunks: [...chunks], keys: [...keys] })),
+    deadlineMillis,
+    epochMark: markOf(at),
+  });
+  return toBinary(QueryRequestSchema, request);
 }
 
 /** Returns a query with its id. Messages may be joined, so the same bytes can go to another node under another id. */
 export function withId(id: number, queryWithoutId: Uint8Array): Uint8Array {
-  return concatBytes(fixed64(1, id), queryWithoutId);
+  return concatBytes(toBinary(QueryRequestSchema, create(QueryRequestSchema, { queryId: BigInt(id) })), queryWithoutId);
 }
 
 export interface QueryAnswer {
@@ -58,31 +59,31 @@ export interface QueryAnswer {
 
 /** @param by the node's name for messages */
 export function readAnswer(by: string, encoded: Uint8Array): QueryAnswer {
-  const answer = new Fields(encoded);
-  const [rows] = answer.messages(2);
-  const [failure] = answer.messages(3);
-  if (failure !== undefined) {
-    return { id: answer.number(1), outcome: reported(by, failure.text(1), failure.text(2), factsOf(failure)) };
+  const { queryId, outcome } = fromBinary(QueryAnswerSchema, encoded);
+  const id = safeNumber(queryId);
+  switch (outcome.case) {
+    case 'rows':
+      return { id, outcome: outcome.value.ways.map(({ way, rows }) => ({ way, rows })) };
+    case 'failure':
+      return { id, outcome: reported(by, outcome.value.reason, outcome.value.message, outcome.value.facts) };
+    default:
+      throw new RangeError('an answer has neither rows nor a failure');
   }
-  const ways = rows.messages(1).map((way) => ({ way: way.number(1), rows: way.bytes(2) }));
-  return { id: answer.number(1), outcome: ways };
-}
-
-function factsOf(failure: Fields): Record<string, string> {
-  return Object.fromEntries(failure.messages(3).map((fact) => [fact.text(1), fact.text(2)]));
 }
 
 export function overflowRequest(at: EpochName): Uint8Array {
-  return concatBytes(uint(1, at.generation), uint(2, at.epoch), bytes(3, markOf(at)));
+  const request = { generation: BigInt(at.generation), epoch: BigInt(at.epoch), epochMark: markOf(at) };
+  return toBinary(OverflowRequestSchema, create(OverflowRequestSchema, request));
 }
 
 export function readOverflowEntries(response: Uint8Array): Uint8Array {
-  return new Fields(response).bytes(1);
+  return fromBinary(OverflowResponseSchema, response).entries;
 }
 
 /** @param snapshot the snapshot's digest, in hex */
 export function fetchRequest(snapshot: string, file: string, offset: number): Uint8Array {
-  return concatBytes(bytes(1, hexToBytes(snapshot)), text(2, file), uint(3, offset));
+  const request = { snapshotDigest: hexToBytes(snapshot), file, offset: BigInt(offset) };
+  return toBinary(FetchRequestSchema, create(FetchRequestSchema, request));
 }
 
 export interface FilePiece {
@@ -92,8 +93,16 @@ export interface FilePiece {
 }
 
 export function readPiece(encoded: Uint8Array): FilePiece {
-  const piece = new Fields(encoded);
-  return { offset: piece.number(1), data: piece.bytes(2), totalBytes: piece.number(3) };
+  const piece = fromBinary(FilePieceSchema, encoded);
+  return { offset: safeNumber(piece.offset), data: piece.data, totalBytes: safeNumber(piece.totalBytes) };
+}
+
+/** Returns an unsigned 64-bit field as a number; throws if that would round it. */
+export function safeNumber(field: bigint): number {
+  if (field > Number.MAX_SAFE_INTEGER) {
+    throw new RangeError('a number is too large');
+  }
+  return Number(field);
 }
 
 function markOf(at: EpochName): Uint8Array {

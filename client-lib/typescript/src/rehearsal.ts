@@ -1,11 +1,12 @@
-import { bytesToHex, concatBytes, hexToBytes, randomBytes } from '@noble/hashes/utils.js';
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { bytesToHex, hexToBytes, randomBytes } from '@noble/hashes/utils.js';
 import type { WebSocketClass } from './call.js';
 import type { CommonView } from './common.js';
+import { QueryAnswerSchema, QueryRequestSchema } from './generated/morphogen/v1/query_pb.js';
 import { Lookups } from './lookup.js';
 import type { Manifest } from './manifest.js';
 import { Nodes } from './nodes.js';
 import { NONE, Overflows } from './overflows.js';
-import { bytes, Fields, fixed64, message, uint } from './protobuf.js';
 import { askForAccounts } from './question.js';
 import { readAccount, unpacked } from './trie/account.js';
 import { reference, topNode } from './trie/nodes.js';
@@ -57,13 +58,11 @@ function answering(party: number, { tables }: Manifest): WebSocketClass {
     }
 
     send(query: Uint8Array<ArrayBuffer>): void {
-      const asked = new Fields(query);
-      const { rowBytes } = tables.get(asked.text(4))!.schema;
-      const ways = asked.messages(5).map((way) => {
-        const rows = new Uint8Array(way.allBytes(3).length * rowBytes);
-        return message(1, uint(1, way.number(1)), bytes(2, rows));
-      });
-      this.answer(concatBytes(fixed64(1, asked.number(1)), message(2, ...ways)).buffer);
+      const asked = fromBinary(QueryRequestSchema, query);
+      const { rowBytes } = tables.get(asked.table)!.schema;
+      const ways = asked.ways.map(({ way, keys }) => ({ way, rows: new Uint8Array(keys.length * rowBytes) }));
+      const answer = create(QueryAnswerSchema, { queryId: asked.queryId, outcome: { case: 'rows', value: { ways } } });
+      this.answer(toBinary(QueryAnswerSchema, answer).buffer);
     }
 
     close(): void {}

@@ -1,7 +1,8 @@
+import { fromBinary } from '@bufbuild/protobuf';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { misbehaves } from './failure.js';
-import type { Span } from './messages.js';
-import { Fields } from './protobuf.js';
+import * as wire from './generated/morphogen/v1/cluster_view_pb.js';
+import { safeNumber, type Span } from './messages.js';
 
 /** A block and the state after it; hashes in hex, without 0x. */
 export interface BlockInfo {
@@ -71,28 +72,25 @@ const MOST_SPANS = 1024;
 /** Reads a party's cluster view; fails with PARTY_MISBEHAVES if it is another party's or impossible. */
 export function readView(party: number, encoded: Uint8Array): PartyView {
   try {
-    const view = new Fields(encoded);
-    require(view.number(1) === party, `it speaks for party ${view.number(1)}`);
-    const [serving, earlier] = [view.messages(3), view.messages(4)];
-    require(earlier.length <= (serving.length === 0 ? 0 : MOST_EARLIER), 'it has too many earlier generations');
+    const view = fromBinary(wire.ClusterViewSchema, encoded);
+    require(view.party === party, `it speaks for party ${view.party}`);
+    const { serving, earlier } = view;
+    require(earlier.length <= (serving === undefined ? 0 : MOST_EARLIER), 'it has too many earlier generations');
     return {
       party,
-      version: view.big(2),
-      cluster: view.text(5),
-      paused: view
-        .text(6)
-        .slice(0, 1000)
-        .replace(/[^ -~]/g, ' '),
-      generations: [...serving.slice(-1), ...earlier].map(readGeneration),
+      version: view.version,
+      cluster: view.clusterId,
+      paused: view.paused.slice(0, 1000).replace(/[^ -~]/g, ' '),
+      generations: serving === undefined ? [] : [serving, ...earlier].map(readGeneration),
     };
   } catch (error) {
     throw misbehaves(party, `its cluster view is invalid: ${(error as Error).message}`);
   }
 }
 
-function readGeneration(served: Fields): Generation {
-  const [base, head] = [3, 4].map((field) => readEpoch(served.messages(field)[0]));
-  const window = served.messages(7).map(readEpoch);
+function readGeneration(served: wire.ServedGeneration): Generation {
+  const [base, head] = [served.baseEpoch, served.head].map(readEpoch);
+  const window = served.window.map(readEpoch);
   require(window.length > 0 && window.length <= MOST_EPOCHS, 'its window has no epochs, or too many');
   const oldest = window[0];
   require(oldest.number >= base.number, 'its window begins before the base epoch');
@@ -102,10 +100,10 @@ function readGeneration(served: Fields): Generation {
     require(follows, 'its window has gaps');
   }
   require(isSame(window[window.length - 1], head), 'its window does not end with the head');
-  const shards = served.messages(6).map(readShard);
+  const shards = served.shards.map(readShard);
   require(shards.length <= MOST_SHARDS, 'it has too many shards');
   require(new Set(shards.map((shard) => shard.id)).size === shards.length, 'a shard stands twice');
-  return { number: served.number(1), snapshot: hash(served, 2), base, window, shards };
+  return { number: safeNumber(served.generation), snapshot: hash(served.snapshotDigest), base, window, shards };
 }
 
 /** Returns whether two epochs are equal in everything. */
@@ -117,31 +115,35 @@ function baseBlock(base: Epoch): number {
   return base.block.number - base.number;
 }
 
-function readEpoch(binding: Fields): Epoch {
+function readEpoch(binding: wire.EpochBinding | undefined): Epoch {
+  require(binding !== undefined, 'an epoch is missing');
   return {
-    number: binding.number(1),
-    digest: hash(binding, 5),
-    block: { number: binding.number(2), hash: hash(binding, 3), stateRoot: hash(binding, 4) },
-    overflow: hash(binding, 6),
+    number: safeNumber(binding.epoch),
+    digest: hash(binding.digest),
+    block: {
+      number: safeNumber(binding.blockNumber),
+      hash: hash(binding.blockHash),
+      stateRoot: hash(binding.stateRoot),
+    },
+    overflow: hash(binding.overflow),
   };
 }
 
-function readShard(shard: Fields): Shard {
-  const ways = shard.messages(2).map(readWay);
-  const replicas = shard.messages(3).map((replica) => ({
-    endpoint: endpointOf(replica, 2),
-    web: endpointOf(replica, 4),
-    isReady: replica.big(3) !== 0n,
+function readShard(shard: wire.Shard): Shard {
+  const ways = shard.chunks.map(readWay);
+  const replicas = shard.replicas.map((replica) => ({
+    endpoint: endpointOf(replica.endpoint),
+    web: endpointOf(replica.webEndpoint),
+    isReady: replica.ready,
   }));
   require(replicas.length <= MOST_REPLICAS, 'a shard has too many replicas');
   require(new Set(ways.map(({ table, way }) => `${table}/${way}`)).size === ways.length, 'a way stands twice');
-  return { id: shard.number(1), ways, replicas };
+  return { id: shard.id, ways, replicas };
 }
 
-function readWay(chunks: Fields): HeldWay {
+function readWay(chunks: wire.WayChunks): HeldWay {
   const spans: Span[] = [];
-  for (const range of chunks.messages(3)) {
-    const [first, count] = [range.number(1), range.number(2)];
+  for (const { first, count } of chunks.ranges) {
     const last = spans.at(-1);
     const end = last === undefined ? 0 : last.first + last.count;
     require(count > 0 && first >= end, 'ranges of chunks are empty or out of order');
@@ -152,29 +154,27 @@ function readWay(chunks: Fields): HeldWay {
     }
   }
   require(spans.length > 0 && spans.length <= MOST_SPANS, 'a way has no ranges of chunks, or too many');
-  return { table: nameOf(chunks, 1), way: chunks.number(2), spans };
+  return { table: nameOf(chunks.table), way: chunks.way, spans };
 }
 
 /** Returns a text that messages may contain. */
-function nameOf(fields: Fields, field: number): string {
-  const name = fields.text(field);
+function nameOf(name: string): string {
   require(/^[!-~]{0,300}$/.test(name), 'a name is not up to 300 printable characters');
   return name;
 }
 
-function endpointOf(fields: Fields, field: number): string {
-  const endpoint = nameOf(fields, field);
+function endpointOf(text: string): string {
+  const endpoint = nameOf(text);
   // The constructor throws if this is no address.
   return endpoint && new URL(`http://${endpoint}`) && endpoint;
 }
 
-function hash(fields: Fields, field: number): string {
-  const bytes = fields.bytes(field);
+function hash(bytes: Uint8Array): string {
   require(bytes.length === 32, 'a hash does not have 32 bytes');
   return bytesToHex(bytes);
 }
 
-function require(condition: boolean, otherwise: string): void {
+function require(condition: boolean, otherwise: string): asserts condition {
   if (!condition) {
     throw new RangeError(otherwise);
   }

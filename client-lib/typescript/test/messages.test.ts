@@ -102,3 +102,13 @@ test("a cluster view that is cut off, or another party's, is refused", () => {
   assert.throws(() => readView(0, bytes), misbehaves);
   assert.throws(() => readView(1, bytes.subarray(0, -1)), misbehaves);
 });
+
+test('an answer without an outcome, and a number from 2^53 on, are refused', () => {
+  assert.throws(() => readAnswer('Node', hexToBytes('090700000000000000')), /neither rows nor a failure/);
+  assert.equal(readPiece(hexToBytes('08ffffffffffffff0f')).offset, Number.MAX_SAFE_INTEGER);
+  assert.throws(() => readPiece(hexToBytes('088080808080808010')), /too large/);
+});
+
+test('a cluster view whose generation has no epochs is refused', () => {
+  assert.throws(() => readView(0, hexToBytes('1a00')), { reason: 'PARTY_MISBEHAVES', message: /an epoch is missing/ });
+});

@@ -1,9 +1,18 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { create, type DescMessage, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { bytes, Fields, fixed64, message, text, uint } from '../../src/protobuf.js';
+import { ClusterViewSchema } from '../../src/generated/morphogen/v1/cluster_view_pb.js';
+import {
+  OverflowResponseSchema,
+  QueryAnswerSchema,
+  type QueryRequest,
+  QueryRequestSchema,
+  type WayKeys,
+} from '../../src/generated/morphogen/v1/query_pb.js';
+import { FilePieceSchema } from '../../src/generated/morphogen/v1/snapshot_pb.js';
 import { expand } from './expansion.js';
 import type { FakeState } from './state.js';
 import { CHUNK_ROWS } from './table.js';
@@ -90,9 +99,9 @@ export class FakeParty {
       case 'morphogen.v1.SnapshotService/Fetch':
         return this.sendManifest(socket);
       case 'morphogen.v1.QueryService/Overflow':
-        return socket.send(bytes(1, this.overflow));
+        return socket.send(encode(OverflowResponseSchema, { entries: this.overflow }));
       case 'morphogen.v1.QueryService/Query':
-        return this.answerQuery(process, new Fields(request), socket);
+        return this.answerQuery(process, fromBinary(QueryRequestSchema, request), socket);
       default:
         socket.send(JSON.stringify({ reason: 'REQUEST_INVALID', message: `No method ${method}.`, facts: {} }));
         socket.close(1000);
@@ -106,35 +115,37 @@ export class FakeParty {
       [0, half],
       [half, manifest.length],
     ]) {
-      socket.send(concatBytes(uint(1, from), bytes(2, manifest.subarray(from, to)), uint(3, manifest.length)));
+      const piece = { offset: BigInt(from), data: manifest.subarray(from, to), totalBytes: BigInt(manifest.length) };
+      socket.send(encode(FilePieceSchema, piece));
     }
     socket.close(1000);
   }
 
-  private answerQuery(process: string, query: Fields, socket: WebSocket): void {
-    if (query.has(7)) {
+  private answerQuery(process: string, query: QueryRequest, socket: WebSocket): void {
+    if (query.cancel) {
       return;
     }
-    const id = fixed64(1, query.number(1));
+    const { queryId, table } = query;
     const refusal = this.behaviour.refuse?.(process);
     if (refusal !== undefined) {
-      return socket.send(concatBytes(id, message(3, text(1, refusal), text(2, 'Refused.'))));
+      const failure = { reason: refusal, message: 'Refused.' };
+      return socket.send(encode(QueryAnswerSchema, { queryId, outcome: { case: 'failure', value: failure } }));
     }
-    const ways = query.messages(5).map((way) => {
-      const rows = this.rowsOf(query.text(4), way);
+    const ways = query.ways.map((keys) => {
+      const rows = this.rowsOf(table, keys);
       if (process === 'node 0' || process === 'node 1') {
-        this.behaviour.lie?.(query.text(4), way.number(1), rows);
+        this.behaviour.lie?.(table, keys.way, rows);
       }
-      return message(1, uint(1, way.number(1)), bytes(2, rows));
+      return { way: keys.way, rows };
     });
-    socket.send(concatBytes(id, message(2, ...ways)));
+    socket.send(encode(QueryAnswerSchema, { queryId, outcome: { case: 'rows', value: { ways } } }));
   }
 
   /** Returns, for each key, the XOR of the rows that it selects. */
-  private rowsOf(name: string, way: Fields): Uint8Array {
+  private rowsOf(name: string, way: WayKeys): Uint8Array {
     const table = this.state.table(name);
-    const spans = way.messages(2).map((range) => [range.number(1), range.number(1) + range.number(2)]);
-    const sums = way.allBytes(3).map((key) => {
+    const spans = way.chunks.map(({ first, count }) => [first, first + count]);
+    const sums = way.keys.map((key) => {
       if (key[1] !== this.party) {
         throw new Error('a key of the other party');
       }
@@ -143,7 +154,7 @@ export class FakeParty {
       for (const [first, end] of spans) {
         for (let row = first * CHUNK_ROWS; row < Math.min(end * CHUNK_ROWS, table.rowsPerWay); row++) {
           if ((leaves[row >> 3] >> (row & 7)) & 1) {
-            table.row(way.number(1), row).forEach((byte, i) => (sum[i] ^= byte));
+            table.row(way.way, row).forEach((byte, i) => (sum[i] ^= byte));
           }
         }
       }
@@ -156,52 +167,57 @@ export class FakeParty {
   private view(): Uint8Array {
     const digest = bytesToHex(sha256(this.state.manifest));
     const window = Array.from({ length: EPOCHS }, (_, i) => this.epoch(i + 1, bytesToHex(sha256(Uint8Array.of(i)))));
-    const shards = Array.from({ length: SHARDS }, (_, shard) =>
-      message(6, uint(1, shard), ...this.chunksOf(shard), ...this.replicasOf(shard)),
-    );
-    const served = [
-      uint(1, 3 + this.party),
-      bytes(2, hexToBytes(digest)),
-      message(3, this.epoch(0, digest)),
-      message(4, window[EPOCHS - 1]),
-      ...shards,
-      ...window.map((epoch) => message(7, epoch)),
-    ];
-    return concatBytes(
-      uint(1, this.party),
-      uint(2, this.behaviour.version ?? 7),
-      message(3, ...served),
-      text(5, `${this.party}`.repeat(32)),
-    );
-  }
-
-  private epoch(number: number, digest: string): Uint8Array {
-    const { block } = this.state;
-    const hash = number === 0 ? block.hash : bytesToHex(sha256(Uint8Array.of(number, 1)));
-    return concatBytes(
-      uint(1, number),
-      uint(2, block.number + number),
-      bytes(3, hexToBytes(hash)),
-      bytes(4, hexToBytes(block.stateRoot)),
-      bytes(5, hexToBytes(digest)),
-      bytes(6, number === 0 ? new Uint8Array(32) : sha256(this.overflow)),
-    );
-  }
-
-  private chunksOf(shard: number): Uint8Array[] {
-    return this.state.tables.flatMap(({ name, ways, rowsPerWay }) => {
-      const chunks = rowsPerWay / CHUNK_ROWS;
-      const count = shard === 0 ? 1 : chunks - 1;
-      const range = message(3, uint(1, shard), uint(2, count));
-      return count === 0 ? [] : ways.map((_, way) => message(2, text(1, name), uint(2, way), range));
+    const shards = Array.from({ length: SHARDS }, (_, id) => ({
+      id,
+      chunks: this.chunksOf(id),
+      replicas: this.replicasOf(id),
+    }));
+    return encode(ClusterViewSchema, {
+      party: this.party,
+      version: BigInt(this.behaviour.version ?? 7),
+      serving: {
+        generation: BigInt(3 + this.party),
+        snapshotDigest: hexToBytes(digest),
+        baseEpoch: this.epoch(0, digest),
+        head: window[EPOCHS - 1],
+        shards,
+        window,
+      },
+      clusterId: `${this.party}`.repeat(32),
     });
   }
 
-  private replicasOf(shard: number): Uint8Array[] {
-    return this.nodes
-      .slice(2 * shard, 2 * shard + 2)
-      .map((web, i) =>
-        message(3, text(1, `node-${i}`), text(2, `10.${this.party}.${shard}.${i}:7101`), uint(3, 1), text(4, web)),
-      );
+  private epoch(number: number, digest: string) {
+    const { block } = this.state;
+    const hash = number === 0 ? block.hash : bytesToHex(sha256(Uint8Array.of(number, 1)));
+    return {
+      epoch: BigInt(number),
+      blockNumber: BigInt(block.number + number),
+      blockHash: hexToBytes(hash),
+      stateRoot: hexToBytes(block.stateRoot),
+      digest: hexToBytes(digest),
+      overflow: number === 0 ? new Uint8Array(32) : sha256(this.overflow),
+    };
   }
+
+  private chunksOf(shard: number) {
+    return this.state.tables.flatMap(({ name, ways, rowsPerWay }) => {
+      const chunks = rowsPerWay / CHUNK_ROWS;
+      const count = shard === 0 ? 1 : chunks - 1;
+      return count === 0 ? [] : ways.map((_, way) => ({ table: name, way, ranges: [{ first: shard, count }] }));
+    });
+  }
+
+  private replicasOf(shard: number) {
+    return this.nodes.slice(2 * shard, 2 * shard + 2).map((webEndpoint, i) => ({
+      nodeId: `node-${i}`,
+      endpoint: `10.${this.party}.${shard}.${i}:7101`,
+      ready: true,
+      webEndpoint,
+    }));
+  }
+}
+
+function encode<Schema extends DescMessage>(schema: Schema, fields: MessageInitShape<Schema>): Uint8Array {
+  return toBinary(schema, create(schema, fields));
 }
