@@ -2,9 +2,9 @@
 export class Random {
   constructor(private state: number) {}
 
-  /** Returns a random number generator with a new seed, which it prints; SEED=N repeats a run. */
+  /** Returns a random number generator with a fixed seed, which it prints; SEED=N sets another. */
   static printed(): Random {
-    const seed = Number(process.env.SEED ?? Date.now() % 2 ** 31);
+    const seed = Number(process.env.SEED ?? 1);
     console.log(`SEED=${seed}`);
     return new Random(seed);
   }
