@@ -36,7 +36,6 @@ import org.morphogen.node.membership.NodeRegistrar;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.node.metrics.NodeMetrics;
-import org.morphogen.node.pull.Backoff;
 import org.morphogen.node.pull.HeldParts;
 import org.morphogen.node.query.QueryEndpoint;
 import org.morphogen.node.round.HeldRounds;
@@ -53,6 +52,7 @@ import org.morphogen.server.part.PartEndpoint;
 import org.morphogen.server.web.WebSocketServer;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
+import org.morphogen.transport.Backoff;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.PartyHeader;
 import org.slf4j.Logger;
@@ -69,6 +69,8 @@ public final class ShardNode implements AutoCloseable {
 
     private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
     private static final Duration MAX_GRACE = Duration.ofSeconds(40);
+
+    private static final Backoff DOWNLOAD_BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(15));
 
     private final NodeSettings settings;
     private final ClosingStack parts = new ClosingStack(e -> LOG.error("A part of the node could not be stopped", e));
@@ -165,7 +167,7 @@ public final class ShardNode implements AutoCloseable {
     private HeldGenerations openGenerations(
             ScanEngine engine, DataDirectory directory, RowMemory memory, Executor calls) {
         LoadingSettings loading = new LoadingSettings(
-                memory, settings.tls(), calls, UnfinishedDiskFile::open, Backoff.STANDARD, settings.epochSettings());
+                memory, settings.tls(), calls, UnfinishedDiskFile::open, DOWNLOAD_BACKOFF, settings.epochSettings());
         HeldGenerations generations =
                 parts.add(new HeldGenerations(settings.party(), directory, loading, engine::fault));
         generations.restore();

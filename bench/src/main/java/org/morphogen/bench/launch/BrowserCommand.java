@@ -14,6 +14,7 @@ import org.morphogen.bench.follow.FollowChainBench;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +54,7 @@ final class BrowserCommand implements Callable<Integer> {
                 }
             }
         } finally {
-            TemporaryFolders.delete(folder);
+            WorkFolder.remove(folder);
         }
         report.show(
                 "the time from the call to the proven answer, in "

@@ -17,6 +17,7 @@ import org.morphogen.bench.building.MainnetLikeState;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.SnapshotDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,14 +61,14 @@ final class BuildCommand implements Callable<Integer> {
             }
             measure(state, temporary);
         } finally {
-            TemporaryFolders.delete(temporary);
+            WorkFolder.remove(temporary);
         }
         return 0;
     }
 
     private void measure(Path state, Path temporary) throws IOException {
         int count = threads == 0 ? Runtime.getRuntime().availableProcessors() : threads;
-        BuildBench bench = new BuildBench(state, temporary, count, TemporaryFolders::delete);
+        BuildBench bench = new BuildBench(state, temporary, count, WorkFolder::remove);
         List<Round> rounds = bench.run(report.rounds());
         List<Result> results = new ArrayList<>();
         String name = String.format(Locale.ROOT, "%.1f M leaves, %d threads", bench.leaves() / 1e6, count);

@@ -19,6 +19,7 @@ import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,7 +84,7 @@ final class EndToEndLookupCommand implements Callable<Integer> {
             try {
                 measure(folder, engine, results);
             } finally {
-                TemporaryFolders.delete(folder);
+                WorkFolder.remove(folder);
             }
         }
         report.show("a bare scan of as much memory, one query, same engine, in this process", results);

@@ -15,6 +15,7 @@ import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +59,7 @@ final class EpochCostCommand implements Callable<Integer> {
                     folder, engine.name(), rowBytes, ByteSize.parse(memory).bytes())) {
                 measure(bench, engine.name(), results);
             } finally {
-                TemporaryFolders.delete(folder);
+                WorkFolder.remove(folder);
             }
         }
         report.show("the same lookup at a node of the same shard that stands still", results);

@@ -12,6 +12,7 @@ import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
+import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -114,7 +115,7 @@ final class FollowChainCommand implements Callable<Integer> {
             }
             text.add(bench.footprint());
         } finally {
-            TemporaryFolders.delete(folder);
+            WorkFolder.remove(folder);
         }
         text.forEach(System.out::println);
         report.show("fetching the same block's answers from the execution client", results);

@@ -16,6 +16,7 @@ import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
 import org.morphogen.bench.round.PartiesBench;
 import org.morphogen.bench.round.TableBench;
+import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,7 +52,7 @@ final class RoundsCommand implements Callable<Integer> {
             results.add(waiting(parties));
             results.addAll(reading(parties));
         } finally {
-            TemporaryFolders.delete(folder);
+            WorkFolder.remove(folder);
         }
         report.show("hashing the records, for the table", results);
         return 0;

@@ -10,6 +10,7 @@ import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.transport.TransportBench;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +58,7 @@ final class TransportCommand implements Callable<Integer> {
                                     goal(bytes, GOAL_SENT),
                                     "times the matrix; whole files: 2.00")));
         } finally {
-            TemporaryFolders.delete(folder);
+            WorkFolder.remove(folder);
         }
         return 0;
     }

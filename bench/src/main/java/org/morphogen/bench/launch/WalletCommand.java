@@ -16,6 +16,7 @@ import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +54,7 @@ final class WalletCommand implements Callable<Integer> {
                 TokenBalances balances = bench.tokenBalances(folder.resolve("gateway"))) {
             measure(bench.scannedBytes(), balances, scans, times);
         } finally {
-            TemporaryFolders.delete(folder);
+            WorkFolder.remove(folder);
         }
         report.show(
                 "a bare scan of both parties' tables, one query, in this process",

@@ -3,10 +3,10 @@ package org.morphogen.gateway;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.trie.AccountLeaf;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ final class CodeStore {
             Files.createDirectories(folder);
             Path written = Files.createTempFile(folder, "new", ".code");
             Files.write(written, code);
-            Files.move(written, file(Keccak256.of(code)), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.moveUnsynced(written, file(Keccak256.of(code)));
         } catch (IOException e) {
             LOG.warn("Code cannot be kept in {}: {}", folder, e.getClass().getSimpleName());
         }

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +27,7 @@ import org.morphogen.protocol.v1.PruneRequest;
 import org.morphogen.protocol.v1.PruneResponse;
 import org.morphogen.protocol.v1.PrunedSnapshot;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.slf4j.Logger;
@@ -138,7 +138,7 @@ final class SnapshotPruning {
      */
     private static boolean takeAway(Path folder, Path to) throws IOException {
         try {
-            Files.move(folder, to.resolve(folder.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.moveUnsynced(folder, to.resolve(folder.getFileName()));
         } catch (NoSuchFileException e) {
             return false;
         }

@@ -13,11 +13,11 @@ import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.server.grpc.Caller;
-import org.morphogen.server.grpc.Download;
 import org.morphogen.server.grpc.FairShares;
 import org.morphogen.server.grpc.Peer;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.server.grpc.StreamSender;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -67,7 +67,7 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
             done.run();
             throw e;
         }
-        Download.start(reply, parts(block).iterator(), done);
+        StreamSender.start(reply, parts(block).iterator(), done);
     }
 
     private static List<BlockPart> parts(Optional<CompressedBlock> block) {

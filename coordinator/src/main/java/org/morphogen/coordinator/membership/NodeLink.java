@@ -56,7 +56,6 @@ import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
 import org.morphogen.protocol.v1.PublicationPart;
 import org.morphogen.protocol.v1.PutPublicationPart;
-import org.morphogen.protocol.v1.PutPublicationResponse;
 import org.morphogen.protocol.v1.PutPublicationStart;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -219,8 +218,13 @@ public final class NodeLink implements AutoCloseable {
                     return PutPublicationPart.newBuilder().setStart(start).build();
                 }
             };
-            Upload.<PutPublicationPart, PutPublicationResponse>send(
-                    name(), reply -> within(deadline).putPublication(reply), parts);
+            Upload.send(
+                    name(),
+                    NodeControlServiceGrpc.newBlockingV2Stub(checked)
+                            .withInterceptors(clusterHeader)
+                            .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                            .putPublication(),
+                    parts);
         }
     }
 

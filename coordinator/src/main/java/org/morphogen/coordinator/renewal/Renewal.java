@@ -3,7 +3,6 @@ package org.morphogen.coordinator.renewal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,9 +24,11 @@ import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.RenewalStatus.Phase;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.transport.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +45,7 @@ public final class Renewal implements AutoCloseable {
     private static final Duration PAUSE_BETWEEN_TIDYING = Duration.ofMinutes(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
     /** Nodes that get other chunks can go back a few blocks only, so there is little time to copy one. */
-    private static final Duration FIRST_PAUSE_WHILE_SAVING = Duration.ofSeconds(2);
-
-    private static final int MAX_DOUBLINGS = 4;
+    private static final Backoff WHILE_SAVING = new Backoff(Duration.ofSeconds(2), PAUSE_AFTER_FAILURE);
 
     /** How long others wait for the copies that a renewal makes. */
     private static final Duration LONGEST_COPYING = Duration.ofHours(1);
@@ -164,11 +163,7 @@ public final class Renewal implements AutoCloseable {
     }
 
     private Duration pauseAfterFailure() {
-        if (status.getPhase() != Phase.SAVING) {
-            return PAUSE_AFTER_FAILURE;
-        }
-        Duration longer = FIRST_PAUSE_WHILE_SAVING.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
-        return longer.compareTo(PAUSE_AFTER_FAILURE) < 0 ? longer : PAUSE_AFTER_FAILURE;
+        return status.getPhase() == Phase.SAVING ? WHILE_SAVING.after(failures) : PAUSE_AFTER_FAILURE;
     }
 
     private void failed(String problem) {
@@ -273,7 +268,7 @@ public final class Renewal implements AutoCloseable {
         BlockInfo found = SnapshotDirectory.open(copied).manifest().block();
         switch (watched(found).in(serving)) {
             case OPEN -> report(block, Phase.SAVING, "waiting for the blocks after it", 0, 0);
-            case SETTLED -> Files.move(copied, saved, StandardCopyOption.ATOMIC_MOVE);
+            case SETTLED -> DurableFile.move(copied, saved);
             case REPLACED, UNKNOWN -> {
                 LOG.info("Block {} may not be the one whose state was copied", block);
                 WorkFolder.remove(copied);

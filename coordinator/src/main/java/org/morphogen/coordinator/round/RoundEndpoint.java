@@ -27,7 +27,7 @@ import org.morphogen.protocol.v1.WatchRoundRequest;
 import org.morphogen.round.FileParts;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.server.grpc.Download;
+import org.morphogen.server.grpc.StreamSender;
 
 /** The service for those who start rounds, publish in them and wait for them. Thread-safe. */
 public final class RoundEndpoint extends RoundServiceGrpc.RoundServiceImplBase {
@@ -90,7 +90,7 @@ public final class RoundEndpoint extends RoundServiceGrpc.RoundServiceImplBase {
 
     @Override
     public void list(ListRoundsRequest request, StreamObserver<Round> reply) {
-        Download.start(reply, reader.all().iterator(), () -> {});
+        StreamSender.start(reply, reader.all().iterator(), () -> {});
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class RoundEndpoint extends RoundServiceGrpc.RoundServiceImplBase {
                 return PublicationPart.newBuilder().setRecords(parts.next()).build();
             }
         };
-        Download.start(reply, messages, () -> {
+        StreamSender.start(reply, messages, () -> {
             parts.close();
             file.close();
         });

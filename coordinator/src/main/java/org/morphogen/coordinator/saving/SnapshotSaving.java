@@ -36,6 +36,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.SaveProgress;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.NewFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.ChunkId;
@@ -89,11 +90,11 @@ record SnapshotSaving(
             }
             Manifest described = new SavedManifest(before, saved, overflow).at(epoch);
             if (described.saved().isPresent()) {
-                NewFile.replace(unfinished.resolve(Manifest.FIRST_FILE), Files.readAllBytes(before.path()));
+                DurableFile.write(unfinished.resolve(Manifest.FIRST_FILE), Files.readAllBytes(before.path()));
                 target.take(unfinished, Manifest.FIRST_FILE);
             }
             byte[] manifest = ManifestCodec.encode(described);
-            NewFile.replace(unfinished.resolve(Manifest.FILE), manifest);
+            DurableFile.write(unfinished.resolve(Manifest.FILE), manifest);
             target.take(unfinished, Manifest.FILE);
             target.finish(unfinished);
             return ManifestCodec.digest(manifest);

@@ -3,8 +3,8 @@ package org.morphogen.coordinator.saving;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
 
 /** Where the files of a saved snapshot go. */
 public interface SnapshotTarget {
@@ -30,7 +30,7 @@ public interface SnapshotTarget {
 
             @Override
             public void finish(Path folder) throws IOException {
-                Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.moveTree(folder, target);
             }
 
             @Override

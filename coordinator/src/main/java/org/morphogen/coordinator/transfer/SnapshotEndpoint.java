@@ -21,6 +21,7 @@ import org.morphogen.server.grpc.FairShares;
 import org.morphogen.server.grpc.Peer;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.server.grpc.StreamSender;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Limits;
@@ -88,7 +89,8 @@ public final class SnapshotEndpoint extends SnapshotServiceGrpc.SnapshotServiceI
         }
         FileChannel file = open(path(request), request);
         int pieceBytes = isMember(kind) ? Limits.MAX_PIECE_BYTES : PUBLIC_PIECE_BYTES;
-        Thread.ofVirtual().name("send-file").start(new FileSender(file, request.getOffset(), pieceBytes, reply, done));
+        FilePieces pieces = new FilePieces(file, request.getOffset(), pieceBytes);
+        StreamSender.start(reply, StreamSender.sendingAll(pieces), pieces::close, done);
     }
 
     private Path path(FetchRequest request) {

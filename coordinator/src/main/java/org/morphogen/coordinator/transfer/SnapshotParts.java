@@ -1,10 +1,10 @@
 package org.morphogen.coordinator.transfer;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -30,12 +30,8 @@ public final class SnapshotParts implements PartStore {
     private static final int MAX_KEPT = 1024;
 
     private final SnapshotLibrary library;
-    private final Map<Bytes32, PartList> known = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Bytes32, PartList> eldest) {
-            return size() > MAX_KEPT;
-        }
-    };
+    private final Cache<Bytes32, PartList> known =
+            CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_KEPT).build();
 
     public SnapshotParts(SnapshotLibrary library) {
         this.library = library;
@@ -47,7 +43,7 @@ public final class SnapshotParts implements PartStore {
         TableManifest table = table(directory, chunk);
         ChunkEntry entry = table.chunk(chunk.way(), chunk.index());
         synchronized (known) {
-            PartList list = known.get(entry.sha256());
+            PartList list = known.getIfPresent(entry.sha256());
             if (list == null) {
                 list = compute(SnapshotEndpoint.file(directory, entry.file()), table.rowBytes(), entry);
                 known.put(entry.sha256(), list);

@@ -3,9 +3,9 @@ package org.morphogen.coordinator.view;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.server.disk.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,7 @@ final class ViewFile {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         try {
             Files.write(next, view.toByteArray());
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFile.moveUnsynced(next, file);
             failed = false;
         } catch (IOException e) {
             if (!failed) {

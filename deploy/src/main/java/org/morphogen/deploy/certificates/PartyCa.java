@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -42,6 +41,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.disk.DurableFile;
 
 /** A party's own certificate authority, in a folder. Not thread-safe. */
 final class PartyCa {
@@ -252,7 +252,7 @@ final class PartyCa {
         try {
             Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(rights));
             Files.writeString(fresh, text.toString());
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFile.commit(fresh, file);
         } finally {
             Files.deleteIfExists(fresh);
         }

@@ -16,7 +16,7 @@ import org.morphogen.protocol.v1.PutPublicationResponse;
 import org.morphogen.protocol.v1.PutPublicationStart;
 import org.morphogen.round.FileParts;
 import org.morphogen.round.RoundId;
-import org.morphogen.server.grpc.Download;
+import org.morphogen.server.grpc.StreamSender;
 
 /**
  * Receives publications of rounds from the leader, and hands them out to it.
@@ -94,6 +94,6 @@ record RoundCalls(HeldRounds rounds, LongConsumer requireTerm) {
                 return PublicationPart.newBuilder().setRecords(file.next()).build();
             }
         };
-        Download.start(caller, parts, file::close);
+        StreamSender.start(caller, parts, file::close);
     }
 }

@@ -7,7 +7,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
@@ -78,7 +77,7 @@ public final class DataDirectory implements AutoCloseable {
         Path generations = root.resolve("generations");
         try {
             Path target = unused(name);
-            Files.move(generations, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.move(generations, target);
             DurableFile.createFolders(generations);
             return target;
         } catch (IOException e) {

@@ -1,7 +1,6 @@
 package org.morphogen.node.disk;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,13 +9,12 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.Manifest;
 
@@ -147,12 +145,10 @@ public record GenerationFolder(Path path) {
             return;
         }
         delete(assignmentFile());
-        try (Stream<Path> tree = Files.walk(path)) {
-            tree.sorted(Comparator.reverseOrder()).forEach(GenerationFolder::delete);
-        } catch (UncheckedIOException e) {
-            throw StorageFailures.failed("list", path, e);
+        try {
+            WorkFolder.remove(path);
         } catch (IOException e) {
-            throw StorageFailures.failed("list", path, e);
+            throw StorageFailures.failed("delete", path, e);
         }
     }
 

@@ -38,11 +38,6 @@ public final class VectorEngine implements HostEngine {
         return new VectorKernel(SingleKeyScan.of(vectorBytes), lookups);
     }
 
-    /** Whether the engine scans eight keys at a time with lookup tables. */
-    boolean hasLookups() {
-        return lookups;
-    }
-
     /** Returns the vectors' width and whether the engine uses lookup tables, for tests and logs. */
     @Override
     public String toString() {

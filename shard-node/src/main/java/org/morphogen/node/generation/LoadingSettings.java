@@ -6,7 +6,7 @@ import org.morphogen.node.disk.UnfinishedFile;
 import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.handover.ChunkSender;
 import org.morphogen.node.memory.RowMemory;
-import org.morphogen.node.pull.Backoff;
+import org.morphogen.transport.Backoff;
 import org.morphogen.transport.TlsSettings;
 
 /**

@@ -1,14 +1,21 @@
 package org.morphogen.node.handover;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.epoch.ChunkAtEpoch;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.memory.ChunkLease;
+import org.morphogen.protocol.v1.CopyEnd;
 import org.morphogen.protocol.v1.CopyPart;
+import org.morphogen.protocol.v1.CopyStart;
+import org.morphogen.server.grpc.StreamSender;
+import org.morphogen.snapshot.ChunkDigest;
 
 /**
  * Sends chunks to other replicas that lack them. Each chunk is sent at an epoch of the window, which stays readable
@@ -52,13 +59,37 @@ public final class ChunkSender {
                     "This node is already sending " + MAX_AT_ONCE + " chunks, its limit. Retry later.");
         }
         try {
-            Thread.ofVirtual()
-                    .name("send-chunk")
-                    .start(new RowSender(chunk, lease, pin, receiver, pace, permits::release));
+            Runnable done = () -> {
+                pin.close();
+                lease.close();
+                permits.release();
+            };
+            StreamSender.start(receiver, sender -> sendRows(chunk, lease, sender), done, () -> {});
         } catch (RuntimeException | Error e) {
             permits.release();
             throw e;
         }
+    }
+
+    private void sendRows(ChunkAtEpoch chunk, ChunkLease lease, StreamSender<CopyPart> sender)
+            throws InterruptedException {
+        ChunkDigest digest = new ChunkDigest(lease.rows().rowBytes());
+        sender.send(CopyPart.newBuilder()
+                .setStart(CopyStart.newBuilder()
+                        .setEpoch(DeltaCodec.write(chunk.epoch().epoch()))
+                        .setTotalBytes(chunk.bytes()))
+                .build());
+        chunk.forEachPiece(lease.rows(), (piece, bytes) -> {
+            pace.await(bytes);
+            digest.update(ByteBuffer.wrap(piece, 0, bytes));
+            // A copy, since the array is reused while gRPC is still sending the message.
+            sender.send(CopyPart.newBuilder()
+                    .setData(ByteString.copyFrom(piece, 0, bytes))
+                    .build());
+        });
+        sender.send(CopyPart.newBuilder()
+                .setEnd(CopyEnd.newBuilder().setSha256(DeltaCodec.bytes(digest.finish())))
+                .build());
     }
 
     private static MorphogenException notHeld(LiveChunk chunk) {

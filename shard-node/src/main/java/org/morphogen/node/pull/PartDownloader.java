@@ -18,6 +18,7 @@ import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.node.disk.UnfinishedFile;
 import org.morphogen.protocol.v1.PartList;
 import org.morphogen.snapshot.ChunkId;
+import org.morphogen.transport.Backoff;
 import org.morphogen.transport.Endpoint;
 
 /**

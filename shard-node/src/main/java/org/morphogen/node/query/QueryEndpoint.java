@@ -16,8 +16,8 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundTablePart;
 import org.morphogen.protocol.v1.RoundTableRequest;
 import org.morphogen.round.RoundId;
-import org.morphogen.server.grpc.Download;
 import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.grpc.StreamSender;
 
 /**
  * The gRPC service that answers queries. It is open to any client; whatever a client sends, it can harm only its own
@@ -77,7 +77,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     public void roundTable(RoundTableRequest request, StreamObserver<RoundTablePart> caller) {
         RoundScans.WholeTable table =
                 rounds.wholeTable(RoundId.of(request.getId().toByteArray()));
-        Download.start(caller, table, table::close);
+        StreamSender.start(caller, table, table::close);
     }
 
     /**

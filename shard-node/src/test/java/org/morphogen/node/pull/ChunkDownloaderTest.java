@@ -32,6 +32,7 @@ import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.server.part.ChunkParts;
 import org.morphogen.snapshot.ChunkId;
+import org.morphogen.transport.Backoff;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
 

@@ -20,7 +20,6 @@ import org.morphogen.protocol.v1.FinishRoundRequest;
 import org.morphogen.protocol.v1.ListRoundsRequest;
 import org.morphogen.protocol.v1.PublicationPart;
 import org.morphogen.protocol.v1.PublicationRequest;
-import org.morphogen.protocol.v1.PublishPart;
 import org.morphogen.protocol.v1.Round;
 import org.morphogen.protocol.v1.RoundPlanMessage;
 import org.morphogen.protocol.v1.RoundServiceGrpc;
@@ -60,12 +59,12 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
     public Round publish(RoundId id, RoundUpload publication) {
         return coordinators.askAny(
                 after(SENDING),
-                (channel, deadline) -> Upload.<PublishPart, Round>send(
+                (channel, deadline) -> Upload.send(
                         "Party " + coordinators.party(),
-                        reply -> RoundServiceGrpc.newStub(channel)
+                        RoundServiceGrpc.newBlockingV2Stub(channel)
                                 .withInterceptors(RoundToken.sending(token))
                                 .withDeadline(deadline)
-                                .publish(reply),
+                                .publish(),
                         publication.parts(id)));
     }
 

@@ -11,7 +11,6 @@ import javax.crypto.Mac;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.morphogen.round.RoundId;
-import org.morphogen.round.RoundPlan;
 import org.morphogen.round.RoundRecords;
 
 /**
@@ -111,11 +110,6 @@ public final class RoundSeal {
     /** Returns what belongs to a key. */
     public SealedKey key(byte[] key) {
         return new SealedKey(key);
-    }
-
-    /** Returns the number of bytes that a value can have. */
-    public int longestValue() {
-        return rowBytes - RoundPlan.ROW_OVERHEAD_BYTES;
     }
 
     private static Mac mac(String algorithm, byte[] key) {

@@ -3,6 +3,7 @@ package org.morphogen.client.internal.view;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +11,7 @@ import java.util.function.Function;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.transport.Backoff;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TrustSettings;
@@ -22,6 +24,8 @@ import org.morphogen.transport.TrustSettings;
  * @param executor runs gRPC's callbacks
  */
 public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tls, Executor executor) {
+    static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+
     private static final long SHORTEST_TRY_MILLIS = 100;
 
     public Coordinators {
@@ -61,7 +65,7 @@ public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tl
      * attempt gets at most half of the remaining time, so that a silent coordinator leaves time for the next.
      */
     public <T> T askAny(Deadline deadline, Exchange<T> exchange) {
-        Backoff backoff = new Backoff();
+        int failures = 0;
         for (int attempt = 0; ; attempt++) {
             try {
                 return ask(inTurn(attempt), channel -> exchange.over(channel, halfOf(deadline)));
@@ -70,7 +74,7 @@ public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tl
                     throw e;
                 }
                 if ((attempt + 1) % endpoints.size() == 0) {
-                    pause(backoff, deadline);
+                    pause(++failures, deadline);
                 }
                 if (deadline.timeRemaining(TimeUnit.MILLISECONDS) <= 0) {
                     throw e;
@@ -80,9 +84,10 @@ public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tl
     }
 
     /** Waits before all coordinators are asked again; fails with UNAVAILABLE if interrupted. */
-    void pause(Backoff backoff, Deadline deadline) {
+    void pause(int failures, Deadline deadline) {
         try {
-            backoff.pause(deadline);
+            long millis = BACKOFF.jitteredAfter(failures).toMillis();
+            Thread.sleep(Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, millis));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE.because("Party " + party + ": asking its coordinators was interrupted.");

@@ -32,7 +32,7 @@ final class SnapshotFileFetcher {
      */
     byte[] fetch(String file, Bytes32 sha256, long mostBytes, Deadline deadline) {
         PartialFile partial = new PartialFile(coordinators, file, mostBytes);
-        Backoff backoff = new Backoff();
+        int failures = 0;
         int fruitless = 0;
         for (int attempt = 0; !partial.isWhole(); attempt++) {
             long before = partial.offset();
@@ -45,7 +45,7 @@ final class SnapshotFileFetcher {
                 if (!e.reason().isRetryableAtAnotherCoordinator() || enough || deadline.isExpired()) {
                     throw e;
                 }
-                coordinators.pause(backoff, deadline);
+                coordinators.pause(++failures, deadline);
             }
         }
         byte[] bytes = partial.bytes();

@@ -124,15 +124,15 @@ final class ViewFollower implements AutoCloseable {
     }
 
     private void follow() {
-        Backoff backoff = new Backoff();
+        int failures = 0;
         try {
             for (; !closed; attempt++) {
                 long beganNanos = System.nanoTime();
                 watch(coordinators.inTurn(attempt));
                 if (System.nanoTime() - beganNanos > LONG_WATCH_NANOS) {
-                    backoff.reset();
+                    failures = 0;
                 }
-                backoff.pause();
+                Thread.sleep(Coordinators.BACKOFF.jitteredAfter(++failures));
             }
         } catch (InterruptedException e) {
             LOG.debug("Party {}: no longer following its view.", coordinators.party());

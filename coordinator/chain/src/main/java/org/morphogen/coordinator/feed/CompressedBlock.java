@@ -76,7 +76,7 @@ public final class CompressedBlock {
     /** Unpacks the block; fails with REQUEST_INVALID if it is damaged. */
     public BlockChanges changes() {
         try (InputStream line = new GZIPInputStream(new ByteArrayInputStream(bytes));
-                JsonParser parser = Json.FACTORY.createParser(new BoundedInputStream(line, MAX_LINE_BYTES))) {
+                JsonParser parser = Json.FACTORY.createParser(Json.bounded(line, MAX_LINE_BYTES))) {
             parser.nextToken();
             BlockChanges changes = RecordedLine.read(parser);
             if (changes.block().equals(header.block()) && changes.parentHash().equals(header.parentHash())) {

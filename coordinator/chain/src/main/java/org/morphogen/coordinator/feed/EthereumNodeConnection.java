@@ -84,7 +84,7 @@ final class EthereumNodeConnection implements AutoCloseable {
     private <T> List<RpcAnswer<T>> exchange(List<RpcCall> calls, ResultReader<T> results)
             throws IOException, InterruptedException {
         HttpResponse<InputStream> response = client.send(request(RpcCall.body(calls)), BodyHandlers.ofInputStream());
-        try (InputStream body = new BoundedInputStream(response.body(), limits.replyBytes())) {
+        try (InputStream body = Json.bounded(response.body(), limits.replyBytes())) {
             if (response.statusCode() != OK) {
                 throw unavailable("answered with HTTP status " + response.statusCode(), null);
             }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
+import java.io.InputStream;
+import org.morphogen.server.disk.MeteredInputStream;
 
 /** Helps to read JSON token by token: goes through objects and arrays, and fails if a value has the wrong type. */
 final class Json {
@@ -76,5 +78,14 @@ final class Json {
         if (before) {
             throw new InvalidJsonException(path + ": stands twice");
         }
+    }
+
+    /** Returns a stream that fails once more than {@code limit} bytes have been read. */
+    static InputStream bounded(InputStream in, long limit) {
+        return new MeteredInputStream(in, bytes -> {
+            if (bytes > limit) {
+                throw new InvalidJsonException("reply: is longer than " + limit + " bytes");
+            }
+        });
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,17 +61,6 @@ public final class RecordedFeed implements BlockFeed {
         }
         Thread.sleep(wait);
         return new FeedStep.Nothing();
-    }
-
-    /** Returns the number of the newest block in the file, if there is one. */
-    OptionalLong newestRecorded() {
-        for (int line = blocks.count() - 1; line >= 0; line--) {
-            Optional<BlockHeader> header = blocks.header(line);
-            if (header.isPresent()) {
-                return OptionalLong.of(header.get().block().number());
-            }
-        }
-        return OptionalLong.empty();
     }
 
     @Override

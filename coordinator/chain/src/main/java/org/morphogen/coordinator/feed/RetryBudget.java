@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.transport.Backoff;
 
 /** The time that one call of a {@link BlockFeed} may still spend on waiting and retries. */
 final class RetryBudget {
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-    private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     private final long start = System.nanoTime();
@@ -46,17 +46,15 @@ final class RetryBudget {
 
     /** Repeats an action like {@link #retry(Attempt)}, and passes on each failure that it does not throw. */
     <T> T retry(Attempt<T> attempt, Consumer<MorphogenException> retried) throws InterruptedException {
-        Duration backoff = FIRST_BACKOFF;
+        int failures = 0;
         while (true) {
             try {
                 return attempt.make();
             } catch (MorphogenException e) {
-                if (e.reason() != FailureReason.UNAVAILABLE || !pause(backoff)) {
+                if (e.reason() != FailureReason.UNAVAILABLE || !pause(BACKOFF.after(++failures))) {
                     throw e;
                 }
                 retried.accept(e);
-                Duration twice = backoff.multipliedBy(2);
-                backoff = twice.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : twice;
             }
         }
     }

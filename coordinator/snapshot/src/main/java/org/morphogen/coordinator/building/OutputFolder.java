@@ -2,16 +2,13 @@ package org.morphogen.coordinator.building;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.morphogen.coordinator.building.journal.BuildJournal;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.server.disk.WriteLock;
 import org.slf4j.Logger;
@@ -109,14 +106,8 @@ final class OutputFolder implements AutoCloseable {
 
     /** Gives the snapshot its final name. All files in it must have been synced to disk. */
     void publish() throws IOException {
-        try (Stream<Path> inside = Files.walk(snapshot())) {
-            for (Path folder : inside.filter(Files::isDirectory).toList()) {
-                sync(folder);
-            }
-        }
         refuseExisting(target);
-        Files.move(snapshot(), target, StandardCopyOption.ATOMIC_MOVE);
-        sync(target.resolveSibling(".").normalize());
+        DurableFile.moveTree(snapshot(), target);
         useless = true;
     }
 
@@ -165,12 +156,6 @@ final class OutputFolder implements AutoCloseable {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "out: " + target + " is there already and is never overwritten; name another folder.");
-        }
-    }
-
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.morphogen.coordinator.building.table.TableNeeds;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.coordinator.feed.StateLookup;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.ManifestCodec;
@@ -66,7 +66,7 @@ final class SnapshotBuild {
                     tables(plan.seed().orElseGet(() -> MasterSeed.of(block))),
                     Optional.empty(),
                     Optional.empty());
-            NewFile.replace(folder.snapshot().resolve(Manifest.FILE), ManifestCodec.encode(manifest));
+            DurableFile.write(folder.snapshot().resolve(Manifest.FILE), ManifestCodec.encode(manifest));
             return summary;
         } finally {
             node.ifPresent(StateLookup::close);

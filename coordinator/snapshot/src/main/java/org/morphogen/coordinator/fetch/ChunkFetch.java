@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkEntry;
 
@@ -74,7 +74,7 @@ final class ChunkFetch {
             }
             out.force(true);
         }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.moveUnsynced(part, file);
     }
 
     private boolean isRight(FileChannel out) throws IOException {

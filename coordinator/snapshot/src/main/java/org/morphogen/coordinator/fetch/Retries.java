@@ -3,18 +3,19 @@ package org.morphogen.coordinator.fetch;
 import java.io.IOException;
 import java.time.Duration;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.Backoff;
 
 /** Counts failures in a row, and waits longer after each. Used by one thread. */
 final class Retries {
-    private static final int MAX_DOUBLINGS = 6;
+    private static final int LONGEST_PAUSE_FACTOR = 64;
 
-    private final Duration firstPause;
+    private final Backoff backoff;
     private final int most;
     private int failures;
 
     /** Allows fewer than {@code most} failures in a row. */
     Retries(Duration firstPause, int most) {
-        this.firstPause = firstPause;
+        this.backoff = new Backoff(firstPause, firstPause.multipliedBy(LONGEST_PAUSE_FACTOR));
         this.most = most;
     }
 
@@ -32,7 +33,7 @@ final class Retries {
                     .causedBy(failure);
         }
         try {
-            Thread.sleep(firstPause.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS)));
+            Thread.sleep(backoff.after(failures));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WriteLock;
 import org.morphogen.snapshot.ChunkEntry;
 import org.morphogen.snapshot.Manifest;
@@ -81,7 +80,7 @@ public final class SnapshotFetch {
                     fetchSmall(small.getKey(), small.getValue());
                 }
                 fetchChunks(manifest, workers, listener);
-                Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.moveTree(folder, target);
             }
             return SnapshotDirectory.open(target);
         } catch (IOException e) {
@@ -108,9 +107,7 @@ public final class SnapshotFetch {
                         + ". It is another snapshot, or somebody has changed it.");
             }
             Files.createDirectories(folder);
-            Path unfinished = folder.resolve(Manifest.FILE + ".part");
-            NewFile.replace(unfinished, fetched);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.write(file, fetched);
         }
         SnapshotDirectory begun = SnapshotDirectory.open(folder);
         if (!begun.digest().equals(digest)) {
@@ -128,7 +125,7 @@ public final class SnapshotFetch {
                     source + file
                             + " is not the file that the manifest names. Fetch the rest from somewhere else; what is done is kept.");
         }
-        NewFile.replace(folder.resolve(file), fetched);
+        DurableFile.write(folder.resolve(file), fetched);
     }
 
     /** Fetches a small file; one that is longer than it may be comes with one byte more than that. */

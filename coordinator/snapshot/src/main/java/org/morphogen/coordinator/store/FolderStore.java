@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 
@@ -36,10 +36,8 @@ record FolderStore(Path folder) implements SnapshotStore {
     public void put(String snapshot, String file, Path content) throws IOException {
         // The folder itself is not created: where it is missing, the other machine's disk is not mounted.
         Path target = folder.toRealPath().resolve(snapshot).resolve(file);
-        Files.createDirectories(target.resolveSibling("."));
-        Path unfinished = target.resolveSibling(target.getFileName() + ".part");
-        Files.copy(content, unfinished, StandardCopyOption.REPLACE_EXISTING);
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.createFolders(target.resolveSibling(".").normalize());
+        DurableFile.copy(content, target);
     }
 
     @Override
@@ -51,7 +49,7 @@ record FolderStore(Path folder) implements SnapshotStore {
 
     @Override
     public void delete(String snapshot) throws IOException {
-        Files.deleteIfExists(folder.resolve(snapshot).resolve(Manifest.FILE));
+        DurableFile.delete(folder.resolve(snapshot).resolve(Manifest.FILE));
         WorkFolder.remove(folder.resolve(snapshot));
     }
 

@@ -1,14 +1,14 @@
 package org.morphogen.server.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
 
-/** Writes and removes small files so that after a crash each is either complete or unchanged. Thread-safe. */
+/** Writes and removes files so that after a crash each is either complete or unchanged. Thread-safe. */
 public final class DurableFile {
     private DurableFile() {}
 
@@ -19,21 +19,42 @@ public final class DurableFile {
      */
     public static synchronized void write(Path file, byte[] bytes) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            channel.force(true);
-        }
-        move(temporary, file);
+        Files.write(temporary, bytes);
+        commit(temporary, file);
     }
 
-    /** Renames a file so that its new name survives a crash. The file's content must be synced already. */
+    /** Copies a file of any size with the guarantees of {@link #write}. Only one caller may write the same target. */
+    public static void copy(Path source, Path target) throws IOException {
+        Path temporary = target.resolveSibling(target.getFileName() + ".part");
+        Files.copy(source, temporary, StandardCopyOption.REPLACE_EXISTING);
+        commit(temporary, target);
+    }
+
+    /** Syncs a file that has been written, and then gives it its final name. */
+    public static void commit(Path written, Path target) throws IOException {
+        sync(written);
+        move(written, target);
+    }
+
+    /** Renames a file or folder so that its new name survives a crash. Its content must be synced already. */
     public static void move(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        moveUnsynced(from, to);
         syncFolderOf(to);
+    }
+
+    /** Renames atomically without waiting for the disk, for what may be lost in a crash. */
+    public static void moveUnsynced(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Renames a folder so that it survives a crash with all names below it. Its files must be synced already. */
+    public static void moveTree(Path from, Path to) throws IOException {
+        try (Stream<Path> inside = Files.walk(from)) {
+            for (Path folder : inside.filter(Files::isDirectory).toList()) {
+                sync(folder);
+            }
+        }
+        move(from, to);
     }
 
     /** Deletes a file if it exists. Once this method returns, a crash cannot bring the file back. */
@@ -60,9 +81,13 @@ public final class DurableFile {
     public static void syncFolderOf(Path file) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            sync(folder);
+        }
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
         }
     }
 }

@@ -43,14 +43,6 @@ public final class NewFile implements Closeable {
         return channel.size();
     }
 
-    /** Writes a file with this content, in place of one that may exist, and syncs it to disk. */
-    public static void replace(Path file, byte[] bytes) throws IOException {
-        try (NewFile out = new NewFile(file)) {
-            out.append(ByteBuffer.wrap(bytes));
-            out.finish();
-        }
-    }
-
     /** Appends the bytes that remain in a buffer. */
     public void append(ByteBuffer bytes) throws IOException {
         int count = bytes.remaining();

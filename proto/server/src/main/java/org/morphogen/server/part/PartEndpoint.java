@@ -16,7 +16,7 @@ import org.morphogen.protocol.v1.PartListRequest;
 import org.morphogen.protocol.v1.PartPiece;
 import org.morphogen.protocol.v1.PartRequest;
 import org.morphogen.protocol.v1.PartServiceGrpc;
-import org.morphogen.server.grpc.Download;
+import org.morphogen.server.grpc.StreamSender;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Limits;
 
@@ -52,7 +52,7 @@ public final class PartEndpoint extends PartServiceGrpc.PartServiceImplBase {
                     chunk(request.getChunk()),
                     request.getPart());
             Optional<byte[]> packed = PartCompression.pack(rows);
-            Download.start(
+            StreamSender.start(
                     caller, pieces(packed.orElse(rows), packed.isPresent()).iterator(), turns::release);
         } catch (RuntimeException | Error e) {
             turns.release();

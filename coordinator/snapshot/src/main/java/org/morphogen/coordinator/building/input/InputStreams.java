@@ -1,11 +1,11 @@
 package org.morphogen.coordinator.building.input;
 
 import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
+import org.morphogen.server.disk.MeteredInputStream;
 
 /** Wraps the stream of an input, to decompress it and to measure how much has been read. */
 public final class InputStreams {
@@ -31,34 +31,6 @@ public final class InputStreams {
      * Returns a stream that reads from {@code raw} and reports the total number of bytes read so far after each read.
      */
     public static InputStream metered(InputStream raw, LongConsumer bytesRead) {
-        return new FilterInputStream(raw) {
-            private long total;
-
-            @Override
-            public int read() throws IOException {
-                int read = super.read();
-                count(read < 0 ? 0 : 1);
-                return read;
-            }
-
-            @Override
-            public int read(byte[] into, int offset, int length) throws IOException {
-                int read = super.read(into, offset, length);
-                count(Math.max(0, read));
-                return read;
-            }
-
-            @Override
-            public long skip(long bytes) throws IOException {
-                long skipped = super.skip(bytes);
-                count(skipped);
-                return skipped;
-            }
-
-            private void count(long bytes) {
-                total += bytes;
-                bytesRead.accept(total);
-            }
-        };
+        return new MeteredInputStream(raw, bytesRead::accept);
     }
 }

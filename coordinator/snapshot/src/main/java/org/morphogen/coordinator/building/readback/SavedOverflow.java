@@ -8,7 +8,7 @@ import org.morphogen.epoch.Overflow;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
-import org.morphogen.server.disk.NewFile;
+import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -24,7 +24,7 @@ public final class SavedOverflow {
         if (overflow.entries().isEmpty()) {
             return Optional.empty();
         }
-        NewFile.replace(snapshot.resolve(Manifest.OVERFLOW_FILE), overflow.encode());
+        DurableFile.write(snapshot.resolve(Manifest.OVERFLOW_FILE), overflow.encode());
         return Optional.of(overflow.digest());
     }
 

@@ -1,16 +1,15 @@
-package org.morphogen.node.pull;
+package org.morphogen.transport;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The pause before a download is tried again: {@code first}, doubled after each failure up to {@code longest}.
+ * Exponential back-off, the pause before something is tried again: {@code first}, doubled after each failure up to {@code longest}.
  *
  * @param first pause after the first failure, at least 1 ms
  * @param longest longest pause, at least {@code first}
  */
 public record Backoff(Duration first, Duration longest) {
-    /** The pauses that a shard node uses. */
-    public static final Backoff STANDARD = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(15));
 
     private static final int MAX_DOUBLINGS = 20;
 
@@ -24,5 +23,11 @@ public record Backoff(Duration first, Duration longest) {
     public Duration after(int failures) {
         Duration wait = first.multipliedBy(1L << Math.min(MAX_DOUBLINGS, failures - 1));
         return wait.compareTo(longest) < 0 ? wait : longest;
+    }
+
+    /** Returns that pause, shortened at random by up to a half, so that many callers do not retry at once. */
+    public Duration jitteredAfter(int failures) {
+        long millis = after(failures).toMillis();
+        return Duration.ofMillis(millis / 2 + ThreadLocalRandom.current().nextLong(millis / 2 + 1));
     }
 }
