@@ -1,9 +1,9 @@
 package org.morphogen.coordinator;
 
 import io.grpc.BindableService;
-import io.grpc.Server;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -14,24 +14,23 @@ import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.admin.AdminEndpoint;
+import org.morphogen.coordinator.admin.AdmissionReader;
 import org.morphogen.coordinator.admin.ChangeHistory;
 import org.morphogen.coordinator.admin.ChangeRecorder;
 import org.morphogen.coordinator.admin.PartyReport;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.admin.StatusPage;
 import org.morphogen.coordinator.condition.ConditionWatch;
-import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.NewestBlockWatch;
 import org.morphogen.coordinator.condition.PartyMetrics;
 import org.morphogen.coordinator.condition.RecentBlocks;
 import org.morphogen.coordinator.epoch.ChainStepListener;
-import org.morphogen.coordinator.generation.GenerationControl;
+import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.leadership.LeaderFinder;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.Membership;
-import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeWatch;
 import org.morphogen.coordinator.membership.SelfRegistration;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
@@ -51,16 +50,15 @@ import org.morphogen.coordinator.view.ClusterViewEndpoint;
 import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.grpc.ClientListener;
-import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.server.listener.Listeners;
 import org.morphogen.server.metrics.Health;
 import org.morphogen.server.metrics.HealthEndpoint;
 import org.morphogen.server.metrics.MonitoringPage;
 import org.morphogen.server.metrics.MonitoringServer;
 import org.morphogen.server.metrics.ProcessMetrics;
 import org.morphogen.server.part.PartEndpoint;
-import org.morphogen.server.web.WebSocketServer;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Endpoint;
@@ -86,23 +84,18 @@ public final class Coordinator implements AutoCloseable {
     private final ClosingStack parts =
             new ClosingStack(e -> LOG.error("A part of the coordinator could not be stopped", e));
     private final CountDownLatch ended = new CountDownLatch(1);
-    private final ClusterPaths paths;
     private final CuratorFramework client;
-    private final ZooKeeperMirror mirror;
-    private final Membership membership;
-    private final ServedView view;
-    private final NodeWatch watch;
+    private final LeaderWork leader;
+    private final ClusterState cluster;
     private final SnapshotLibrary library;
     private final PublicationFolder publications;
-    private final OtherPartyWatch otherParty;
+    private final Optional<NewestBlockWatch> newestBlock;
     private final PartyStateReader state;
-    private final ConditionWatch condition;
-    private final BlockArchiving blockKeeping;
-    private final Maintenance upkeep;
     private final ProcessMetrics metrics;
+    private final Maintenance maintenance;
+    private final PartyReport report;
+    private final BlockArchiving archiving;
     private final Endpoint endpoint;
-    private volatile Optional<NewestBlockWatch> newestBlock = Optional.empty();
-    private volatile Optional<LeaderWork> leaderWork = Optional.empty();
 
     private Coordinator(CoordinatorSettings settings, LeaderTimings timings, ChainStepListener steps) {
         this.settings = settings;
@@ -110,54 +103,27 @@ public final class Coordinator implements AutoCloseable {
         try {
             this.publications =
                     new PublicationFolder(settings.snapshots().resolve(".rounds-" + settings.coordinatorId()));
-            this.paths = new ClusterPaths(settings.party());
+            ClusterPaths paths = new ClusterPaths(settings.party());
             this.client = parts.add(ZooKeeperConnection.open(settings.zookeeper()));
-            this.mirror = new ZooKeeperMirror(client, paths);
-            this.membership = new Membership(mirror, paths);
-            LeaderFinder leaders = new LeaderFinder(mirror, membership, paths);
-            this.view = new ServedView(
-                    mirror,
-                    paths,
-                    leaders::term,
-                    settings.snapshots().resolve(".last-view-" + settings.party() + "-" + settings.coordinatorId()));
-            this.watch = new NodeWatch(
-                    membership,
-                    () -> Math.max(
-                            leaders.term(), leaderWork.map(LeaderWork::term).orElse(0L)),
-                    (term, why) -> leaderWork.ifPresent(work -> work.stepDown(term, why)),
-                    settings.tls(),
-                    this::admission,
-                    timings.pollInterval(),
-                    timings.pollDeadline());
+            this.leader = new LeaderWork(client, paths, settings.coordinatorId());
+            AdmissionReader admissions =
+                    new AdmissionReader(settings.admission(), new ZooKeeperMirror(client, paths), paths);
+            this.cluster = clusterState(settings, timings, admissions, leader);
             this.library = new SnapshotLibrary(settings.snapshots());
-            this.otherParty = new OtherPartyWatch(settings.party(), settings.otherParty(), timings.pollInterval());
+            this.newestBlock = settings.chain().openNodes().map(feed -> parts.add(new NewestBlockWatch(feed)));
+            this.state = partyState(admissions);
             this.metrics = new ProcessMetrics(settings.snapshots());
-            this.state = new PartyStateReader(
-                    settings.coordinatorId(),
-                    paths,
-                    mirror,
-                    membership,
-                    leaders,
-                    watch,
-                    view,
-                    client.getZookeeperClient()::isConnected,
-                    () -> control().isPresent(),
-                    () -> newestBlock.map(NewestBlockWatch::newest).orElse(OptionalLong.empty()),
-                    settings.replicas(),
-                    settings.admission(),
-                    otherParty,
-                    this::upkeepState);
-            this.upkeep = new Maintenance(settings, state, library, this::control, metrics.registry());
-            this.condition = new ConditionWatch(state::observe, InstantSource.system());
+            this.maintenance =
+                    new Maintenance(settings, state, library, leader::commands, timings.clock(), metrics.registry());
+            this.report = report(state, maintenance);
             createSnapshotDirectory();
-            this.blockKeeping = parts.add(new BlockArchiving(settings, membership));
-            List<BindableService> open = openServices();
-            Optional<ClientListener> clients = openToClients(open);
-            Optional<WebSocketServer> web = openToPages(open);
-            Server server = openServer(open);
-            this.endpoint = settings.advertise()
-                    .orElseGet(() -> new Endpoint(settings.listen().host(), server.getPort()));
-            startParts(server, clients, web, steps);
+            this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
+            Listeners listeners =
+                    Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
+            // Calls may still run while everything else closes.
+            parts.addLast(listeners, ports -> ports.close(SHUTDOWN_TIMEOUT));
+            this.endpoint = settings.advertise().orElse(listeners.endpoint());
+            startParts(listeners, steps);
         } catch (RuntimeException | Error e) {
             parts.close();
             throw e;
@@ -190,7 +156,7 @@ public final class Coordinator implements AutoCloseable {
 
     /** Returns the leader's term in which this coordinator leads the party; 0 while it does not lead. */
     public long leadingTerm() {
-        return control().map(control -> control.term().number()).orElse(0L);
+        return leader.commands().map(commands -> commands.term().number()).orElse(0L);
     }
 
     /** Waits until the coordinator is closed. */
@@ -205,12 +171,40 @@ public final class Coordinator implements AutoCloseable {
         ended.countDown();
     }
 
-    private Optional<GenerationControl> control() {
-        return leaderWork.flatMap(LeaderWork::control);
+    private static ClusterState clusterState(
+            CoordinatorSettings settings, LeaderTimings timings, AdmissionReader admissions, LeaderWork leader) {
+        ZooKeeperMirror mirror = admissions.mirror();
+        ClusterPaths paths = admissions.paths();
+        Membership membership = new Membership(mirror, paths);
+        LeaderFinder leaders = new LeaderFinder(mirror, membership, paths);
+        NodeWatch watch = new NodeWatch(
+                membership,
+                () -> Math.max(leaders.term(), leader.term()),
+                leader::stepDown,
+                settings.tls(),
+                admissions::current,
+                timings.pollDeadline());
+        Path lastView = settings.snapshots().resolve(".last-view-" + settings.party() + "-" + settings.coordinatorId());
+        return new ClusterState(
+                paths, mirror, membership, leaders, watch, new ServedView(mirror, paths, leaders::term, lastView));
     }
 
-    private NodeAdmission admission() {
-        return state.admission();
+    private PartyStateReader partyState(AdmissionReader admissions) {
+        return new PartyStateReader(
+                settings.coordinatorId(),
+                cluster,
+                client.getZookeeperClient()::isConnected,
+                () -> leader.commands().isPresent(),
+                () -> newestBlock.map(NewestBlockWatch::newest).orElse(OptionalLong.empty()),
+                settings.replicas(),
+                admissions,
+                new OtherPartyWatch(
+                        settings.party(), settings.otherParty(), timings.otherPartyTimeout(), timings.clock()));
+    }
+
+    private static PartyReport report(PartyStateReader state, Maintenance maintenance) {
+        ConditionWatch condition = new ConditionWatch(() -> state.observe(maintenance.state()), InstantSource.system());
+        return new PartyReport(state, condition, maintenance::state);
     }
 
     private void createSnapshotDirectory() {
@@ -223,9 +217,9 @@ public final class Coordinator implements AutoCloseable {
         }
     }
 
-    private List<BindableService> openServices() {
+    private List<BindableService> publicServices() {
         List<BindableService> open = new ArrayList<>(List.of(
-                PartyHeader.withParty(settings.party(), new ClusterViewEndpoint(view)),
+                PartyHeader.withParty(settings.party(), new ClusterViewEndpoint(cluster.view())),
                 PartyHeader.withParty(settings.party(), new SnapshotEndpoint(library)),
                 new HealthEndpoint(health())));
         BindableService rounds = settings.rounds().isOn()
@@ -233,113 +227,64 @@ public final class Coordinator implements AutoCloseable {
                         rounds(), settings.rounds().token(), settings.rounds().readerToken(), RoundEndpoint.READING)
                 : NoRounds.service();
         open.add(PartyHeader.withParty(settings.party(), rounds));
-        blockKeeping.service().ifPresent(service -> open.add(PartyHeader.withParty(settings.party(), service)));
+        archiving.service().ifPresent(service -> open.add(PartyHeader.withParty(settings.party(), service)));
         return List.copyOf(open);
     }
 
     private RoundEndpoint rounds() {
         RoundChanges changes = new RoundChanges();
-        mirror.onAnyChange(changes::note);
-        return new RoundEndpoint(
-                roundReader(), changes, () -> leaderWork.flatMap(LeaderWork::rounds), state::notLeader, publications);
+        cluster.mirror().onAnyChange(changes::note);
+        return new RoundEndpoint(roundReader(), changes, leader::rounds, state::notLeader, publications);
     }
 
     private RoundReader roundReader() {
-        return new RoundReader(mirror, paths, watch);
+        return new RoundReader(cluster.mirror(), cluster.paths(), cluster.watch());
     }
 
-    private Optional<ClientListener> openToClients(List<BindableService> open) {
-        return settings.clients().map(door -> {
-            ClientListener clients = ClientListener.open(door, open, Thread::startVirtualThread);
-            parts.addLast(clients, port -> port.close(SHUTDOWN_TIMEOUT));
-            LOG.info("Clients reach this coordinator at {}", clients.endpoint());
-            return clients;
-        });
-    }
-
-    private Optional<WebSocketServer> openToPages(List<BindableService> open) {
-        return settings.web().map(door -> {
-            WebSocketServer web =
-                    WebSocketServer.open(door, settings.clients(), settings.party(), open, Thread::startVirtualThread);
-            parts.addLast(web, port -> port.close(SHUTDOWN_TIMEOUT));
-            LOG.info("Browsers reach this coordinator at {}", web.endpoint());
-            return web;
-        });
-    }
-
-    private Server openServer(List<BindableService> open) {
-        Server server = GrpcServers.server(
-                settings.listen(),
-                settings.tls(),
-                ClientListener.inside(settings.clients(), open),
-                List.of(administration(), new PartEndpoint(new SnapshotParts(library), SnapshotParts.MAX_AT_ONCE)),
-                Thread::startVirtualThread);
-        try {
-            server.start();
-        } catch (IOException e) {
-            throw FailureReason.SETTINGS_INVALID
-                    .because("listen: cannot listen on " + settings.listen() + " (" + e.getMessage() + ").")
-                    .with("endpoint", settings.listen().toString())
-                    .causedBy(e);
-        }
-        // Calls may still run while everything else closes.
-        parts.addLast(server, port -> GrpcServers.stop(port, SHUTDOWN_TIMEOUT));
-        return server;
-    }
-
-    private BindableService administration() {
-        ChangeHistory history = parts.add(new ChangeHistory(client, mirror, paths));
-        return ChangeRecorder.recording(
-                settings.coordinatorId(),
-                history,
-                new AdminEndpoint(
-                        state,
-                        library,
-                        this::control,
-                        new PartyReport(state, condition),
-                        upkeep.saver(),
-                        upkeep.renewal(),
-                        upkeep.backupFetch(),
-                        history));
+    private List<BindableService> memberServices() {
+        ChangeHistory history = parts.add(new ChangeHistory(client, cluster.mirror(), cluster.paths()));
+        AdminEndpoint admin = new AdminEndpoint(
+                library,
+                leader::commands,
+                report,
+                maintenance.saver(),
+                maintenance.renewal(),
+                maintenance.backupFetch(),
+                history);
+        return List.of(
+                ChangeRecorder.recording(settings.coordinatorId(), history, admin),
+                new PartEndpoint(new SnapshotParts(library), SnapshotParts.MAX_AT_ONCE));
     }
 
     /**
-     * Starts the parts that work in the background. Adds all of them first, in the reverse of the order in which they
-     * close: the leadership ends while nodes and ZooKeeper can still be reached.
+     * Starts the parts that work in the background, in the reverse of the order in which they close: the leadership ends
+     * while nodes and ZooKeeper can still be reached. Whatever can fail comes before the party learns of this process.
      */
-    private void startParts(
-            Server server, Optional<ClientListener> clients, Optional<WebSocketServer> web, ChainStepListener steps) {
+    private void startParts(Listeners listeners, ChainStepListener steps) {
         RecentBlocks blocks = new RecentBlocks(metrics.registry(), steps);
         CoordinatorRegistration self = new CoordinatorRegistration(settings.coordinatorId(), endpoint.toString());
-        parts.add(mirror);
-        SelfRegistration registration = parts.add(new SelfRegistration(client, paths, self));
-        parts.add(otherParty);
-        parts.add(watch);
-        parts.add(server, Server::shutdown);
-        clients.ifPresent(door -> parts.add(door, ClientListener::shutdown));
-        web.ifPresent(door -> parts.add(door, WebSocketServer::shutdown));
-        LeaderWork work = parts.add(new LeaderWork(leaderContext(self, blocks), roundContext()));
-        leaderWork = Optional.of(work);
+        LeaderContext context = leaderContext(self, blocks);
+        Duration interval = timings.pollInterval();
+        parts.add(cluster.mirror());
+        SelfRegistration registration = parts.add(new SelfRegistration(client, cluster.paths(), self));
+        parts.add(cluster.watch());
+        repeat("node-watch", interval, cluster.watch()::poll);
+        repeat("other-party", interval, state.otherParty()::poll);
+        parts.add(listeners, Listeners::stopAccepting);
+        parts.add(leader);
         openMonitoring(blocks);
-        newestBlock = settings.chain().openNodes().map(feed -> parts.add(new NewestBlockWatch(feed)));
-        parts.add(condition);
-        parts.add(view, ServedView::close);
-        parts.add(upkeep);
-
-        otherParty.start();
-        view.start();
-        mirror.start();
+        newestBlock.ifPresent(watch -> repeat("newest-block", NEWEST_BLOCK_INTERVAL, watch::poll));
+        repeat("condition-watch", interval, report.condition()::poll);
+        parts.add(cluster.view(), ServedView::close).start();
+        cluster.mirror().start();
         registration.start();
-        watch.start();
-        newestBlock.ifPresent(watched -> watched.start(NEWEST_BLOCK_INTERVAL));
-        condition.start(timings.pollInterval());
-        blockKeeping.start(timings.pollInterval().multipliedBy(BLOCK_KEEPING_POLLS));
-        work.start();
-        upkeep.start();
+        archiving.start(interval.multipliedBy(BLOCK_KEEPING_POLLS));
+        leader.start(context, roundContext());
+        parts.add(maintenance).start();
     }
 
-    private MaintenanceState upkeepState() {
-        return upkeep.state();
+    private void repeat(String name, Duration interval, PeriodicTask.Step step) {
+        parts.add(PeriodicTask.start(name, timings.clock(), interval, step));
     }
 
     private Optional<RoundContext> roundContext() {
@@ -347,8 +292,8 @@ public final class Coordinator implements AutoCloseable {
                 .filter(RoundSettings::isOn)
                 .map(rounds -> new RoundContext(
                         client,
-                        paths,
-                        watch,
+                        cluster.paths(),
+                        cluster.watch(),
                         state::mayTake,
                         settings.replicas(),
                         rounds,
@@ -359,19 +304,16 @@ public final class Coordinator implements AutoCloseable {
     private LeaderContext leaderContext(CoordinatorRegistration self, ChainStepListener steps) {
         return new LeaderContext(
                 client,
-                paths,
+                cluster,
                 self,
-                membership,
-                watch,
                 library,
-                view,
-                otherParty,
+                state.otherParty(),
                 settings.replicas(),
                 settings.admission(),
                 settings.chain(),
-                blockKeeping.sources(),
+                archiving.sources(),
                 settings::isQuiet,
-                upkeep.renewal()::isCopying,
+                maintenance.renewal()::isCopying,
                 timings,
                 steps);
     }
@@ -379,16 +321,12 @@ public final class Coordinator implements AutoCloseable {
     private void openMonitoring(RecentBlocks blocks) {
         settings.httpListen().ifPresent(listen -> {
             new PartyMetrics(
-                    metrics.registry(),
-                    condition,
-                    state.connected(),
-                    state.leads(),
-                    () -> state.leaders().term());
-            blockKeeping.measure(metrics.registry());
+                    metrics.registry(), report.condition(), state.connected(), state.leads(), cluster.leaders()::term);
+            archiving.measure(metrics.registry());
             if (settings.rounds().isOn()) {
                 RoundMetrics.register(metrics.registry(), roundReader());
             }
-            StatusPage page = new StatusPage(new PartyReport(state, condition), blocks);
+            StatusPage page = new StatusPage(report, blocks);
             parts.add(MonitoringServer.open(
                     listen, endpoint.host(), metrics, health(), Map.of("/", () -> MonitoringPage.html(page.html()))));
         });
@@ -397,7 +335,7 @@ public final class Coordinator implements AutoCloseable {
     private Health health() {
         return new Health(List::of, () -> {
             try {
-                var _ = view.current();
+                var _ = cluster.view().current();
                 return List.of();
             } catch (MorphogenException e) {
                 return List.of(e.explain());

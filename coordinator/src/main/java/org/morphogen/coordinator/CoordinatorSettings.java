@@ -11,6 +11,7 @@ import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.round.RoundSettings;
 import org.morphogen.server.grpc.ClientListenerSettings;
+import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperSettings;
@@ -146,7 +147,8 @@ public record CoordinatorSettings(
         RoundSettings rounds,
 
         @Setting("Address for the status page, health checks and metrics over plain HTTP; none if absent.")
-        Optional<Endpoint> httpListen) {
+        Optional<Endpoint> httpListen)
+        implements ListenerSettings {
 
     private static final int MAX_REPLICAS = 8;
     private static final Duration LONGEST_KEPT = Duration.ofDays(3650);

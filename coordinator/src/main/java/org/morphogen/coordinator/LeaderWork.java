@@ -1,7 +1,9 @@
 package org.morphogen.coordinator;
 
 import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.generation.GenerationControl;
+import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.leadership.LeaderElection;
 import org.morphogen.coordinator.leadership.LeaderTerm;
@@ -9,43 +11,52 @@ import org.morphogen.coordinator.leadership.LeadershipListener;
 import org.morphogen.coordinator.round.RoundContext;
 import org.morphogen.coordinator.round.RoundControl;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.zookeeper.ClusterPaths;
 
 /**
  * Takes part in the election of the party's leader, and does the leader's work in each term in which this coordinator
  * leads: starts it when the term begins, and ends it with the term. Thread-safe.
  */
-final class LeaderWork implements LeadershipListener, AutoCloseable {
+final class LeaderWork implements AutoCloseable {
     /**
      * Largest number of a leader's term that is believed when a node reports it. Real terms stay far below; an invalid
      * higher one must not use up the numbers.
      */
     private static final long MAX_TERM = 1L << 60;
 
-    private final LeaderContext context;
-    private final Optional<RoundContext> rounds;
     private final LeaderElection election;
     private volatile Optional<GenerationControl> control = Optional.empty();
     private volatile Optional<RoundControl> roundControl = Optional.empty();
 
-    /**
-     * Creates a candidate that does not take part in the election until {@link #start}.
-     *
-     * @param rounds what rounds need, if the party takes any
-     */
-    LeaderWork(LeaderContext context, Optional<RoundContext> rounds) {
-        this.context = context;
-        this.rounds = rounds;
-        this.election = new LeaderElection(
-                context.client(), context.paths(), context.self().coordinatorId(), this);
+    /** Creates a candidate that does not take part in the election until {@link #start}. */
+    LeaderWork(CuratorFramework client, ClusterPaths paths, String coordinatorId) {
+        this.election = new LeaderElection(client, paths, coordinatorId);
     }
 
-    void start() {
-        election.start();
+    /** @param rounds what rounds need, if the party takes any */
+    void start(LeaderContext context, Optional<RoundContext> rounds) {
+        election.start(new LeadershipListener() {
+            @Override
+            public void begin(LeaderTerm term) {
+                control = Optional.of(new GenerationControl(context, term, why -> stepDown(term.number(), why)));
+                roundControl = rounds.map(with -> new RoundControl(with, term, why -> stepDown(term.number(), why)));
+            }
+
+            @Override
+            public void end() {
+                Optional<GenerationControl> ending = control;
+                control = Optional.empty();
+                ending.ifPresent(GenerationControl::close);
+                Optional<RoundControl> endingRounds = roundControl;
+                roundControl = Optional.empty();
+                endingRounds.ifPresent(RoundControl::close);
+            }
+        });
     }
 
-    /** Returns what does the leader's work in the current term; empty while this coordinator does not lead. */
-    Optional<GenerationControl> control() {
-        return control;
+    /** Returns what takes commands in the current term; empty while this coordinator does not lead. */
+    Optional<LeaderCommands> commands() {
+        return control.map(GenerationControl::commands);
     }
 
     /** Returns what looks after rounds in the current term; empty while this coordinator does not lead. */
@@ -69,22 +80,6 @@ final class LeaderWork implements LeadershipListener, AutoCloseable {
         } catch (NumberFormatException e) {
             return 0;
         }
-    }
-
-    @Override
-    public void begin(LeaderTerm term) {
-        control = Optional.of(new GenerationControl(context, term, why -> stepDown(term.number(), why)));
-        roundControl = rounds.map(with -> new RoundControl(with, term, why -> stepDown(term.number(), why)));
-    }
-
-    @Override
-    public void end() {
-        Optional<GenerationControl> ending = control;
-        control = Optional.empty();
-        ending.ifPresent(GenerationControl::close);
-        Optional<RoundControl> endingRounds = roundControl;
-        roundControl = Optional.empty();
-        endingRounds.ifPresent(RoundControl::close);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -10,7 +11,8 @@ import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.backup.Backups;
 import org.morphogen.coordinator.comparison.ReplicaAuditor;
 import org.morphogen.coordinator.condition.MaintenanceState;
-import org.morphogen.coordinator.generation.GenerationControl;
+import org.morphogen.coordinator.generation.ClusterState;
+import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.coordinator.renewal.RenewalContext;
 import org.morphogen.coordinator.saving.SnapshotSaver;
@@ -18,6 +20,8 @@ import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.transfer.MissingSnapshots;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 
@@ -29,10 +33,15 @@ final class Maintenance implements AutoCloseable {
     /** No other block takes a block's place once a quarter of the window has followed. */
     private static final int SETTLED_PART = 4;
 
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
     private final CoordinatorSettings settings;
+    private final ClusterState cluster;
     private final PartyStateReader state;
+    private final MonotonicClock clock;
+    private final ClosingStack tasks = new ClosingStack(_ -> {});
     private final SnapshotLibrary library;
-    private final Supplier<Optional<GenerationControl>> control;
+    private final Supplier<Optional<LeaderCommands>> control;
     private final SnapshotSaver saver;
     private final Renewal renewal;
     private final ReplicaAuditor comparison;
@@ -48,24 +57,27 @@ final class Maintenance implements AutoCloseable {
             CoordinatorSettings settings,
             PartyStateReader state,
             SnapshotLibrary library,
-            Supplier<Optional<GenerationControl>> control,
+            Supplier<Optional<LeaderCommands>> control,
+            MonotonicClock clock,
             MeterRegistry registry) {
         this.settings = settings;
+        this.cluster = state.cluster();
+        this.clock = clock;
         this.state = state;
         this.library = library;
         this.control = control;
         this.saver = new SnapshotSaver(
                 settings.party(),
-                () -> state.leaders().term(),
-                state.watch()::link,
+                () -> cluster.leaders().term(),
+                cluster.watch()::link,
                 library,
                 settings.snapshots().resolve(".saving-%d-%s".formatted(settings.party(), settings.coordinatorId())));
         saver.removeLeftovers();
-        this.renewal = new Renewal(renewalContext(), settings.snapshots());
+        this.renewal = new Renewal(renewalContext(), settings.snapshots(), clock);
         this.comparison = new ReplicaAuditor(
                 settings.party(),
-                state.view(),
-                state.watch(),
+                cluster.view(),
+                cluster.watch(),
                 library,
                 state.otherParty(),
                 () -> control.get().map(leading -> leading.term().number()).orElse(0L),
@@ -79,7 +91,7 @@ final class Maintenance implements AutoCloseable {
         boolean followsChain = settings.chain().isFollowed();
         return new RenewalContext(
                 settings.coordinatorId(),
-                () -> state.view().known().filter(_ -> state.mirror().filled()),
+                () -> cluster.view().known().filter(_ -> cluster.mirror().filled()),
                 state::isRetired,
                 state::renewAt,
                 followsChain,
@@ -98,7 +110,7 @@ final class Maintenance implements AutoCloseable {
                 () -> state.wanted().stream()
                         .map(generation -> new MissingSnapshots.Served(generation.snapshot(), generation.digest()))
                         .toList(),
-                () -> state.membership().coordinators().values().stream()
+                () -> cluster.membership().coordinators().values().stream()
                         .filter(one -> !one.coordinatorId().equals(settings.coordinatorId()))
                         .map(one -> Endpoint.parse(one.endpoint()))
                         .toList(),
@@ -112,7 +124,7 @@ final class Maintenance implements AutoCloseable {
                         SnapshotStore.at(where.to()),
                         new Backups.Source(
                                 settings.party(),
-                                state.view()::known,
+                                cluster.view()::known,
                                 () -> control.get().isPresent(),
                                 settings::isQuiet,
                                 (serving, target, cancelled) -> {
@@ -144,19 +156,19 @@ final class Maintenance implements AutoCloseable {
     }
 
     void start() {
-        missing.start();
-        renewal.start();
-        comparison.start(settings.compareEvery());
-        backups.ifPresent(Backups::start);
+        tasks.add(PeriodicTask.start("missing-snapshots", clock, INTERVAL, missing::fetchAll));
+        tasks.add(PeriodicTask.start("renewal", clock, Renewal.INTERVAL, renewal::tryStep));
+        Duration every = settings.compareEvery();
+        if (every.isPositive()) {
+            tasks.add(PeriodicTask.start("compare-rows", clock, every, every, comparison::audit));
+        }
+        backups.ifPresent(made -> tasks.add(PeriodicTask.start("backups", clock, INTERVAL, made::tryStep)));
     }
 
     @Override
     public void close() {
-        try (ClosingStack parts = new ClosingStack(_ -> {})) {
-            parts.add(renewal);
-            parts.add(comparison);
-            parts.add(missing);
-            backups.ifPresent(parts::add);
-        }
+        renewal.close();
+        backups.ifPresent(Backups::close);
+        tasks.close();
     }
 }

@@ -67,8 +67,7 @@ class CatchingUpTest {
         ethereum.serve(TO_40);
         party = new TestParty(folder);
         party.follow(ethereum.url(), WINDOW);
-        party.keepSuperseded(Duration.ofMinutes(5));
-        party.awaitNodesFor(PATIENCE);
+        party.keepSuperseded(TestParty.NEVER);
         party.writeSnapshot("old", OLD);
         party.writeSnapshot("new", NEW);
         watch(party.startCoordinator("c1"));
@@ -368,7 +367,6 @@ class CatchingUpTest {
     private void beImpatient() {
         party.killCoordinator("c1");
         party.healAfter(Duration.ofSeconds(1));
-        party.awaitNodesFor(Duration.ofSeconds(1));
         party.startCoordinator("c1");
     }
 

@@ -3,6 +3,7 @@ package org.morphogen.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 
@@ -51,16 +54,17 @@ class CopiedRowsTest {
             mirror.onFilled(filled::countDown);
             mirror.start();
             filled.await();
-            try (HandmadeLeader leader = HandmadeLeader.elect(party, client, mirror, copying::get)) {
-                leader.watch().start();
+            try (HandmadeLeader leader = HandmadeLeader.elect(party, client, mirror, copying::get);
+                    PeriodicTask _ = PeriodicTask.start(
+                            "polls", MonotonicClock.SYSTEM, Duration.ofMillis(100), leader.watch()::poll)) {
                 TestParty.awaitThat(
                         "the leader to see the nodes",
-                        () -> Optional.of(leader.control().drain("n1", false)));
+                        () -> Optional.of(leader.control().commands().drain("n1", false)));
                 TestParty.awaitThat(
                         "others in its place", () -> assignment(mirror).filter(now -> isFormer(now, "n1")));
 
                 // A leader that did not wait would mostly have gone on by now.
-                Thread.sleep(TestParty.QUICK.formerGrace().multipliedBy(3));
+                Thread.sleep(TestParty.FORMER_GRACE.multipliedBy(3));
                 assertThat(assignment(mirror))
                         .hasValueSatisfying(
                                 now -> assertThat(isFormer(now, "n1")).isTrue());

@@ -8,8 +8,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.epoch.ChainSettings;
 import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.coordinator.feed.BlockSources;
+import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.GenerationControl;
 import org.morphogen.coordinator.generation.LeaderContext;
+import org.morphogen.coordinator.leadership.LeaderFinder;
 import org.morphogen.coordinator.leadership.LeaderTerm;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
@@ -20,6 +22,7 @@ import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.view.ServedView;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.transport.TlsSettings;
 
@@ -47,23 +50,26 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
         Membership membership = new Membership(mirror, PATHS);
         Duration second = Duration.ofSeconds(1);
         NodeWatch watch = new NodeWatch(
-                membership, () -> TERM, (_, _) -> {}, TlsSettings.NONE, () -> NodeAdmission.OPEN, second, PATIENCE);
+                membership, () -> TERM, (_, _) -> {}, TlsSettings.NONE, () -> NodeAdmission.OPEN, PATIENCE);
         LeaderContext context = new LeaderContext(
                 client,
-                PATHS,
+                new ClusterState(
+                        PATHS,
+                        mirror,
+                        membership,
+                        new LeaderFinder(mirror, membership, PATHS),
+                        watch,
+                        new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view"))),
                 new CoordinatorRegistration("c9", "127.0.0.1:1"),
-                membership,
-                watch,
                 new SnapshotLibrary(party.snapshots()),
-                new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view")),
-                new OtherPartyWatch(0, Optional.empty(), second),
+                new OtherPartyWatch(0, Optional.empty(), second, MonotonicClock.SYSTEM),
                 2,
                 Admission.ANY,
                 ChainSettings.none(),
                 BlockSources.NONE,
                 () -> true,
                 copying,
-                TestParty.QUICK,
+                party.timings(),
                 ChainStepListener.NONE);
         return new HandmadeLeader(watch, new GenerationControl(context, new LeaderTerm(TERM, fence), _ -> {}));
     }

@@ -77,7 +77,7 @@ class NodeFaultsTest {
 
         nodes.get(1).kill();
 
-        assertThat(publication).failsWithin(PATIENCE);
+        party.pastTimeouts(() -> assertThat(publication).failsWithin(PATIENCE));
         party.awaitGeneration(2, "FAILED");
         assertThat(party.generations().get(1).getProblem()).contains("n2").contains("gone");
         awaitThat(
@@ -93,6 +93,7 @@ class NodeFaultsTest {
 
     @Test
     void aHangingNodeFailsThePublicationThatNeedsIt() {
+        restartToNoticeHangingNodes();
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         nodes.get(1).setLoading(false);
         CompletableFuture<PublishProgress> publication = party.publishInBackground("first");
@@ -103,13 +104,14 @@ class NodeFaultsTest {
 
         nodes.get(1).setHanging(true);
 
-        assertThat(publication).failsWithin(PATIENCE);
+        party.pastTimeouts(() -> assertThat(publication).failsWithin(PATIENCE));
         party.awaitGeneration(1, "FAILED");
         assertThat(party.generations().getFirst().getProblem()).contains("n2").contains("does not answer");
     }
 
     @Test
     void aNodeThatHangsFromTheStartDelaysNothingElse() {
+        restartToNoticeHangingNodes();
         FakeNode hanging = party.startNode("n3");
         hanging.setHanging(true);
         party.startNodes("n1", "n2");
@@ -126,7 +128,8 @@ class NodeFaultsTest {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         nodes.getFirst().setProblem("The disk /data is full; free 3 GiB.");
 
-        MorphogenException failure = catchThrowableOfType(MorphogenException.class, () -> party.publish("first"));
+        MorphogenException failure =
+                catchThrowableOfType(MorphogenException.class, () -> party.pastTimeouts(() -> party.publish("first")));
 
         assertThat(failure).isNotNull().hasMessageContaining("n1").hasMessageContaining("The disk /data is full");
         awaitThat(
@@ -154,7 +157,7 @@ class NodeFaultsTest {
         party.awaitView("c1", view -> ready(view).size() == 3);
         nodes.getFirst().setProblem("The disk /data is full; free 3 GiB.");
 
-        PublishProgress published = party.publishAgain("first");
+        PublishProgress published = party.pastTimeouts(() -> party.publishAgain("first"));
 
         assertThat(published.getGeneration()).isEqualTo(2);
         assertThat(ready(party.awaitView("c1", view -> view.getServing().getGeneration() == 2)))
@@ -166,7 +169,7 @@ class NodeFaultsTest {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3", "n4");
         nodes.getFirst().setProblem("The disk /data is full; free 3 GiB.");
 
-        party.publish("first");
+        party.pastTimeouts(() -> party.publish("first"));
 
         ClusterView view = party.awaitView("c1", now -> ready(now).size() == 3);
         assertThat(ready(view)).containsExactly("n2", "n3", "n4");
@@ -204,7 +207,8 @@ class NodeFaultsTest {
 
         assertThat(nodes.getFirst().holds()).isEmpty();
         nodes.get(1).setDiskFreeBytes(200);
-        assertThat(catchThrowableOfType(MorphogenException.class, () -> party.publish("second")))
+        assertThat(catchThrowableOfType(
+                        MorphogenException.class, () -> party.pastTimeouts(() -> party.publish("second"))))
                 .hasMessageContaining("The disk of node n2 has room for 200 B only.");
     }
 
@@ -219,7 +223,8 @@ class NodeFaultsTest {
         });
         party.awaitView("c1", view -> ready(view).isEmpty());
 
-        MorphogenException failure = catchThrowableOfType(MorphogenException.class, () -> party.publish("second"));
+        MorphogenException failure =
+                catchThrowableOfType(MorphogenException.class, () -> party.pastTimeouts(() -> party.publish("second")));
 
         assertThat(failure).isNotNull();
         assertThat(failure.reason()).isEqualTo(FailureReason.CAPACITY_LACKING);
@@ -273,6 +278,12 @@ class NodeFaultsTest {
                 "the second to be dropped",
                 () -> Optional.of(stray).filter(node -> node.heldGenerations().equals(List.of(1L, 3L))));
         assertThat(stray.drops()).containsExactly(1L, 2L);
+    }
+
+    private void restartToNoticeHangingNodes() {
+        party.noticeHangingNodes();
+        party.killCoordinator("c1");
+        party.startCoordinator("c1");
     }
 
     private PartyStatus status() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.morphogen.coordinator.TestParty.awaitThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +63,7 @@ class OtherPartyTest {
 
     @Test
     void whatClientsNeedIsGivenUpByForceAlone() {
-        party.keepSuperseded(Duration.ofHours(1));
+        party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");
         other.serve(first);
         party.publish("first");
@@ -84,7 +83,8 @@ class OtherPartyTest {
 
     @Test
     void anOtherPartyThatIsAwayMayNeedWhatItNeededBefore() {
-        party.keepSuperseded(Duration.ofHours(1));
+        party.noticeSilentOtherParty();
+        party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");
         party.publish("first");
         party.publish("second");
@@ -92,25 +92,25 @@ class OtherPartyTest {
         awaitRefusal("it serves nothing at the moment");
         String endpoint = other.endpoint().toString();
         other.close();
-        awaitRefusal("it does not answer (Coordinator " + endpoint);
+        party.pastTimeouts(() -> awaitRefusal("it does not answer (Coordinator " + endpoint));
     }
 
     @Test
     void aPublicationWithoutRoomTellsWhetherAnEarlierGenerationCanGo() {
-        party.keepSuperseded(Duration.ofHours(1));
+        party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");
         other.serve(first);
         party.publish("first");
         party.publish("second");
         TestSnapshots.write(party.snapshots(), "large", 4, 1 << 13);
 
-        assertThat(failureOf(() -> party.publish("large")))
+        assertThat(failureOf(() -> party.pastTimeouts(() -> party.publish("large"))))
                 .hasMessageContaining("Generation 1 takes room too and has to stay")
                 .hasMessageNotContaining("admin abandon");
         other.serve(second, first);
         awaitThat(
                 "the other party's move to be seen",
-                () -> Optional.of(failureOf(() -> party.publish("large")))
+                () -> Optional.of(failureOf(() -> party.pastTimeouts(() -> party.publish("large"))))
                         .filter(failure -> String.valueOf(failure.getMessage())
                                 .contains("no client needs it any more: 'morphogen admin abandon 1'")));
     }
@@ -125,9 +125,9 @@ class OtherPartyTest {
         assertThat(refused).hasMessageStartingWith("otherParty: 192.0.2.1:7100").hasMessageContaining("set tls");
     }
 
-    private void awaitRefusal(String why) {
+    private Optional<MorphogenException> awaitRefusal(String why) {
         long earlier = party.generations().size() - 1L;
-        awaitThat(
+        return awaitThat(
                 "a refusal because " + why,
                 () -> Optional.of(failureOf(() -> abandon(earlier, false)))
                         .filter(refusal -> String.valueOf(refusal.getMessage()).contains(why)));

@@ -1,7 +1,6 @@
 package org.morphogen.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.morphogen.coordinator.TestParty.awaitThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
@@ -34,11 +34,11 @@ class SilentOtherPartyTest {
                 new OtherPartySettings(List.of(silent.endpoint(), running.endpoint()), List.of(), TrustSettings.NONE);
         String answering = "Party 1 answers at " + running.endpoint();
         silent.close();
-        try (OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(both), Duration.ofMillis(5))) {
-            watch.start();
-            awaitThat("some rounds of calls", () -> Optional.of(running.asked()).filter(asked -> asked > 5));
+        OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(both), Duration.ofSeconds(1), () -> 0);
+        try {
+            IntStream.range(0, 6).forEach(_ -> watch.poll());
             running.close();
-            awaitThat("a second message", () -> Optional.of(messages().size()).filter(count -> count > 1));
+            IntStream.range(0, 6).forEach(_ -> watch.poll());
             assertThat(messages())
                     .hasSize(2)
                     .satisfiesExactly(

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.TablePlan;
@@ -59,19 +60,13 @@ import org.morphogen.transport.TrustSettings;
 public final class TestParty implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int PARTY = 0;
-    static final LeaderTimings QUICK = new LeaderTimings(
-            Duration.ofMillis(100),
-            Duration.ofMillis(500),
-            Duration.ofMillis(50),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(3),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(60),
-            Duration.ofMinutes(15),
-            Duration.ofMillis(500));
+    /** Longer than any test, even if its clock skips ahead. */
+    public static final Duration NEVER = Duration.ofDays(3650);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration RESEND_PAUSE = Duration.ofSeconds(1);
+    static final Duration FORMER_GRACE = Duration.ofMillis(500);
 
     private final Path folder;
     private final TestZooKeeper zooKeeper;
@@ -84,9 +79,12 @@ public final class TestParty implements AutoCloseable {
     private Optional<OtherPartySettings> otherParty = Optional.empty();
     private Admission admission = Admission.ANY;
     private int windowEpochs = 64;
-    private LeaderTimings timings = QUICK;
-    private Duration healAfter = QUICK.healAfter();
-    private Duration loadTimeout = QUICK.loadTimeout();
+    private final LeaderClock clock = new LeaderClock();
+    private Duration pollDeadline = PATIENCE;
+    private Duration retiredGrace = Duration.ofSeconds(1);
+    private Duration healAfter = NEVER;
+    private Duration loadTimeout = NEVER;
+    private Duration otherPartyTimeout = NEVER;
 
     public TestParty(Path folder) {
         this.folder = folder;
@@ -139,18 +137,30 @@ public final class TestParty implements AutoCloseable {
 
     /** Makes coordinators that start from now on keep superseded generations that long. */
     public void keepSuperseded(Duration grace) {
-        setTimings(timings.awayTimeout(), grace);
+        retiredGrace = grace;
     }
 
-    /** Makes coordinators that start from now on wait that long for a node that is away while they publish. */
-    public void awaitNodesFor(Duration awayTimeout) {
-        setTimings(awayTimeout, timings.retiredGrace());
+    /** Makes coordinators that start from now on notice a node that hangs. */
+    public void noticeHangingNodes() {
+        pollDeadline = Duration.ofSeconds(2);
+    }
+
+    /** Makes coordinators that start from now on forget the other party's view once timeouts expire. */
+    public void noticeSilentOtherParty() {
+        otherPartyTimeout = LeaderClock.TIMEOUT;
+    }
+
+    /**
+     * Lets the leader's timeouts expire while a test waits for what follows: those for room, for a node that is away, and for
+     * a node's problem.
+     */
+    public <T> T pastTimeouts(Supplier<T> waiting) {
+        return clock.skipWhile(waiting);
     }
 
     /** Makes coordinators that start from now on give a lost node's chunks to others after that time. */
     public void healAfter(Duration away) {
         healAfter = away;
-        setTimings(timings.awayTimeout(), timings.retiredGrace());
     }
 
     /** Decides which nodes get something from coordinators that start from now on. */
@@ -161,27 +171,28 @@ public final class TestParty implements AutoCloseable {
     /** Makes coordinators that start from now on wait that long for a node that gets nothing more while they publish. */
     public void awaitRowsFor(Duration time) {
         loadTimeout = time;
-        setTimings(timings.awayTimeout(), timings.retiredGrace());
     }
 
-    private void setTimings(Duration awayTimeout, Duration retiredGrace) {
-        timings = new LeaderTimings(
-                QUICK.pollInterval(),
-                QUICK.pollDeadline(),
-                QUICK.tick(),
-                QUICK.resendPause(),
-                QUICK.callDeadline(),
-                QUICK.placementTimeout(),
-                awayTimeout,
-                QUICK.problemTimeout(),
+    LeaderTimings timings() {
+        return new LeaderTimings(
+                POLL_INTERVAL,
+                pollDeadline,
+                TICK,
+                RESEND_PAUSE,
+                PATIENCE,
+                LeaderClock.TIMEOUT,
+                LeaderClock.TIMEOUT,
+                LeaderClock.TIMEOUT,
                 retiredGrace,
                 loadTimeout,
                 healAfter,
-                QUICK.formerGrace());
+                FORMER_GRACE,
+                otherPartyTimeout,
+                clock);
     }
 
     public Coordinator startCoordinator(String id) {
-        Coordinator coordinator = Coordinator.start(settings(id), timings, ChainStepListener.NONE);
+        Coordinator coordinator = Coordinator.start(settings(id), timings(), ChainStepListener.NONE);
         coordinators.put(id, coordinator);
         return coordinator;
     }
@@ -354,10 +365,10 @@ public final class TestParty implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 otherParty,
-                QUICK.retiredGrace(),
-                QUICK.loadTimeout(),
+                retiredGrace,
+                loadTimeout,
                 admission,
-                QUICK.healAfter(),
+                healAfter,
                 Optional.empty(),
                 Duration.ZERO,
                 ethereumNode,

@@ -48,6 +48,7 @@ class UnfilledMirrorTest {
             try (HandmadeLeader leader = HandmadeLeader.elect(party, client, mirror, () -> false)) {
                 // The leader's loop answers this after its first round.
                 leader.control()
+                        .commands()
                         .publish(
                                 new SnapshotLibrary(party.snapshots()).named("first"),
                                 new PublishOptions(false, false, PublishStrategy.NOTHING, ""));

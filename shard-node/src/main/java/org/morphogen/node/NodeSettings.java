@@ -8,6 +8,7 @@ import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.node.query.QueryLimits;
 import org.morphogen.server.grpc.ClientListenerSettings;
+import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperSettings;
@@ -104,7 +105,8 @@ public record NodeSettings(
         @Setting(
                 value = "Size of deltas on disk, from before the window, at which the node writes its chunks again.",
                 byDefault = "256MiB")
-        ByteSize deltaLog) {
+        ByteSize deltaLog)
+        implements ListenerSettings {
 
     private static final long LEAST_MEMORY_BYTES = 1 << 20;
     private static final int MAX_THREADS = 1024;

@@ -1,13 +1,10 @@
 package org.morphogen.node;
 
 import io.grpc.BindableService;
-import io.grpc.Server;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -16,7 +13,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.control.ClusterCallFilter;
@@ -41,15 +37,13 @@ import org.morphogen.node.query.QueryEndpoint;
 import org.morphogen.node.round.HeldRounds;
 import org.morphogen.node.round.RoundScans;
 import org.morphogen.server.cluster.ClusterId;
-import org.morphogen.server.grpc.ClientListener;
-import org.morphogen.server.grpc.GrpcServers;
 import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.listener.Listeners;
 import org.morphogen.server.metrics.Health;
 import org.morphogen.server.metrics.HealthEndpoint;
 import org.morphogen.server.metrics.MonitoringServer;
 import org.morphogen.server.metrics.ProcessMetrics;
 import org.morphogen.server.part.PartEndpoint;
-import org.morphogen.server.web.WebSocketServer;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Backoff;
@@ -199,47 +193,33 @@ public final class ShardNode implements AutoCloseable {
                 settings.queryLimits());
         List<BindableService> open =
                 List.of(PartyHeader.withParty(settings.party(), query), new HealthEndpoint(health()));
-        Optional<ClientListener> clients = settings.clients()
-                .map(door -> parts.add(ClientListener.open(door, open, calls), port -> port.close(grace(carousel))));
-        Optional<WebSocketServer> web = settings.web()
-                .map(door -> parts.add(
-                        WebSocketServer.open(door, settings.clients(), settings.party(), open, calls),
-                        port -> port.close(grace(carousel))));
+        Listeners listeners = Listeners.open(
+                settings, open, endpoints -> memberServices(endpoints, engine, generations, rounds, budget), calls);
+        // Closed in the reverse order: no new calls on any port, then running queries end, then the ports close.
+        parts.add(listeners, ports -> ports.close(grace(carousel)));
+        parts.add(query, QueryEndpoint::finish);
+        parts.add(listeners, Listeners::stopAccepting);
+        return listeners.endpoint();
+    }
+
+    private List<BindableService> memberServices(
+            Listeners.PublicEndpoints endpoints,
+            ScanEngine engine,
+            HeldGenerations generations,
+            HeldRounds rounds,
+            MemoryBudget budget) {
         SendingPace pace = new SendingPace(settings.transferRate());
         NodeControlEndpoint control = new NodeControlEndpoint(
                 new NodeControlEndpoint.Identity(
-                        settings.nodeId(),
-                        engine.name(),
-                        clients.map(ClientListener::endpoint),
-                        web.map(WebSocketServer::endpoint),
-                        settings.zone()),
+                        settings.nodeId(), engine.name(), endpoints.clients(), endpoints.web(), settings.zone()),
                 generations,
                 rounds,
                 budget,
                 condition,
                 new ChunkSender(pace));
-        Server server = GrpcServers.server(
-                settings.listen(),
-                settings.tls(),
-                ClientListener.inside(settings.clients(), open),
-                List.of(
-                        ClusterCallFilter.guarding(control, generations.cluster()),
-                        new PartEndpoint(new HeldParts(generations::copies, pace), HeldParts.MAX_AT_ONCE)),
-                calls);
-        try {
-            server.start();
-        } catch (IOException e) {
-            throw FailureReason.SETTINGS_INVALID
-                    .because("listen: cannot listen on " + settings.listen() + ": " + e.getMessage() + ".")
-                    .causedBy(e);
-        }
-        parts.add(server, port -> GrpcServers.stop(port, grace(carousel)));
-        parts.add(query, QueryEndpoint::finish);
-        // Closed in reverse order: every port stops accepting calls first, then the running calls are drained.
-        parts.add(server, Server::shutdown);
-        clients.ifPresent(door -> parts.add(door, ClientListener::shutdown));
-        web.ifPresent(door -> parts.add(door, WebSocketServer::shutdown));
-        return new Endpoint(settings.listen().host(), server.getPort());
+        return List.of(
+                ClusterCallFilter.guarding(control, generations.cluster()),
+                new PartEndpoint(new HeldParts(generations::copies, pace), HeldParts.MAX_AT_ONCE));
     }
 
     private Health health() {

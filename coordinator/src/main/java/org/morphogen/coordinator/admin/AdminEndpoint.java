@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.digest.DigestCollector;
 import org.morphogen.coordinator.digest.RequestedEpoch;
-import org.morphogen.coordinator.generation.GenerationControl;
+import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.generation.PublishOptions;
 import org.morphogen.coordinator.generation.PublishStrategy;
 import org.morphogen.coordinator.generation.RebuiltRecords;
@@ -68,7 +68,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
 
     private final PartyStateReader party;
     private final SnapshotLibrary library;
-    private final Supplier<Optional<GenerationControl>> control;
+    private final Supplier<Optional<LeaderCommands>> control;
     private final PartyReport report;
     private final SnapshotSaver saver;
     private final Renewal renewal;
@@ -85,15 +85,14 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
      * @param history what administrators have changed
      */
     public AdminEndpoint(
-            PartyStateReader party,
             SnapshotLibrary library,
-            Supplier<Optional<GenerationControl>> control,
+            Supplier<Optional<LeaderCommands>> control,
             PartyReport report,
             SnapshotSaver saver,
             Renewal renewal,
             Optional<BackupFetch> backups,
             ChangeHistory history) {
-        this.party = party;
+        this.party = report.party();
         this.library = library;
         this.control = control;
         this.report = report;
@@ -101,7 +100,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         this.renewal = renewal;
         this.backups = backups;
         this.history = history;
-        this.pruning = new SnapshotPruning(party, library, saver.work());
+        this.pruning = new SnapshotPruning(report, library, saver.work());
     }
 
     @Override
@@ -159,11 +158,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
         if (!view.hasServing()) {
             throw FailureReason.NOT_SERVING.because("This party serves nothing yet.");
         }
-        DigestCollector round =
-                new DigestCollector(party.watch()::link, party.leaders().term(), view.getServing(), request);
+        DigestCollector round = new DigestCollector(
+                party.cluster().watch()::link, party.cluster().leaders().term(), view.getServing(), request);
         Object sending = new Object();
         caller.onNext(DigestsPart.newBuilder()
-                .setStart(round.start(party.paths().party()))
+                .setStart(round.start(party.cluster().paths().party()))
                 .build());
         round.run(
                 chunk -> {
@@ -298,7 +297,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
                 .build();
     }
 
-    private GenerationControl leading() {
+    private LeaderCommands leading() {
         return control.get().orElseThrow(party::notLeader);
     }
 

@@ -5,7 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.morphogen.coordinator.condition.ConditionWatch;
+import org.morphogen.coordinator.condition.MaintenanceState;
+import org.morphogen.coordinator.condition.ObservedParty;
 import org.morphogen.coordinator.condition.UnrecordedGeneration;
 import org.morphogen.coordinator.generation.GenerationRecord;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
@@ -19,7 +22,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 
 /** What a coordinator knows of its party, for administrators and for the status page. Thread-safe. */
-public record PartyReport(PartyStateReader party, ConditionWatch condition) {
+public record PartyReport(PartyStateReader party, ConditionWatch condition, Supplier<MaintenanceState> maintenance) {
     private static final Set<Problem.Kind> DOUBTFUL = Set.of(Problem.Kind.ZOOKEEPER_AWAY, Problem.Kind.RECORDS_LOST);
 
     /** Returns the party's condition and what it serves. */
@@ -29,16 +32,16 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition) {
         ClusterView view = party.currentView();
         Optional<CoordinatorRegistration> leader = party.leader();
         PartyStatus.Builder status = PartyStatus.newBuilder()
-                .setParty(party.paths().party())
+                .setParty(party.cluster().paths().party())
                 .setCoordinatorId(party.coordinatorId())
                 .setLeaderId(leader.map(CoordinatorRegistration::coordinatorId).orElse(""))
                 .setLeaderEndpoint(leader.map(CoordinatorRegistration::endpoint).orElse(""))
-                .setTerm(party.leaders().term())
+                .setTerm(party.cluster().leaders().term())
                 .setCondition(checked)
                 .setView(view)
                 .putAllStalled(party.stalled())
                 .putAllNeeded(party.needed());
-        Optional.of(party.upkeep().get().renewal())
+        Optional.of(maintenance.get().renewal())
                 .filter(renewal -> renewal.getBlock() > 0)
                 .ifPresent(status::setRenewal);
         party.staged().map(PublicationReport::message).ifPresent(status::setStaged);
@@ -47,7 +50,7 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition) {
 
     /** Returns all nodes that are known. */
     public NodeList nodes() {
-        return new NodeListBuilder(party.observe(), party.assignments(), party.drained())
+        return new NodeListBuilder(observe(), party.assignments(), party.drained())
                 .list()
                 .addAllDoubts(doubts())
                 .build();
@@ -57,12 +60,16 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition) {
     public GenerationList generations() {
         List<GenerationInfo> all = new ArrayList<>();
         party.generations().forEach(record -> all.add(info(record)));
-        UnrecordedGeneration.of(party.observe()).forEach(unrecorded -> all.add(info(unrecorded)));
+        UnrecordedGeneration.of(observe()).forEach(unrecorded -> all.add(info(unrecorded)));
         all.sort(Comparator.comparingLong(GenerationInfo::getGeneration));
         return GenerationList.newBuilder()
                 .addAllGenerations(all)
                 .addAllDoubts(doubts())
                 .build();
+    }
+
+    ObservedParty observe() {
+        return party.observe(maintenance.get());
     }
 
     /** Returns the problems because of which ZooKeeper's records, or the copy of them here, may be wrong. */

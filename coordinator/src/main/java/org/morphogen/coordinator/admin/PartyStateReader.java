@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.ObservedParty;
 import org.morphogen.coordinator.generation.AnsweredGeneration;
+import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.CommonSnapshots;
 import org.morphogen.coordinator.generation.EpochRecord;
 import org.morphogen.coordinator.generation.GenerationRecord;
@@ -22,58 +23,37 @@ import org.morphogen.coordinator.generation.GoalRecord;
 import org.morphogen.coordinator.generation.PartyRecords;
 import org.morphogen.coordinator.generation.ServingRecord;
 import org.morphogen.coordinator.generation.WindowRecord;
-import org.morphogen.coordinator.leadership.LeaderFinder;
-import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
-import org.morphogen.coordinator.membership.Membership;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
-import org.morphogen.coordinator.membership.NodeWatch;
-import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.placement.AssignmentRecord;
-import org.morphogen.coordinator.placement.ReplicaRecord;
-import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 
 /**
  * Reads the state of the party as this coordinator sees it, whether it leads or not.
  *
  * @param coordinatorId id of this coordinator
- * @param paths the party's paths in ZooKeeper
- * @param mirror local copy of the party's znodes
- * @param membership registered nodes and coordinators
- * @param leaders finds the current leader
- * @param watch latest status of each node
- * @param view the cluster view that this coordinator serves
  * @param connected whether this coordinator has a connection to ZooKeeper
  * @param leads whether this coordinator leads
  * @param newestBlock number of the newest block of the party's Ethereum node; empty if unknown
  * @param replicas number of replicas of each chunk that the settings ask for
- * @param admissionRule which nodes may get something
+ * @param admissions which nodes may get something
  * @param otherParty reads the other party's cluster view
- * @param upkeep returns how far this coordinator is with what it does beside blocks
  */
 public record PartyStateReader(
         String coordinatorId,
-        ClusterPaths paths,
-        ZooKeeperMirror mirror,
-        Membership membership,
-        LeaderFinder leaders,
-        NodeWatch watch,
-        ServedView view,
+        ClusterState cluster,
         BooleanSupplier connected,
         BooleanSupplier leads,
         Supplier<OptionalLong> newestBlock,
         int replicas,
-        Admission admissionRule,
-        OtherPartyWatch otherParty,
-        Supplier<MaintenanceState> upkeep) {
+        AdmissionReader admissions,
+        OtherPartyWatch otherParty) {
 
     private static final RecordCodec<GenerationRecord> GENERATION = new RecordCodec<>(GenerationRecord.class);
     private static final RecordCodec<ServingRecord> SERVING = new RecordCodec<>(ServingRecord.class);
@@ -85,7 +65,9 @@ public record PartyStateReader(
      */
     Collection<GenerationRecord> generations() {
         requireFilled();
-        return mirror.children(paths.generations(), GENERATION).values();
+        return cluster.mirror()
+                .children(cluster.paths().generations(), GENERATION)
+                .values();
     }
 
     /**
@@ -93,7 +75,9 @@ public record PartyStateReader(
      * answer.
      */
     Collection<GenerationRecord> generationsNow() {
-        return mirror.askForChildren(paths.generations(), GENERATION).values();
+        return cluster.mirror()
+                .askForChildren(cluster.paths().generations(), GENERATION)
+                .values();
     }
 
     /**
@@ -101,17 +85,18 @@ public record PartyStateReader(
      * once.
      */
     public List<GenerationRecord> wanted() {
-        return mirror.children(paths.generations(), GENERATION).values().stream()
+        return cluster.mirror().children(cluster.paths().generations(), GENERATION).values().stream()
                 .filter(generation -> !generation.state().isFinal())
                 .toList();
     }
 
     /** Returns whether the party has served a snapshot, and no longer does, nor is about to. */
     public boolean isRetired(Bytes32 snapshot) {
-        Set<GenerationState> states = mirror.children(paths.generations(), GENERATION).values().stream()
-                .filter(generation -> generation.digest().equals(snapshot))
-                .map(GenerationRecord::state)
-                .collect(Collectors.toSet());
+        Set<GenerationState> states =
+                cluster.mirror().children(cluster.paths().generations(), GENERATION).values().stream()
+                        .filter(generation -> generation.digest().equals(snapshot))
+                        .map(GenerationRecord::state)
+                        .collect(Collectors.toSet());
         return states.contains(GenerationState.RETIRED)
                 && !states.contains(GenerationState.SERVING)
                 && !states.contains(GenerationState.STAGING);
@@ -119,25 +104,16 @@ public record PartyStateReader(
 
     /** Returns the ids of the nodes that an administrator drains. */
     Set<String> drained() {
-        return GoalRecord.in(mirror, paths).drained();
+        return GoalRecord.in(cluster.mirror(), cluster.paths()).drained();
     }
 
     /** Returns the block from whose state an administrator wants the next generation; 0 if nobody has named one. */
     public long renewAt() {
-        return GoalRecord.in(mirror, paths).renewAt();
+        return GoalRecord.in(cluster.mirror(), cluster.paths()).renewAt();
     }
 
-    /** Returns which nodes may get something, unless they are drained. */
-    public NodeAdmission admission() {
-        return admissionRule == Admission.ANY
-                ? NodeAdmission.OPEN
-                : new NodeAdmission(
-                        admissionRule,
-                        GoalRecord.in(mirror, paths).approved(),
-                        mirror.children(paths.assignments(), ASSIGNMENT).values().stream()
-                                .flatMap(AssignmentRecord::holders)
-                                .map(ReplicaRecord::nodeId)
-                                .collect(Collectors.toSet()));
+    NodeAdmission admission() {
+        return admissions.current();
     }
 
     /** Whether something new may be placed on a node. */
@@ -149,7 +125,9 @@ public record PartyStateReader(
     /** Returns which nodes should hold which chunks, one record for each generation, oldest first. */
     Collection<AssignmentRecord> assignments() {
         requireFilled();
-        return mirror.children(paths.assignments(), ASSIGNMENT).values();
+        return cluster.mirror()
+                .children(cluster.paths().assignments(), ASSIGNMENT)
+                .values();
     }
 
     /** Returns the generation that is being published, with its progress; empty if there is none. */
@@ -159,8 +137,8 @@ public record PartyStateReader(
                 .findFirst()
                 .map(record -> new PublicationReport(
                         record,
-                        mirror.read(paths.assignment(record.generation()), ASSIGNMENT),
-                        mirror.read(paths.window(record.generation()), WINDOW),
+                        cluster.mirror().read(cluster.paths().assignment(record.generation()), ASSIGNMENT),
+                        cluster.mirror().read(cluster.paths().window(record.generation()), WINDOW),
                         observations()));
     }
 
@@ -170,9 +148,12 @@ public record PartyStateReader(
      */
     Map<Long, String> stalled() {
         Map<Long, String> reasons = new TreeMap<>();
-        mirror.children(paths.windows(), WINDOW)
+        cluster.mirror()
+                .children(cluster.paths().windows(), WINDOW)
                 .forEach((name, record) -> reasons.put(record.generation(), record.stalled()));
-        mirror.read(paths.serving(), SERVING).ifPresent(now -> reasons.put(now.generation(), now.stalled()));
+        cluster.mirror()
+                .read(cluster.paths().serving(), SERVING)
+                .ifPresent(now -> reasons.put(now.generation(), now.stalled()));
         reasons.values().removeIf(String::isEmpty);
         return reasons;
     }
@@ -182,13 +163,14 @@ public record PartyStateReader(
      * administrator can give up without harm are left out.
      */
     Map<Long, String> needed() {
-        Optional<ServingRecord> serving = mirror.read(paths.serving(), SERVING);
+        Optional<ServingRecord> serving = cluster.mirror().read(cluster.paths().serving(), SERVING);
         Map<Long, List<EpochRecord>> windows = new TreeMap<>();
-        mirror.children(paths.windows(), WINDOW)
+        cluster.mirror()
+                .children(cluster.paths().windows(), WINDOW)
                 .forEach((name, record) -> windows.put(record.generation(), record.window()));
         serving.ifPresent(now -> windows.put(now.generation(), now.window()));
         CommonSnapshots common = new CommonSnapshots(
-                paths.party(),
+                cluster.paths().party(),
                 generations().stream()
                         .filter(record -> record.state() == GenerationState.SERVING)
                         .map(record ->
@@ -205,7 +187,7 @@ public record PartyStateReader(
 
     /** Returns the last known state of each registered node, by node id. */
     Map<String, NodeObservation> observations() {
-        return watch.observations();
+        return cluster.watch().observations();
     }
 
     /**
@@ -213,7 +195,8 @@ public record PartyStateReader(
      * cannot be known.
      */
     Optional<CoordinatorRegistration> leader() {
-        return leaders.leader()
+        return cluster.leaders()
+                .leader()
                 .filter(_ -> connected.getAsBoolean())
                 .filter(leader ->
                         leads.getAsBoolean() || !leader.coordinatorId().equals(coordinatorId));
@@ -221,15 +204,15 @@ public record PartyStateReader(
 
     /** Returns the failure with which this coordinator refuses a command that only the leader accepts. */
     public MorphogenException notLeader() {
-        return leaders.notLeader(coordinatorId);
+        return cluster.leaders().notLeader(coordinatorId);
     }
 
     /** Returns the current state of the party; fails with UNAVAILABLE until ZooKeeper has been read once. */
-    public ObservedParty observe() {
+    public ObservedParty observe(MaintenanceState maintenance) {
         requireFilled();
         ClusterView served = currentView();
         // Read before the records: a view that arrived in between would make them look outdated.
-        Optional<ClusterView> lastView = view.known();
+        Optional<ClusterView> lastView = cluster.view().known();
         return new ObservedParty(
                 coordinatorId,
                 connected.getAsBoolean(),
@@ -239,7 +222,7 @@ public record PartyStateReader(
                 stalled().getOrDefault(served.getServing().getGeneration(), ""),
                 newestBlock.get(),
                 records(),
-                upkeep.get(),
+                maintenance,
                 lastView,
                 observations(),
                 admission());
@@ -247,28 +230,31 @@ public record PartyStateReader(
 
     private Optional<PartyRecords> records() {
         Map<Long, Long> heads = new TreeMap<>();
-        mirror.children(paths.windows(), WINDOW)
+        cluster.mirror()
+                .children(cluster.paths().windows(), WINDOW)
                 .forEach((name, record) ->
                         heads.put(record.generation(), record.head().epoch()));
-        mirror.read(paths.serving(), SERVING)
+        cluster.mirror()
+                .read(cluster.paths().serving(), SERVING)
                 .ifPresent(now ->
                         heads.put(now.generation(), now.window().getLast().epoch()));
-        return membership
+        return cluster.membership()
                 .clusterRecord()
                 .map(cluster -> new PartyRecords(
                         cluster,
-                        mirror.children(paths.generations(), GENERATION).values().stream()
+                        cluster.mirror().children(cluster.paths().generations(), GENERATION).values().stream()
                                 .map(GenerationRecord::generation)
                                 .toList(),
                         heads,
-                        mirror.children(paths.assignments(), ASSIGNMENT).values().stream()
+                        cluster.mirror().children(cluster.paths().assignments(), ASSIGNMENT).values().stream()
                                 .collect(Collectors.toMap(AssignmentRecord::generation, placed -> placed)),
                         recordedViewVersion()));
     }
 
     private long recordedViewVersion() {
         try {
-            return ClusterView.parseFrom(mirror.read(paths.view()).orElse(new byte[0]))
+            return ClusterView.parseFrom(
+                            cluster.mirror().read(cluster.paths().view()).orElse(new byte[0]))
                     .getVersion();
         } catch (InvalidProtocolBufferException e) {
             return 0;
@@ -276,11 +262,11 @@ public record PartyStateReader(
     }
 
     ClusterView currentView() {
-        return view.current();
+        return cluster.view().current();
     }
 
     private void requireFilled() {
-        if (!mirror.filled()) {
+        if (!cluster.mirror().filled()) {
             throw FailureReason.UNAVAILABLE.because(
                     "Coordinator " + coordinatorId + " has not reached its ZooKeeper since it started.");
         }

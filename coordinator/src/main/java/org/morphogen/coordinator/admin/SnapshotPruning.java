@@ -44,13 +44,15 @@ final class SnapshotPruning {
             .reversed()
             .thenComparing(SnapshotDirectory::folder);
 
+    private final PartyReport report;
     private final PartyStateReader party;
     private final SnapshotLibrary library;
     private final Path work;
 
     /** @param work folder beside the snapshots for what is being deleted */
-    SnapshotPruning(PartyStateReader party, SnapshotLibrary library, Path work) {
-        this.party = party;
+    SnapshotPruning(PartyReport report, SnapshotLibrary library, Path work) {
+        this.report = report;
+        this.party = report.party();
         this.library = library;
         this.work = work;
     }
@@ -80,7 +82,7 @@ final class SnapshotPruning {
 
     /** Returns the digests of all snapshots that somebody needs: those of generations that are held or published. */
     private Set<ByteString> needed() {
-        ObservedParty now = party.observe();
+        ObservedParty now = report.observe();
         if (!now.zooKeeperConnected()) {
             throw FailureReason.UNAVAILABLE.because("Coordinator " + party.coordinatorId()
                     + " does not reach ZooKeeper, which tells what the party needs. Nothing is deleted.");

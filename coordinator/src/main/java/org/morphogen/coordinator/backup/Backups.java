@@ -11,9 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -33,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Backups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
-    private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
     /** What others have changed in the store is seen after so long; some stores charge for each look. */
     private static final Duration BETWEEN_LOOKS = Duration.ofHours(1);
@@ -47,8 +43,6 @@ public final class Backups implements AutoCloseable {
     private final InstantSource clock;
     private final StoredCheck check;
     private final Map<String, String> damaged = new HashMap<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("backups").factory());
     private volatile Optional<Stored> newest = Optional.empty();
     private volatile String problem = "";
     private volatile boolean closed;
@@ -87,7 +81,7 @@ public final class Backups implements AutoCloseable {
         return "party-" + party + "-block-";
     }
 
-    /** Creates an object that does nothing until {@link #start}. */
+    /** Creates an object that does nothing but in {@link #tryStep}. */
     public Backups(
             BackupSettings settings, SnapshotStore store, Source source, InstantSource clock, RandomGenerator random) {
         this.settings = settings;
@@ -95,11 +89,6 @@ public final class Backups implements AutoCloseable {
         this.source = source;
         this.clock = clock;
         this.check = new StoredCheck(store, random);
-    }
-
-    /** Looks from now on every few seconds whether a backup is due. */
-    public void start() {
-        var _ = thread.scheduleWithFixedDelay(this::tryStep, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns when the newest backup was made that is not known to be damaged; empty if there is none, or nobody knows. */
@@ -126,7 +115,8 @@ public final class Backups implements AutoCloseable {
                 .orElse(Double.NaN);
     }
 
-    private void tryStep() {
+    /** Makes a backup if one is due, and checks those that exist. May take hours; one thread calls this. */
+    public void tryStep() {
         if (clock.instant().isBefore(failed.plus(PAUSE_AFTER_FAILURE))) {
             return;
         }
@@ -250,6 +240,5 @@ public final class Backups implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.shutdownNow();
     }
 }

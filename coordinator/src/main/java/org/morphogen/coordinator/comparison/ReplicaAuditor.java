@@ -2,14 +2,10 @@ package org.morphogen.coordinator.comparison;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.morphogen.coordinator.comparison.ShardComparison.Outcome;
 import org.morphogen.coordinator.membership.KnownNodes;
@@ -28,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * {@value #BETWEEN_PARTIES} times. Rows can be wrong although their seals are right, for instance when a change was not
  * merged. One shard is asked at a time. Thread-safe.
  */
-public final class ReplicaAuditor implements AutoCloseable {
+public final class ReplicaAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAuditor.class);
     /** Parties are compared once in this many times. */
     private static final int BETWEEN_PARTIES = 60;
@@ -40,15 +36,13 @@ public final class ReplicaAuditor implements AutoCloseable {
     private final OtherPartyWatch otherParty;
     private final LongSupplier term;
     private final MeterRegistry registry;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("compare-rows").factory());
 
     private volatile List<Difference> differences = List.of();
     private Optional<Difference> betweenParties = Optional.empty();
     private int untilParties;
 
     /**
-     * Creates an object that compares nothing until {@link #start}.
+     * Creates an object that compares only in {@link #audit}.
      *
      * @param party number of this party
      * @param term the term in which this coordinator leads; 0 while it does not
@@ -80,14 +74,6 @@ public final class ReplicaAuditor implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Starts to compare periodically; never does if the interval is zero. */
-    public void start(Duration interval) {
-        if (interval.isPositive()) {
-            var _ = thread.scheduleWithFixedDelay(
-                    this::compare, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
-        }
-    }
-
     /**
      * Returns the differences of which it is not known who is right, as of the last comparison; none while another
      * coordinator leads.
@@ -96,20 +82,14 @@ public final class ReplicaAuditor implements AutoCloseable {
         return term.getAsLong() > 0 ? differences : List.of();
     }
 
-    @Override
-    public void close() {
-        thread.shutdownNow();
-    }
-
-    private void compare() {
+    /** Compares the replicas once, if this coordinator leads. One thread calls this. */
+    public void audit() {
         try {
             if (term.getAsLong() > 0 && view.current().hasServing()) {
                 compare(view.current().getServing());
             }
         } catch (MorphogenException e) {
             LOG.warn("The rows of replicas are not compared now. {}", e.explain());
-        } catch (RuntimeException e) {
-            LOG.error("Cannot compare the rows of replicas; the next comparison follows", e);
         }
     }
 

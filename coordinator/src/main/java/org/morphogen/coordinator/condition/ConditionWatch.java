@@ -1,12 +1,9 @@
 package org.morphogen.coordinator.condition;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.generation.TimeLeft;
@@ -20,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Checks the party's condition periodically, so that each problem has the time when it began. Every coordinator does
  * so, whether it leads or not; a change of leader therefore loses no times. Thread-safe.
  */
-public final class ConditionWatch implements AutoCloseable {
+public final class ConditionWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ConditionWatch.class);
 
     private final Supplier<ObservedParty> party;
@@ -29,22 +26,15 @@ public final class ConditionWatch implements AutoCloseable {
     private final TimeLeft loading = new TimeLeft();
     private volatile Optional<ObservedParty> observed = Optional.empty();
     private volatile PartyCondition latest = PartyCondition.getDefaultInstance();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("condition-watch").factory());
 
     /**
-     * Creates a watch that checks only on request until {@link #start}.
+     * Creates a watch.
      *
      * @param party returns the current state of the party; fails with UNAVAILABLE while nothing is known
      */
     public ConditionWatch(Supplier<ObservedParty> party, InstantSource clock) {
         this.party = party;
         this.clock = clock;
-    }
-
-    /** Starts the periodic checks. */
-    public void start(Duration interval) {
-        var _ = thread.scheduleWithFixedDelay(this::tryCheck, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Checks the party and returns its condition; fails with UNAVAILABLE while nothing is known. */
@@ -74,18 +64,12 @@ public final class ConditionWatch implements AutoCloseable {
         return observed;
     }
 
-    private void tryCheck() {
+    /** Checks the party, unless nothing is known of it yet. */
+    public void poll() {
         try {
             check();
         } catch (MorphogenException e) {
             LOG.debug("The party's condition is not known yet. {}", e.explain());
-        } catch (RuntimeException e) {
-            LOG.error("Cannot check the party's condition; the next check follows", e);
         }
-    }
-
-    @Override
-    public void close() {
-        thread.shutdownNow();
     }
 }

@@ -20,12 +20,8 @@ import org.morphogen.server.zookeeper.ClusterPaths;
  * What this coordinator needs to lead the party, the same in each of its terms.
  *
  * @param client connection to the party's ZooKeeper
- * @param paths the party's paths in ZooKeeper
  * @param self this coordinator
- * @param membership the nodes and coordinators that are registered in ZooKeeper
- * @param watch requests the nodes' status periodically
  * @param library the snapshots on this coordinator's disk
- * @param view the cluster view that this coordinator serves
  * @param otherParty reads the other party's cluster view
  * @param replicas number of replicas of each chunk
  * @param admission which nodes may get something
@@ -38,12 +34,9 @@ import org.morphogen.server.zookeeper.ClusterPaths;
  */
 public record LeaderContext(
         CuratorFramework client,
-        ClusterPaths paths,
+        ClusterState cluster,
         CoordinatorRegistration self,
-        Membership membership,
-        NodeWatch watch,
         SnapshotLibrary library,
-        ServedView view,
         OtherPartyWatch otherParty,
         int replicas,
         Admission admission,
@@ -53,11 +46,26 @@ public record LeaderContext(
         BooleanSupplier copying,
         LeaderTimings timings,
         ChainStepListener steps) {
+    ClusterPaths paths() {
+        return cluster.paths();
+    }
+
+    Membership membership() {
+        return cluster.membership();
+    }
+
+    NodeWatch watch() {
+        return cluster.watch();
+    }
+
+    ServedView view() {
+        return cluster.view();
+    }
 
     /** Returns the addresses of the coordinators from which nodes can copy snapshots, this one first. */
     List<String> sources() {
         List<String> sources = new ArrayList<>(List.of(self.endpoint()));
-        membership.coordinators().values().stream()
+        membership().coordinators().values().stream()
                 .map(CoordinatorRegistration::endpoint)
                 .filter(endpoint -> !endpoint.equals(self.endpoint()))
                 .forEach(sources::add);

@@ -1,13 +1,14 @@
 package org.morphogen.coordinator.generation;
 
 import java.time.Duration;
+import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
  * Intervals and timeouts of a coordinator, above all of the leader.
  *
  * @param pollInterval pause between two requests for a node's status
  * @param pollDeadline time after which a node counts as not answering such a request
- * @param tick pause between two rounds of the leader's work
+ * @param tick pause between two ticks of the leader's work
  * @param resendPause pause before a node gets the same command again
  * @param callDeadline deadline of a call to a node
  * @param placementTimeout how long a new generation waits for enough nodes, and for nodes to free what they should not
@@ -19,6 +20,8 @@ import java.time.Duration;
  *     or fails
  * @param healAfter how long a node may be away, or take no blocks, before others get its chunks
  * @param formerGrace how long a node keeps chunks that others have taken over, for clients that still ask it
+ * @param otherPartyTimeout how long the other party's last view counts without a new one
+ * @param clock measures the timeouts and the pauses; deadlines of calls are on the real clock
  */
 public record LeaderTimings(
         Duration pollInterval,
@@ -32,7 +35,9 @@ public record LeaderTimings(
         Duration retiredGrace,
         Duration loadTimeout,
         Duration healAfter,
-        Duration formerGrace) {
+        Duration formerGrace,
+        Duration otherPartyTimeout,
+        MonotonicClock clock) {
 
     /** Clients see a newer view at once, and no lookup takes that long. */
     private static final Duration LONGEST_FORMER_GRACE = Duration.ofMinutes(1);
@@ -51,6 +56,8 @@ public record LeaderTimings(
                 retiredGrace,
                 loadTimeout,
                 healAfter,
-                retiredGrace.compareTo(LONGEST_FORMER_GRACE) < 0 ? retiredGrace : LONGEST_FORMER_GRACE);
+                retiredGrace.compareTo(LONGEST_FORMER_GRACE) < 0 ? retiredGrace : LONGEST_FORMER_GRACE,
+                Duration.ofSeconds(12),
+                MonotonicClock.SYSTEM);
     }
 }

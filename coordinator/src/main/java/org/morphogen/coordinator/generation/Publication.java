@@ -44,7 +44,7 @@ final class Publication {
     private @Nullable ChunkLoadingWatch loading;
     private long placingSinceNanos;
     /** The last time at which no node had been away for too long. */
-    private long allThereNanos = System.nanoTime();
+    private long allThereNanos;
 
     private final TimeLeft time = new TimeLeft();
     private int minutesLeft;
@@ -63,6 +63,7 @@ final class Publication {
         this.otherParty = context.otherParty();
         this.instructions = instructions;
         this.timings = context.timings();
+        this.allThereNanos = timings.clock().nanos();
         this.nodes = new NodeChoice(
                 record.generation(), new ReplicaGoal(ledger, context.replicas()).of(record.generation()));
         this.replicas = new ReplicaGoal(ledger, context.replicas());

@@ -30,27 +30,28 @@ public final class LeaderElection implements AutoCloseable {
     private final CuratorFramework client;
     private final ClusterPaths paths;
     private final String coordinatorId;
-    private final LeadershipListener listener;
     private final TermCounter terms;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("leadership").factory());
     private volatile Optional<LeaderTerm> held = Optional.empty();
     private @Nullable LeaderLatch latch;
+    private Optional<LeadershipListener> listener = Optional.empty();
     private long newestTermSeen;
 
     /** Creates a candidate that does not take part in the election until {@link #start}. */
-    public LeaderElection(
-            CuratorFramework client, ClusterPaths paths, String coordinatorId, LeadershipListener listener) {
+    public LeaderElection(CuratorFramework client, ClusterPaths paths, String coordinatorId) {
         this.client = client;
         this.paths = paths;
         this.coordinatorId = coordinatorId;
-        this.listener = listener;
         this.terms = new TermCounter(client, paths, coordinatorId);
     }
 
     /** Joins the election of the party's leader. */
-    public void start() {
-        thread.execute(this::joinElection);
+    public void start(LeadershipListener leader) {
+        thread.execute(() -> {
+            listener = Optional.of(leader);
+            joinElection();
+        });
     }
 
     /** Returns the term in which this coordinator leads; empty while it does not. */
@@ -139,7 +140,7 @@ public final class LeaderElection implements AutoCloseable {
                 return;
             }
             held = Optional.of(term);
-            listener.begin(term);
+            listener.orElseThrow().begin(term);
             LOG.info("Coordinator {} leads under term {}", coordinatorId, term.number());
         } catch (MorphogenException | LeadershipLostException e) {
             LOG.warn("Elected, but cannot lead yet: {}", e.getMessage());
@@ -155,7 +156,7 @@ public final class LeaderElection implements AutoCloseable {
     private void endTerm() {
         held.ifPresent(term -> {
             held = Optional.empty();
-            listener.end();
+            listener.ifPresent(LeadershipListener::end);
             LOG.info("Coordinator {} no longer leads (term {})", coordinatorId, term.number());
         });
     }

@@ -8,10 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls every registered node for its status periodically. Nodes are polled independently of each other, each with one
- * call at a time and a deadline, so a dead or hanging node delays no other. Uses one thread, and a short-lived virtual
- * thread for each answer. Thread-safe.
+ * Polls every registered node for its status. Nodes are polled independently of each other, each with one
+ * call at a time and a deadline, so a dead or hanging node delays no other. Uses a short-lived virtual thread for
+ * each answer. Thread-safe.
  */
 public final class NodeWatch implements KnownNodes, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
@@ -38,16 +34,12 @@ public final class NodeWatch implements KnownNodes, AutoCloseable {
     private final BiConsumer<Long, MorphogenException> onStaleTerm;
     private final TlsSettings tls;
     private final Supplier<NodeAdmission> admission;
-    private final Duration interval;
     private final Duration deadline;
     private final Map<String, Watched> watched = new ConcurrentHashMap<>();
     private final Executor calls = Thread::startVirtualThread;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("node-watch").factory());
-    private @Nullable ScheduledFuture<?> rounds;
 
     /**
-     * Creates an object that polls no nodes until {@link #start}.
+     * Creates a watch that knows no node before the first {@link #poll}.
      *
      * @param term returns the newest leader's term that this coordinator knows
      * @param onStaleTerm called when a node reports a newer term: with the term that this coordinator knew, and with a
@@ -60,20 +52,13 @@ public final class NodeWatch implements KnownNodes, AutoCloseable {
             BiConsumer<Long, MorphogenException> onStaleTerm,
             TlsSettings tls,
             Supplier<NodeAdmission> admission,
-            Duration interval,
             Duration deadline) {
         this.membership = membership;
         this.term = term;
         this.onStaleTerm = onStaleTerm;
         this.tls = tls;
         this.admission = admission;
-        this.interval = interval;
         this.deadline = deadline;
-    }
-
-    /** Starts to poll the registered nodes periodically. */
-    public void start() {
-        rounds = clock.scheduleWithFixedDelay(this::round, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -94,28 +79,21 @@ public final class NodeWatch implements KnownNodes, AutoCloseable {
 
     @Override
     public void close() {
-        if (rounds != null) {
-            rounds.cancel(false);
-        }
-        clock.shutdownNow();
         watched.values().forEach(Watched::close);
     }
 
-    private void round() {
-        try {
-            Map<String, NodeRegistration> registered = membership.nodes();
-            watched.entrySet().removeIf(entry -> {
-                boolean gone = !entry.getValue().observation.registration().equals(registered.get(entry.getKey()));
-                if (gone) {
-                    entry.getValue().close();
-                }
-                return gone;
-            });
-            registered.forEach((id, registration) ->
-                    watched.computeIfAbsent(id, _ -> new Watched(registration)).poll());
-        } catch (RuntimeException e) {
-            LOG.error("An iteration of the polling loop failed; the next one follows", e);
-        }
+    /** Sends a request to each node that has none open, and returns. One thread calls this. */
+    public void poll() {
+        Map<String, NodeRegistration> registered = membership.nodes();
+        watched.entrySet().removeIf(entry -> {
+            boolean gone = !entry.getValue().observation.registration().equals(registered.get(entry.getKey()));
+            if (gone) {
+                entry.getValue().close();
+            }
+            return gone;
+        });
+        registered.forEach((id, registration) ->
+                watched.computeIfAbsent(id, _ -> new Watched(registration)).poll());
     }
 
     /** A registered node: the connection for calls to it, and its last known state. */

@@ -4,8 +4,6 @@ import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.membership.QueryCall;
 import org.morphogen.failure.FailureCodec;
@@ -16,6 +14,7 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Reads the other party's cluster view periodically, as clients do, and keeps the last answer for a limited time. The
  * other party's coordinators are called in turn, one call at a time, each with a deadline. Thread-safe.
  */
-public final class OtherPartyWatch implements AutoCloseable {
+public final class OtherPartyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OtherPartyWatch.class);
 
     /**
@@ -35,18 +34,14 @@ public final class OtherPartyWatch implements AutoCloseable {
      */
     private static final int MAX_VIEW_BYTES = 1 << 20;
 
-    /** How long the other party's last answer stays valid without a new one, as a number of pauses between calls. */
-    private static final int VALID_PAUSES = 12;
-
     private static final Duration QUERY_DEADLINE = Duration.ofSeconds(30);
 
     private static final String NOT_ASKED = "It has not been asked yet.";
 
     private final int party;
     private final Optional<OtherPartySettings> settings;
-    private final Duration pause;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("other-party").factory());
+    private final Duration timeout;
+    private final MonotonicClock clock;
     private volatile Answer last;
     private int calls;
     /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
@@ -59,28 +54,25 @@ public final class OtherPartyWatch implements AutoCloseable {
     private record Answer(Optional<ClusterView> view, long nanos, String problem) {}
 
     /**
-     * Creates an object that does not call the other party until {@link #start}.
+     * Creates a watch that knows nothing before the first {@link #poll}. Fails with SETTINGS_INVALID if the other party's
+     * coordinators cannot be called with these settings.
      *
      * @param party number of this party, not of the other one
      * @param settings how to reach the other party's coordinators; if empty, no calls are made
-     * @param pause time between two calls
+     * @param timeout how long the last answer counts without a new one
      */
-    public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, Duration pause) {
+    public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, Duration timeout, MonotonicClock clock) {
         this.party = party;
         this.settings = settings;
-        this.pause = pause;
-        this.last = new Answer(Optional.empty(), System.nanoTime(), NOT_ASKED);
+        this.timeout = timeout;
+        this.clock = clock;
+        this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
+        settings.ifPresent(named -> named.coordinators().forEach(coordinator -> requireUsable(named, coordinator)));
     }
 
-    /**
-     * Starts to read the other party's cluster view periodically. Fails with SETTINGS_INVALID if its coordinators
-     * cannot be called with these settings.
-     */
-    public void start() {
-        settings.ifPresent(named -> {
-            named.coordinators().forEach(coordinator -> requireUsable(named, coordinator));
-            var _ = clock.scheduleWithFixedDelay(() -> ask(named), 0, pause.toMillis(), TimeUnit.MILLISECONDS);
-        });
+    /** Asks the next of the other party's coordinators. One thread calls this. */
+    public void poll() {
+        settings.ifPresent(this::ask);
     }
 
     public OtherPartyView view() {
@@ -88,7 +80,7 @@ public final class OtherPartyWatch implements AutoCloseable {
             return new OtherPartyView.NotNamed();
         }
         Answer now = last;
-        boolean recent = System.nanoTime() - now.nanos() < VALID_PAUSES * pause.toNanos();
+        boolean recent = clock.nanos() - now.nanos() < timeout.toNanos();
         return now.view()
                 .filter(_ -> recent)
                 .<OtherPartyView>map(OtherPartyView.Known::new)
@@ -115,11 +107,6 @@ public final class OtherPartyWatch implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        clock.shutdownNow();
-    }
-
     private static void requireUsable(OtherPartySettings named, Endpoint coordinator) {
         try {
             GrpcChannels.channel(coordinator, named.tls(), Thread::startVirtualThread)
@@ -141,7 +128,7 @@ public final class OtherPartyWatch implements AutoCloseable {
                 LOG.info("Party {} answers at {}", 1 - party, coordinator);
             }
             failures = 0;
-            last = new Answer(Optional.of(view), System.nanoTime(), "");
+            last = new Answer(Optional.of(view), clock.nanos(), "");
         } catch (RuntimeException e) {
             String problem =
                     FailureCodec.fromStatus("Coordinator " + coordinator, e).getMessage();

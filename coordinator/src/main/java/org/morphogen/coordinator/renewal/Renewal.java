@@ -6,13 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
-import org.morphogen.coordinator.generation.GenerationControl;
+import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.generation.PublishOptions;
 import org.morphogen.coordinator.generation.PublishStrategy;
 import org.morphogen.coordinator.renewal.CopiedBlock.Fate;
@@ -26,6 +23,7 @@ import org.morphogen.protocol.v1.RenewalStatus.Phase;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Backoff;
@@ -40,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Renewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
     /** A block can be saved while it is in the window. A party that catches up with the chain leaves it within seconds. */
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    public static final Duration INTERVAL = Duration.ofMillis(250);
 
     private static final Duration PAUSE_BETWEEN_TIDYING = Duration.ofMinutes(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
@@ -57,8 +55,7 @@ public final class Renewal implements AutoCloseable {
     private static final long ROUND = 100;
 
     private final RenewalContext context;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("renewal").factory());
+    private final MonotonicClock clock;
     private volatile RenewalStatus status = RenewalStatus.getDefaultInstance();
     private volatile boolean closed;
     private final RenewalFolders folders;
@@ -70,26 +67,23 @@ public final class Renewal implements AutoCloseable {
     /** The last block that was due and skipped, so that the log says so once. */
     private long lastSkipped;
 
-    private long tidiedNanos = System.nanoTime();
+    private long tidiedNanos;
 
     /**
-     * Creates a renewal that does nothing until {@link #start}.
+     * Creates a renewal that does nothing but in {@link #tryStep}.
      *
      * @param snapshots the coordinator's snapshot directory
      */
-    public Renewal(RenewalContext context, Path snapshots) {
+    public Renewal(RenewalContext context, Path snapshots, MonotonicClock clock) {
         this.context = context;
+        this.clock = clock;
+        this.tidiedNanos = clock.nanos();
         this.folders = new RenewalFolders(snapshots);
     }
 
     /** Whether a folder among the snapshots is one that renewals make, and delete when it is over. */
     public static boolean makes(Path folder) {
         return RenewalFolders.isOwn(folder);
-    }
-
-    /** Looks from now on whether a renewal is due. */
-    public void start() {
-        var _ = thread.scheduleWithFixedDelay(this::tryStep, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns how far this coordinator is with the next renewal; {@code block} is 0 if there is none. */
@@ -100,7 +94,7 @@ public final class Renewal implements AutoCloseable {
     /** Whether the rows of one block are being copied from the nodes. None should drop any meanwhile. */
     public boolean isCopying() {
         return copyingSinceNanos
-                .filter(since -> System.nanoTime() - since < LONGEST_COPYING.toNanos())
+                .filter(since -> clock.nanos() - since < LONGEST_COPYING.toNanos())
                 .isPresent();
     }
 
@@ -137,7 +131,7 @@ public final class Renewal implements AutoCloseable {
         return 0;
     }
 
-    private GenerationControl leading() {
+    private LeaderCommands leading() {
         return context.control().get().orElseThrow(context.notLeader());
     }
 
@@ -146,9 +140,9 @@ public final class Renewal implements AutoCloseable {
         return Math.ceilDiv(head + NOTICE, ROUND) * ROUND;
     }
 
-    private void tryStep() {
-        if (failures > 0
-                && System.nanoTime() - failedNanos < pauseAfterFailure().toNanos()) {
+    /** Does what is due, unless the last failure is too recent. May take hours; one thread calls this. */
+    public void tryStep() {
+        if (failures > 0 && clock.nanos() - failedNanos < pauseAfterFailure().toNanos()) {
             return;
         }
         try {
@@ -176,7 +170,7 @@ public final class Renewal implements AutoCloseable {
         lastProblem = problem;
         status = status.toBuilder().setProblem(problem).build();
         failures++;
-        failedNanos = System.nanoTime();
+        failedNanos = clock.nanos();
     }
 
     /** Does what is due now. May take hours. */
@@ -190,8 +184,8 @@ public final class Renewal implements AutoCloseable {
         }
         OptionalLong due = next(serving.get()).block(context.requested().getAsLong(), context.automatic());
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
-        if (System.nanoTime() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
-            tidiedNanos = System.nanoTime();
+        if (clock.nanos() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
+            tidiedNanos = clock.nanos();
             folders.tidy(block.orElse(0), context.isOver());
         }
         if (block.isEmpty()) {
@@ -295,7 +289,7 @@ public final class Renewal implements AutoCloseable {
         report(block, Phase.SAVING, "copying chunks", 0, 0);
         LOG.info("Copying what the party serves at block {}, to build the next generation from it", block);
         CopiedBlock now = watched(DeltaCodec.read(at).block());
-        copyingSinceNanos = Optional.of(System.nanoTime());
+        copyingSinceNanos = Optional.of(clock.nanos());
         try {
             context.saver()
                     .save(
@@ -331,7 +325,7 @@ public final class Renewal implements AutoCloseable {
         String attempt = "renewal-%d-%d".formatted(block, System.currentTimeMillis() / BETWEEN_PUBLICATIONS.toMillis());
         context.control()
                 .get()
-                .ifPresent((GenerationControl leading) ->
+                .ifPresent((LeaderCommands leading) ->
                         leading.publish(next, new PublishOptions(false, false, PublishStrategy.A_REPLICA, attempt)));
     }
 
@@ -370,6 +364,5 @@ public final class Renewal implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.shutdownNow();
     }
 }

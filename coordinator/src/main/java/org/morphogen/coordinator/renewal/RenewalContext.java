@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.morphogen.coordinator.generation.GenerationControl;
+import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.failure.MorphogenException;
@@ -38,7 +38,7 @@ public record RenewalContext(
         SnapshotLibrary library,
         SnapshotSaver saver,
         Supplier<MorphogenException> notLeader,
-        Supplier<Optional<GenerationControl>> control) {
+        Supplier<Optional<LeaderCommands>> control) {
     Optional<ServedGeneration> serving() {
         return view.get().filter(ClusterView::hasServing).map(ClusterView::getServing);
     }

@@ -6,9 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.building.progress.BuildListener;
@@ -24,9 +21,8 @@ import org.slf4j.LoggerFactory;
  * Takes the snapshots that the party serves from its other coordinators, where this one lacks them: without them it
  * could not lead. Thread-safe.
  */
-public final class MissingSnapshots implements AutoCloseable {
+public final class MissingSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(MissingSnapshots.class);
-    private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration FIRST_RETRY = Duration.ofMillis(500);
     private static final int CONNECTIONS = 4;
 
@@ -34,15 +30,13 @@ public final class MissingSnapshots implements AutoCloseable {
     private final Supplier<List<Served>> served;
     private final Supplier<List<Endpoint>> others;
     private final Function<Endpoint, ManagedChannel> connect;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("missing-snapshots").factory());
     private String lastProblem = "";
 
     /** A snapshot that the party serves, and the name of its folder where it was published. */
     public record Served(String name, Bytes32 digest) {}
 
     /**
-     * Creates an object that does nothing until {@link #start}.
+     * Creates an object that does nothing but in {@link #fetchAll}.
      *
      * @param served returns the snapshots that this coordinator needs
      * @param others returns the addresses of the party's other coordinators
@@ -58,12 +52,8 @@ public final class MissingSnapshots implements AutoCloseable {
         this.connect = connect;
     }
 
-    /** Looks from now on every few seconds whether a snapshot is missing. */
-    public void start() {
-        var _ = thread.scheduleWithFixedDelay(this::tryAll, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    void tryAll() {
+    /** Fetches each snapshot that is missing. May take hours; one thread calls this. */
+    public void fetchAll() {
         try {
             String problem = "";
             for (Served snapshot : served.get()) {
@@ -121,10 +111,5 @@ public final class MissingSnapshots implements AutoCloseable {
         return Files.exists(named)
                 ? named.resolveSibling(snapshot.name() + "-" + snapshot.digest().brief())
                 : named;
-    }
-
-    @Override
-    public void close() {
-        thread.shutdownNow();
     }
 }

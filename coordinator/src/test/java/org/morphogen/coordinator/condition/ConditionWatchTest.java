@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
@@ -42,11 +41,6 @@ class ConditionWatchTest {
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
     private final ConditionWatch watch = new ConditionWatch(() -> party, () -> now);
-
-    @AfterEach
-    void close() {
-        watch.close();
-    }
 
     @Test
     void aFewBlocksAreAlwaysUnderWay() {

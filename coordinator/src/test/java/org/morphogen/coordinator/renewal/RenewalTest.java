@@ -1,16 +1,14 @@
 package org.morphogen.coordinator.renewal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +36,8 @@ class RenewalTest {
     private static final int RENEW_BLOCKS = 1000;
     private static final int DUE = 1500;
     private static final long SETTLED_AFTER = 16;
+    /** Five minutes on the renewal's clock. */
+    private static final int MAX_STEPS = 1200;
 
     @TempDir
     Path folder;
@@ -46,6 +46,7 @@ class RenewalTest {
     private Windows chain;
     private volatile ServedGeneration serving = ServedGeneration.getDefaultInstance();
     private Renewal renewal;
+    private long nanos;
 
     @BeforeEach
     void copyTheBlock() throws IOException {
@@ -68,7 +69,8 @@ class RenewalTest {
                         new SnapshotSaver(0, () -> 1, _ -> Optional.empty(), library, folder.resolve("work")),
                         () -> FailureReason.NOT_LEADER.because("Nobody leads."),
                         Optional::empty),
-                snapshots());
+                snapshots(),
+                () -> nanos);
     }
 
     private Path snapshots() {
@@ -102,38 +104,39 @@ class RenewalTest {
                 .build();
     }
 
-    private static void awaitThat(String what, Callable<Boolean> condition) {
-        await(what).atMost(Duration.ofMinutes(2)).until(condition);
+    private void stepUntil(String what, BooleanSupplier condition) {
+        for (int step = 0; step < MAX_STEPS && !condition.getAsBoolean(); step++) {
+            nanos += Renewal.INTERVAL.toNanos();
+            renewal.tryStep();
+        }
+        assertThat(condition.getAsBoolean()).as(what).isTrue();
     }
 
     @Test
     void itIsBuiltFromOnceNoOtherBlockCanTakeItsPlace() {
         serve(chain.from(DUE - 40, DUE + 5));
-        renewal.start();
-        awaitThat("the renewal to wait", () -> renewal.status().getStep().contains("blocks after it"));
+        stepUntil("the renewal to wait", () -> renewal.status().getStep().contains("blocks after it"));
         assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
 
         serve(chain.from(DUE - 29, DUE + SETTLED_AFTER));
-        awaitThat("the next snapshot", () -> Files.exists(snapshots().resolve("renewed-" + DUE)));
-        awaitThat("the copy to go", () -> Files.notExists(snapshots().resolve(".saved-" + DUE)));
+        stepUntil("the next snapshot", () -> Files.exists(snapshots().resolve("renewed-" + DUE)));
+        stepUntil("the copy to go", () -> Files.notExists(snapshots().resolve(".saved-" + DUE)));
         assertThat(snapshots().resolve(".copied-" + DUE)).doesNotExist();
     }
 
     @Test
     void itGoesIfAnotherBlockHasTakenItsPlace() {
         serve(new Windows(new BlockInfo(DUE, Bytes32.ZERO, Bytes32.ZERO)).from(DUE - 40, DUE + SETTLED_AFTER));
-        renewal.start();
-        awaitThat("the copy to go", () -> Files.notExists(snapshots().resolve(".copied-" + DUE)));
+        stepUntil("the copy to go", () -> Files.notExists(snapshots().resolve(".copied-" + DUE)));
         // No node runs here, so the block that took its place cannot be copied.
-        awaitThat("a problem", () -> !renewal.status().getProblem().isEmpty());
+        stepUntil("a problem", () -> !renewal.status().getProblem().isEmpty());
         assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
     }
 
     @Test
     void itGoesIfNobodyKnowsWhatBecameOfTheBlock() {
         serve(chain.from(DUE + 100, DUE + 163));
-        renewal.start();
-        awaitThat("a problem", () -> renewal.status().getProblem().contains("The next one is at block 2500."));
+        stepUntil("a problem", () -> renewal.status().getProblem().contains("The next one is at block 2500."));
         assertThat(renewal.status().getBlock()).isEqualTo(DUE + RENEW_BLOCKS);
         assertThat(snapshots().resolve(".copied-" + DUE)).doesNotExist();
         assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();

@@ -97,12 +97,11 @@ class MissingSnapshotsTest {
     }
 
     private void take(int port, Served... served) {
-        try (MissingSnapshots missing = new MissingSnapshots(
+        MissingSnapshots missing = new MissingSnapshots(
                 new SnapshotLibrary(folder.resolve("ours")),
                 () -> List.of(served),
                 () -> List.of(new Endpoint("127.0.0.1", port)),
-                to -> GrpcChannels.channel(to, TlsSettings.NONE, Thread::startVirtualThread))) {
-            missing.tryAll();
-        }
+                to -> GrpcChannels.channel(to, TlsSettings.NONE, Thread::startVirtualThread));
+        missing.fetchAll();
     }
 }

@@ -10,6 +10,7 @@ import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.coordinator.generation.LeaderTimings;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.settings.SettingsFile;
 
 /**
@@ -44,7 +45,7 @@ final class HaltingCoordinator implements ChainStepListener {
         Duration patience = Duration.ofSeconds(60);
         return new LeaderTimings(
                 look,
-                Duration.ofSeconds(2),
+                patience,
                 look,
                 look,
                 Duration.ofSeconds(10),
@@ -54,7 +55,9 @@ final class HaltingCoordinator implements ChainStepListener {
                 patience,
                 patience,
                 patience,
-                look);
+                look,
+                patience,
+                MonotonicClock.SYSTEM);
     }
 
     private synchronized void at(String line) {

@@ -79,7 +79,7 @@ class TracesIT {
 
     /** Returns the options of the guide, with names and places of this test. */
     private static String options(String name, TraceCollector collector) throws Exception {
-        Matcher options = OPTIONS.matcher(Files.readString(Path.of("../docs/operators-guide.md")));
+        Matcher options = OPTIONS.matcher(Files.readString(Path.of("../docs/operating/monitoring.md")));
         assertThat(options.find()).isTrue();
         return options.group(1)
                 .replaceAll("\\\\\\s+", "")

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -38,7 +37,7 @@ class AdminCommandTest {
     @BeforeEach
     void startParty() {
         party = new TestParty(folder);
-        party.keepSuperseded(Duration.ofHours(1));
+        party.keepSuperseded(TestParty.NEVER);
         coordinator = party.startCoordinator("c1");
         party.writeSnapshot("first", 5);
         party.awaitLeader();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,7 +27,7 @@ class PruneCommandTest {
     @BeforeEach
     void startParty() {
         party = new TestParty(folder);
-        party.keepSuperseded(Duration.ofHours(1));
+        party.keepSuperseded(TestParty.NEVER);
         coordinator = party.startCoordinator("c1");
         for (int block = 1; block <= 6; block++) {
             party.writeSnapshot("block-" + block, block);

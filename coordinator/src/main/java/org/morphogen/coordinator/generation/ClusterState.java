@@ -1,0 +1,24 @@
+package org.morphogen.coordinator.generation;
+
+import org.morphogen.coordinator.leadership.LeaderFinder;
+import org.morphogen.coordinator.membership.Membership;
+import org.morphogen.coordinator.membership.NodeWatch;
+import org.morphogen.coordinator.mirror.ZooKeeperMirror;
+import org.morphogen.coordinator.view.ServedView;
+import org.morphogen.server.zookeeper.ClusterPaths;
+
+/**
+ * What every coordinator knows of its cluster, whether it leads or not.
+ *
+ * @param mirror local copy of the party's znodes
+ * @param membership registered nodes and coordinators
+ * @param watch latest status of each node
+ * @param view the cluster view that this coordinator serves
+ */
+public record ClusterState(
+        ClusterPaths paths,
+        ZooKeeperMirror mirror,
+        Membership membership,
+        LeaderFinder leaders,
+        NodeWatch watch,
+        ServedView view) {}
