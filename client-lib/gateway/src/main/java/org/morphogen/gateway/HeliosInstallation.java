@@ -2,15 +2,15 @@ package org.morphogen.gateway;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.npm.Npm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,14 +34,13 @@ final class HeliosInstallation {
             if (changed || !Files.exists(done)) {
                 LOG.info("Installing Helios in {}", folder);
                 Files.deleteIfExists(done);
-                run(folder, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--silent");
+                try (Npm npm = new Npm("npm")) {
+                    npm.install("its packages", folder, Duration.ofMinutes(MOST_MINUTES));
+                }
                 Files.createFile(done);
             }
-        } catch (IOException e) {
+        } catch (IOException | MorphogenException e) {
             throw failed(folder, String.valueOf(e.getMessage()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw failed(folder, "interrupted", e);
         }
     }
 
@@ -58,20 +57,6 @@ final class HeliosInstallation {
         }
         Files.write(file, content);
         return true;
-    }
-
-    private static void run(Path folder, String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("npm.log").toFile())
-                .start();
-        if (!process.waitFor(MOST_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
-            process.destroy();
-            throw new IOException("npm failed: "
-                    + Files.readString(folder.resolve("npm.log"), StandardCharsets.UTF_8)
-                            .strip());
-        }
     }
 
     private static MorphogenException failed(Path folder, String why, Exception cause) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Records what each new block of an execution client changes, until Ctrl-C.",
-            "Start it half an hour before you export the state from another execution client. A party that starts from the snapshot",
+            "Start it three hours before you export the state from another execution client. A party that starts from the snapshot",
             "then takes the blocks since the export from the file: name it as 'blockFile' beside 'ethereumNode'.",
             "With a file that exists, the recording goes on after its last block."
         })

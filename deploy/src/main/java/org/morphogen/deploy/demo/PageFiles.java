@@ -3,9 +3,11 @@ package org.morphogen.deploy.demo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.List;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.npm.Npm;
 
 /** Finds the files of the demo's page: a release has them, a clone makes them with npm. */
 final class PageFiles {
@@ -25,33 +27,16 @@ final class PageFiles {
         if (Files.notExists(script)) {
             return launcher.resolveSibling("../lib/page");
         }
-        try {
-            make(script, work);
+        try (Npm npm = new Npm("npm")) {
+            Path folder = Files.createDirectories(work).toAbsolutePath();
+            npm.run(
+                    "its packages",
+                    folder,
+                    Duration.ofSeconds(MAX_SECONDS),
+                    List.of("sh", script.toAbsolutePath().toString(), folder.toString()));
             return work.resolve("finished");
-        } catch (IOException e) {
+        } catch (IOException | MorphogenException e) {
             throw unavailable(String.valueOf(e.getMessage()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw unavailable("interrupted", e);
-        }
-    }
-
-    private static void make(Path script, Path work) throws IOException, InterruptedException {
-        Path log = Files.createDirectories(work).resolve("build.log");
-        Process process = new ProcessBuilder("sh", script.toString(), work.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("npm took more than " + MAX_SECONDS + " s");
-            }
-            if (process.exitValue() != 0) {
-                throw new IOException(Files.readString(log).strip());
-            }
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
         }
     }
 

@@ -2,16 +2,13 @@ package org.morphogen.deploy.ethereum;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.npm.Npm;
 
 /**
  * Installs a fixed version of anvil, an Ethereum node, with npm. npm downloads it from the registry that it is
@@ -25,9 +22,7 @@ public final class AnvilInstaller implements AutoCloseable {
     private static final List<String> DESCRIPTION = List.of("package.json", "package-lock.json");
     private static final String FETCH_TIMEOUT = "--fetch-timeout=10000";
 
-    private final String npm;
-    private @Nullable Process running;
-    private boolean closed;
+    private final Npm npm;
 
     /**
      * Prepares the installation; installs nothing yet.
@@ -35,7 +30,7 @@ public final class AnvilInstaller implements AutoCloseable {
      * @param npm name or path of the npm program
      */
     public AnvilInstaller(String npm) {
-        this.npm = npm;
+        this.npm = new Npm(npm);
     }
 
     /**
@@ -55,63 +50,14 @@ public final class AnvilInstaller implements AutoCloseable {
                     Files.copy(in, folder.resolve(name));
                 }
             }
-            run(folder, timeout);
+            npm.install(
+                    PACKAGE, folder, timeout, "--fetch-retries=0", FETCH_TIMEOUT, "--cache=" + folder.resolve("cache"));
             return program(folder);
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
                     .because("Cannot write into " + folder + ".")
                     .causedBy(e);
         }
-    }
-
-    private void run(Path folder, Duration timeout) throws IOException {
-        Path log = folder.resolve("npm.log");
-        Process process = start(new ProcessBuilder(
-                        npm,
-                        "ci",
-                        "--ignore-scripts",
-                        "--no-audit",
-                        "--no-fund",
-                        "--no-update-notifier",
-                        "--loglevel=error",
-                        "--fetch-retries=0",
-                        FETCH_TIMEOUT,
-                        "--cache=" + folder.resolve("cache"))
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile()));
-        try {
-            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw unavailable("npm did not install " + PACKAGE + " within " + timeout.toSeconds() + " s");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw unavailable("the installation was interrupted");
-        } finally {
-            end(process);
-        }
-        if (process.exitValue() != 0) {
-            throw unavailable("npm cannot install " + PACKAGE + ": " + firstError(log));
-        }
-    }
-
-    private synchronized Process start(ProcessBuilder command) {
-        if (closed) {
-            throw unavailable("the installation was stopped");
-        }
-        try {
-            Process process = command.start();
-            process.getOutputStream().close();
-            running = process;
-            return process;
-        } catch (IOException e) {
-            throw unavailable("there is no npm");
-        }
-    }
-
-    private static void end(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
     }
 
     /**
@@ -130,27 +76,12 @@ public final class AnvilInstaller implements AutoCloseable {
                 }
             }
         }
-        throw unavailable("npm has no " + PACKAGE + " for this platform");
-    }
-
-    private static String firstError(Path log) throws IOException {
-        return Files.readAllLines(log, StandardCharsets.UTF_8).stream()
-                .map(line -> line.replaceFirst("^npm (error|ERR!)", "").strip())
-                .filter(line -> !line.isEmpty())
-                .findFirst()
-                .orElse("it says nothing");
-    }
-
-    private static MorphogenException unavailable(String why) {
-        return FailureReason.UNAVAILABLE.because(why);
+        throw FailureReason.UNAVAILABLE.because("npm has no " + PACKAGE + " for this platform");
     }
 
     /** Aborts a running installation of anvil, and makes later ones fail. */
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (running != null) {
-            end(running);
-        }
+    public void close() {
+        npm.close();
     }
 }

@@ -6,10 +6,8 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.protocol.v1.AdoptRequest;
 import org.morphogen.protocol.v1.AdoptResponse;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /**
  * The command {@code morphogen admin adopt}: rebuilds ZooKeeper's records from what the nodes hold. picocli sets the
@@ -28,12 +26,8 @@ import picocli.CommandLine.Spec;
 final class AdoptCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Option(
             names = "--replace",
@@ -44,11 +38,10 @@ final class AdoptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        AdoptResponse done = admin.options()
-                .client(spec, TIMEOUT)
+        AdoptResponse done = admin.client(TIMEOUT)
                 .askLeader(stub -> stub.adopt(
                         AdoptRequest.newBuilder().setReplaceCluster(replace).build()));
-        admin.options().output(spec).print(AdminReports.Adopted.of(done), AdoptCommand::text);
+        admin.output().print(AdminReports.Adopted.of(done), AdoptCommand::text);
         return ExitCode.OK;
     }
 

@@ -7,11 +7,9 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.protocol.v1.ApproveRequest;
 import org.morphogen.protocol.v1.ApproveResponse;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin approve}: lets a new node take part. picocli sets the fields. */
 @Command(
@@ -27,12 +25,8 @@ import picocli.CommandLine.Spec;
 final class ApproveCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Parameters(paramLabel = "NODE", description = "The node's id.")
     private String node = "";
@@ -47,8 +41,8 @@ final class ApproveCommand implements Callable<Integer> {
     public Integer call() {
         ApproveRequest request =
                 ApproveRequest.newBuilder().setNodeId(node).setUndo(undo).build();
-        ApproveResponse done = admin.options().client(spec, TIMEOUT).askLeader(stub -> stub.approve(request));
-        admin.options().output(spec).print(new Approved(done.getApprovedList()), ApproveCommand::text);
+        ApproveResponse done = admin.client(TIMEOUT).askLeader(stub -> stub.approve(request));
+        admin.output().print(new Approved(done.getApprovedList()), ApproveCommand::text);
         return ExitCode.OK;
     }
 

@@ -8,9 +8,7 @@ import org.morphogen.protocol.v1.AdminChange;
 import org.morphogen.protocol.v1.ChangeList;
 import org.morphogen.protocol.v1.ChangesRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Mixin;
 
 /** The command {@code morphogen admin changes}: tells who has changed what. picocli sets the fields. */
 @Command(
@@ -31,12 +29,8 @@ import picocli.CommandLine.Spec;
 final class ChangesCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     /** One call in the JSON document. */
     record Change(
@@ -63,12 +57,9 @@ final class ChangesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ChangeList list =
-                admin.options().client(spec, TIMEOUT).ask(stub -> stub.changes(ChangesRequest.getDefaultInstance()));
-        admin.options()
-                .output(spec)
-                .print(list.getChangesList().stream().map(Change::of).toList(), ChangesCommand::text);
-        return AdminOptions.reportDoubts(spec, list.getDoubtsList());
+        ChangeList list = admin.client(TIMEOUT).ask(stub -> stub.changes(ChangesRequest.getDefaultInstance()));
+        admin.output().print(list.getChangesList().stream().map(Change::of).toList(), ChangesCommand::text);
+        return AdminOptions.reportDoubts(admin.spec(), list.getDoubtsList());
     }
 
     private static String text(List<Change> changes) {

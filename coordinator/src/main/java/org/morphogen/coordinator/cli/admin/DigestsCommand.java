@@ -11,10 +11,8 @@ import org.morphogen.protocol.v1.DigestsPart;
 import org.morphogen.protocol.v1.DigestsRequest;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /**
  * The command {@code morphogen admin digests}: prints the digest of every chunk as the nodes hold it. picocli sets the
@@ -44,12 +42,8 @@ import picocli.CommandLine.Spec;
 final class DigestsCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @ArgGroup
     private At at = new At();
@@ -79,13 +73,13 @@ final class DigestsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<DigestsPart> parts = admin.options().client(spec, TIMEOUT).askUntilTimeout(stub -> {
+        List<DigestsPart> parts = admin.client(TIMEOUT).askUntilTimeout(stub -> {
             List<DigestsPart> received = new ArrayList<>();
             stub.digests(at.request()).forEachRemaining(received::add);
             return received;
         });
         DigestReport.Digests digests = DigestReport.of(parts);
-        admin.options().output(spec).print(digests, DigestsCommand::text);
+        admin.output().print(digests, DigestsCommand::text);
         return digests.agree() ? ExitCode.OK : ExitCode.DEGRADED;
     }
 

@@ -7,11 +7,9 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.protocol.v1.DrainRequest;
 import org.morphogen.protocol.v1.DrainResponse;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin drain}: empties a node, so that it can be switched off. picocli sets the fields. */
 @Command(
@@ -28,12 +26,8 @@ import picocli.CommandLine.Spec;
 final class DrainCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Parameters(paramLabel = "NODE", description = "The node's id.")
     private String node = "";
@@ -48,8 +42,8 @@ final class DrainCommand implements Callable<Integer> {
     public Integer call() {
         DrainRequest request =
                 DrainRequest.newBuilder().setNodeId(node).setUndo(undo).build();
-        DrainResponse done = admin.options().client(spec, TIMEOUT).askLeader(stub -> stub.drain(request));
-        admin.options().output(spec).print(new Drained(done.getDrainingList()), DrainCommand::text);
+        DrainResponse done = admin.client(TIMEOUT).askLeader(stub -> stub.drain(request));
+        admin.output().print(new Drained(done.getDrainingList()), DrainCommand::text);
         return ExitCode.OK;
     }
 

@@ -7,9 +7,7 @@ import org.morphogen.coordinator.cli.TextTable;
 import org.morphogen.protocol.v1.GenerationList;
 import org.morphogen.protocol.v1.GenerationsRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Mixin;
 
 /** The command {@code morphogen admin generations}: lists the party's generations. picocli sets the fields. */
 @Command(
@@ -30,23 +28,18 @@ final class GenerationsCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int DIGEST_DIGITS_SHOWN = 12;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Override
     public Integer call() {
-        GenerationList list = admin.options()
-                .client(spec, TIMEOUT)
-                .ask(stub -> stub.generations(GenerationsRequest.getDefaultInstance()));
+        GenerationList list =
+                admin.client(TIMEOUT).ask(stub -> stub.generations(GenerationsRequest.getDefaultInstance()));
         List<AdminReports.Generation> generations = list.getGenerationsList().stream()
                 .map(AdminReports.Generation::of)
                 .toList();
-        admin.options().output(spec).print(generations, GenerationsCommand::text);
-        return AdminOptions.reportDoubts(spec, list.getDoubtsList());
+        admin.output().print(generations, GenerationsCommand::text);
+        return AdminOptions.reportDoubts(admin.spec(), list.getDoubtsList());
     }
 
     private static String text(List<AdminReports.Generation> generations) {

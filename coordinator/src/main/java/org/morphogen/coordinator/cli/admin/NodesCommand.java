@@ -11,10 +11,8 @@ import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin nodes}: lists the party's shard nodes. picocli sets the fields. */
 @Command(
@@ -35,12 +33,8 @@ final class NodesCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Option(
             names = "--wait",
@@ -50,12 +44,12 @@ final class NodesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        AdminClient client = admin.options().client(spec, wanted > 0 ? WAIT_TIMEOUT : TIMEOUT);
+        AdminClient client = admin.client(wanted > 0 ? WAIT_TIMEOUT : TIMEOUT);
         NodeList list = wanted > 0 ? waitForNodes(client) : ask(client);
         List<AdminReports.Node> nodes =
                 list.getNodesList().stream().map(AdminReports.Node::of).toList();
-        admin.options().output(spec).print(nodes, NodesCommand::text);
-        return AdminOptions.reportDoubts(spec, list.getDoubtsList());
+        admin.output().print(nodes, NodesCommand::text);
+        return AdminOptions.reportDoubts(admin.spec(), list.getDoubtsList());
     }
 
     /** Waits for the coordinator too, which may have been started with the nodes. */

@@ -11,10 +11,8 @@ import org.morphogen.protocol.v1.PlanResponse;
 import org.morphogen.protocol.v1.PlannedStep;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin plan}: tells which chunks will move. picocli sets the fields. */
 @Command(
@@ -29,12 +27,8 @@ import picocli.CommandLine.Spec;
 final class PlanCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Option(names = "--drain", paramLabel = "NODE", description = "Plan as if this node were drained. Can be repeated.")
     private List<String> drain = List.of();
@@ -72,8 +66,8 @@ final class PlanCommand implements Callable<Integer> {
     public Integer call() {
         PlanRequest request =
                 PlanRequest.newBuilder().addAllDrain(drain).addAllLose(lose).build();
-        Plan plan = Plan.of(admin.options().client(spec, TIMEOUT).askLeader(stub -> stub.plan(request)));
-        admin.options().output(spec).print(plan, PlanCommand::text);
+        Plan plan = Plan.of(admin.client(TIMEOUT).askLeader(stub -> stub.plan(request)));
+        admin.output().print(plan, PlanCommand::text);
         return plan.problem().isEmpty() ? ExitCode.OK : ExitCode.DEGRADED;
     }
 

@@ -12,11 +12,9 @@ import org.morphogen.protocol.v1.PruneResponse;
 import org.morphogen.protocol.v1.PrunedSnapshot;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin prune}: deletes snapshots that a party does not need. picocli sets the fields. */
 @Command(
@@ -33,12 +31,8 @@ import picocli.CommandLine.Spec;
 final class PruneCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Option(
             names = "--keep",
@@ -70,18 +64,18 @@ final class PruneCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (keep < 0) {
-            throw new ParameterException(spec.commandLine(), "--keep: must not be negative");
+            throw new ParameterException(admin.spec().commandLine(), "--keep: must not be negative");
         }
         PruneRequest request =
                 PruneRequest.newBuilder().setKeep(keep).setDryRun(dryRun).build();
         List<AdminClient.Answer<PruneResponse>> answers =
-                admin.options().client(spec, TIMEOUT).askAllUntilTimeout(stub -> stub.prune(request));
+                admin.client(TIMEOUT).askAllUntilTimeout(stub -> stub.prune(request));
         List<Pruned> pruned = answers.stream()
                 .flatMap(answer -> answer.value().stream())
                 .flatMap(Pruned::of)
                 .toList();
         if (answers.stream().anyMatch(answer -> answer.value().isPresent())) {
-            admin.options().output(spec).print(pruned, this::text);
+            admin.output().print(pruned, this::text);
         }
         answers.stream()
                 .flatMap(answer -> answer.failure().stream())

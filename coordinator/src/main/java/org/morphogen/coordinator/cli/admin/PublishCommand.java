@@ -8,11 +8,10 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /**
  * The command {@code morphogen admin publish}: publishes a snapshot and waits until it is served. picocli sets the
@@ -35,12 +34,8 @@ import picocli.CommandLine.Spec;
 final class PublishCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(24);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Parameters(paramLabel = "SNAPSHOT", description = "Folder name under the coordinators' snapshot directory.")
     private String snapshot = "";
@@ -74,10 +69,10 @@ final class PublishCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PublishProgress last = publish(spec, admin.options(), request());
+        PublishProgress last = publish(admin.spec(), admin.options(), request());
         AdminReports.Published published = new AdminReports.Published(
                 snapshot, last.getGeneration(), last.getNote().isEmpty(), last.getNote());
-        admin.options().output(spec).print(published, PublishCommand::text);
+        admin.output().print(published, PublishCommand::text);
         return ExitCode.OK;
     }
 

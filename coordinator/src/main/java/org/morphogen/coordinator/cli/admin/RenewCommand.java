@@ -6,10 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.protocol.v1.RenewRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin renew}: replaces what is served by a generation with more room. picocli sets the fields. */
 @Command(
@@ -27,12 +25,8 @@ import picocli.CommandLine.Spec;
 final class RenewCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Option(
             names = "--block",
@@ -56,11 +50,10 @@ final class RenewCommand implements Callable<Integer> {
         if (block != null) {
             request.setBlockNumber(block);
         }
-        long next = admin.options()
-                .client(spec, TIMEOUT)
+        long next = admin.client(TIMEOUT)
                 .askLeader(stub -> stub.renew(request.build()))
                 .getBlockNumber();
-        admin.options().output(spec).print(new Renewed(next), RenewCommand::text);
+        admin.output().print(new Renewed(next), RenewCommand::text);
         return ExitCode.OK;
     }
 

@@ -12,10 +12,8 @@ import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.StatusRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin restore}: serves a backup, after the nodes have lost their rows. picocli sets the fields. */
 @Command(
@@ -34,12 +32,8 @@ final class RestoreCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(24);
     private static final int SHOWN_PERCENT = 10;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Parameters(
             paramLabel = "BACKUP",
@@ -54,13 +48,12 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         FetchBackupRequest wanted =
                 FetchBackupRequest.newBuilder().setBackup(backup).build();
-        String snapshot = admin.options()
-                .client(spec, TIMEOUT)
-                .askLeaderUntilTimeout(stub ->
-                        follow(stub.fetchBackup(wanted), spec.commandLine().getErr()))
+        String snapshot = admin.client(TIMEOUT)
+                .askLeaderUntilTimeout(stub -> follow(
+                        stub.fetchBackup(wanted), admin.spec().commandLine().getErr()))
                 .getSnapshot();
         PublishProgress last = PublishCommand.publish(
-                spec,
+                admin.spec(),
                 admin.options(),
                 PublishRequest.newBuilder()
                         .setSnapshot(snapshot)
@@ -68,8 +61,7 @@ final class RestoreCommand implements Callable<Integer> {
                         .setOlder(true)
                         .setPause(isNothingAnswered())
                         .build());
-        admin.options()
-                .output(spec)
+        admin.output()
                 .print(
                         new Restored(snapshot, last.getGeneration()),
                         done -> "Backup %s is served as generation %d.".formatted(done.snapshot(), done.generation()));
@@ -80,7 +72,7 @@ final class RestoreCommand implements Callable<Integer> {
     private boolean isNothingAnswered() {
         return admin
                 .options()
-                .client(spec, TIMEOUT)
+                .client(admin.spec(), TIMEOUT)
                 .ask(stub -> stub.status(StatusRequest.getDefaultInstance()))
                 .getView()
                 .getServing()

@@ -10,11 +10,9 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.protocol.v1.SaveProgress;
 import org.morphogen.protocol.v1.SaveRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen admin save}: writes what a party serves into a snapshot. picocli sets the fields. */
 @Command(
@@ -32,12 +30,8 @@ import picocli.CommandLine.Spec;
 final class SaveCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(24);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Parameters(paramLabel = "SNAPSHOT", description = "Folder to make under the coordinator's snapshot directory.")
     private String snapshot = "";
@@ -57,15 +51,14 @@ final class SaveCommand implements Callable<Integer> {
         if (block != null) {
             request.setBlockNumber(block);
         }
-        SaveProgress last = admin.options()
-                .client(spec, TIMEOUT)
-                .askUntilTimeout(stub ->
-                        follow(stub.save(request.build()), spec.commandLine().getErr()));
+        SaveProgress last = admin.client(TIMEOUT)
+                .askUntilTimeout(stub -> follow(
+                        stub.save(request.build()), admin.spec().commandLine().getErr()));
         Saved saved = new Saved(
                 snapshot,
                 last.getBlockNumber(),
                 HexFormat.of().formatHex(last.getSnapshotDigest().toByteArray()));
-        admin.options().output(spec).print(saved, SaveCommand::text);
+        admin.output().print(saved, SaveCommand::text);
         return ExitCode.OK;
     }
 

@@ -9,9 +9,7 @@ import org.morphogen.protocol.v1.PublishProgress.Phase;
 import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Mixin;
 
 /** The command {@code morphogen admin status}: shows the party's state and problems. picocli sets the fields. */
 @Command(
@@ -39,18 +37,14 @@ import picocli.CommandLine.Spec;
 final class StatusCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @ParentCommand
-    private AdminCommand admin = new AdminCommand();
+    @Mixin
+    private AdminCall admin = new AdminCall();
 
     @Override
     public Integer call() {
         AdminReports.Status status = AdminReports.Status.of(PartyStatusMerger.of(
-                admin.options().client(spec, TIMEOUT).askAll(stub -> stub.status(StatusRequest.getDefaultInstance()))));
-        admin.options().output(spec).print(status, StatusCommand::text);
+                admin.client(TIMEOUT).askAll(stub -> stub.status(StatusRequest.getDefaultInstance()))));
+        admin.output().print(status, StatusCommand::text);
         return switch (status.state()) {
             case SERVING -> ExitCode.OK;
             case DEGRADED -> ExitCode.DEGRADED;

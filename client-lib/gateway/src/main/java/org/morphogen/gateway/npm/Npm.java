@@ -1,0 +1,111 @@
+package org.morphogen.gateway.npm;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+
+/**
+ * Runs npm, or a script that calls it, with a time limit and its output in the folder's {@code npm.log}. Fails with
+ * UNAVAILABLE, and a clause that names the cause. One thread runs; any thread may close.
+ */
+public final class Npm implements AutoCloseable {
+    private static final int MAX_ERROR_LINES = 3;
+
+    private final String program;
+    private @Nullable Process running;
+    private boolean closed;
+
+    /** @param program name or path of npm */
+    public Npm(String program) {
+        this.program = program;
+    }
+
+    /**
+     * Installs what the folder's lock file names, without running the packages' scripts.
+     *
+     * @param what for messages
+     */
+    public void install(String what, Path folder, Duration timeout, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                program,
+                "ci",
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund",
+                "--no-update-notifier",
+                "--loglevel=error"));
+        command.addAll(List.of(options));
+        run(what, folder, timeout, command);
+    }
+
+    /** Runs a command in the folder. Whatever it has started has ended when this returns. */
+    public void run(String what, Path folder, Duration timeout, List<String> command) throws IOException {
+        Path log = folder.resolve("npm.log");
+        Process process = start(new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile()));
+        try {
+            if (!process.waitFor(timeout)) {
+                throw unavailable("npm did not install " + what + " within " + timeout.toSeconds() + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable("the installation was interrupted");
+        } finally {
+            end(process);
+        }
+        if (process.exitValue() != 0) {
+            throw unavailable("npm cannot install " + what + ": " + errors(log));
+        }
+    }
+
+    private synchronized Process start(ProcessBuilder command) {
+        if (closed) {
+            throw unavailable("the installation was stopped");
+        }
+        try {
+            Process process = command.start();
+            process.getOutputStream().close();
+            running = process;
+            return process;
+        } catch (IOException e) {
+            throw unavailable("there is no npm").causedBy(e);
+        }
+    }
+
+    private static void end(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+    }
+
+    private static String errors(Path log) throws IOException {
+        String said = Files.readAllLines(log).stream()
+                .filter(line -> !line.startsWith("npm warn"))
+                .map(line -> line.replaceFirst("^npm (error|ERR!)", "").strip())
+                .filter(line -> !line.isEmpty())
+                .limit(MAX_ERROR_LINES)
+                .collect(Collectors.joining("; "));
+        return said.isEmpty() ? "it says nothing" : said;
+    }
+
+    private static MorphogenException unavailable(String why) {
+        return FailureReason.UNAVAILABLE.because(why);
+    }
+
+    /** Aborts what is running, and makes later runs fail. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (running != null) {
+            end(running);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package org.morphogen.coordinator.cli.admin;
+
+import java.time.Duration;
+import org.morphogen.coordinator.cli.CommandOutput;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** The mixin by which an admin command reaches the coordinators and the output. picocli sets the fields. */
+final class AdminCall {
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @ParentCommand
+    private AdminCommand parent = new AdminCommand();
+
+    CommandSpec spec() {
+        return spec;
+    }
+
+    AdminOptions options() {
+        return parent.options();
+    }
+
+    AdminClient client(Duration defaultTimeout) {
+        return options().client(spec, defaultTimeout);
+    }
+
+    CommandOutput output() {
+        return options().output(spec);
+    }
+}
