@@ -240,8 +240,8 @@ public record PartyStateReader(
                         heads.put(now.generation(), now.window().getLast().epoch()));
         return cluster.membership()
                 .clusterRecord()
-                .map(cluster -> new PartyRecords(
-                        cluster,
+                .map(record -> new PartyRecords(
+                        record,
                         cluster.mirror().children(cluster.paths().generations(), GENERATION).values().stream()
                                 .map(GenerationRecord::generation)
                                 .toList(),
