@@ -69,13 +69,16 @@
       What the JVM of the tests needs; the launcher sets the same for the product. And the time limit of each test, which ends
       hanging ones: no test needs a tenth of it on an idle machine.
     -->
-    <test.jvm.flags>-Djunit.jupiter.execution.timeout.default=10m -Djunit.jupiter.extensions.autodetection.enabled=true --add-opens java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g</test.jvm.flags>
+    <test.jvm.flags>-Djunit.jupiter.execution.timeout.default=10m -Djunit.jupiter.extensions.autodetection.enabled=true --add-opens java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -Dmorphogen.long=${test.long}</test.jvm.flags>
     <!--
       Which of its compilers that JVM has, and the vectors, which only the second can compile. A module whose tests scan no
       rows does with the quick one.
     -->
     <test.jvm.compilers>-XX:+TieredCompilation --add-modules jdk.incubator.vector</test.jvm.compilers>
-    <test.groups.excluded>long</test.groups.excluded>
+    <!-- The quick tier. The profiles "all" and "long" are the others. -->
+    <test.groups.excluded>slow,long</test.groups.excluded>
+    <it.groups>quick</it.groups>
+    <test.long>false</test.long>
     <!-- Surefire and Failsafe read this themselves: so many test classes at a time, each in a JVM of its own. -->
     <forkCount>2</forkCount>
   </properties>
@@ -415,6 +418,7 @@
           <version>3.6.0</version>
           <configuration>
             <argLine>${test.jvm.flags} ${test.jvm.compilers}</argLine>
+            <groups>${it.groups}</groups>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -587,11 +591,20 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>all</id>
+      <properties>
+        <test.groups.excluded>long</test.groups.excluded>
+        <it.groups />
+      </properties>
+    </profile>
     <!-- Minutes to hours: soak runs, full-size memory checks. -->
     <profile>
       <id>long</id>
       <properties>
         <test.groups.excluded>none</test.groups.excluded>
+        <it.groups />
+        <test.long>true</test.long>
       </properties>
     </profile>
   </profiles>

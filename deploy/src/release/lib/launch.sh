@@ -64,7 +64,7 @@ run() {
 rehearse() {
     mkdir -p "$cache"
     rm -rf "$archive" "$node_archive" "$cache/warm-up"
-    # shellcheck disable=SC2086 -- options are meant to be split
+    # shellcheck disable=SC2086 # options are meant to be split
     run -XX:AOTMode=record -XX:AOTConfiguration="$cache/rehearsal" ${MORPHOGEN_JAVA_OPTS:-} -cp "$home/lib/*" \
         org.morphogen.deploy.launch.Main warm-up --folder "$cache/warm-up" </dev/null >>"$cache/build.log" 2>&1 || true
     # The JVM takes an archive only with the modules that it was made with, and nodes have one more.
@@ -122,7 +122,7 @@ launch() {
         *) memory="-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
     esac
 
-    # shellcheck disable=SC2086 -- options are meant to be split
+    # shellcheck disable=SC2086 # options are meant to be split
     run exec $memory $(is_good "$archive" && echo "-XX:AOTCache=$archive") ${MORPHOGEN_JAVA_OPTS:-} -cp "$home/lib/*" \
         org.morphogen.deploy.launch.Main "$@"
 }

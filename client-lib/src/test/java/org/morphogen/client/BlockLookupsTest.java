@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +34,8 @@ import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 
 /** Lookups of a chosen block, and lookups while the parties apply new blocks. */
@@ -136,7 +137,7 @@ final class BlockLookupsTest {
         await().ignoreExceptions().until(() -> client.view().asOf().epoch() == 12);
         gate.complete(null);
 
-        assertThat(lookup).succeedsWithin(20, TimeUnit.SECONDS);
+        assertThat(lookup).succeedsWithin(Waits.TIMEOUT);
         assertRight(lookup.join(), CHAIN.numbered(11).orElseThrow());
         assertRight(client.lookup("accounts", target().key()), CHAIN.head());
     }
@@ -213,7 +214,7 @@ final class BlockLookupsTest {
 
     @Test
     void everyAnswerIsRightForItsBlockWhilePartiesMoveOnAndReorganise() {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         Map<Bytes32, FakeEpoch> byBlock = new HashMap<>();
         CHAIN.states().forEach(state -> byBlock.put(state.epoch().block().hash(), state));

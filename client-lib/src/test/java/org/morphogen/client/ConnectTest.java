@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -306,6 +307,7 @@ final class ConnectTest {
     }
 
     @Test
+    @Tag("slow")
     void asksAnotherCoordinatorWhenOneIsSilent() {
         parties.both().forEach(party -> party.coordinators().getFirst().fallSilent());
 

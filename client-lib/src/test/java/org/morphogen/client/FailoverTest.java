@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -66,6 +67,7 @@ final class FailoverTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("passingFaults")
+    @Tag("slow")
     void asksAnotherReplicaWithTheSameKeys(String fault, Reaction reaction) {
         FakeNode bad = parties.party1().nodes().get(0);
         FakeNode good = parties.party1().nodes().get(1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +22,7 @@ import org.morphogen.client.party.Layout;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
@@ -98,7 +98,7 @@ final class GenerationsTest {
         awaitMore(done, 3);
         enough.set(true);
 
-        assertThat(looking).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(looking).succeedsWithin(Waits.TIMEOUT);
         assertThat(client.view().asOf().snapshot()).isEqualTo(NEW.digest());
     }
 

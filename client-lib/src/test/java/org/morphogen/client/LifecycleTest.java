@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.lookup.Absent;
 import org.morphogen.client.lookup.Found;
@@ -27,6 +28,7 @@ import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
 
@@ -58,7 +60,7 @@ final class LifecycleTest {
         client.close();
 
         assertThat(lookup)
-                .failsWithin(10, TimeUnit.SECONDS)
+                .failsWithin(Waits.TIMEOUT)
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOf(MorphogenException.class)
@@ -126,7 +128,7 @@ final class LifecycleTest {
 
         thread.interrupt();
 
-        assertThat(interrupted.get(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(interrupted.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -215,7 +217,6 @@ final class LifecycleTest {
 
         // The pauses are at least 50 ms, 100 ms, 200 ms and so on. A slow machine sees fewer watches, never more.
         await().during(3, TimeUnit.SECONDS)
-                .atMost(20, TimeUnit.SECONDS)
                 .until(() ->
                         coordinators.stream().mapToInt(FakeCoordinator::watches).sum() < 12);
         assertFound();
@@ -295,6 +296,7 @@ final class LifecycleTest {
 
     /** This happens after ZooKeeper has lost its data; other nodes serve by then. */
     @Test
+    @Tag("slow")
     void findsBackToAPartyThatCountsItsViewsFromTheBeginningAgain() throws Exception {
         for (int i = 0; i < 20; i++) {
             parties.party0().changeServing(serving -> serving.setAssignmentVersion(2));
@@ -306,7 +308,7 @@ final class LifecycleTest {
             }
             parties.party0().nodes().forEach(FakeNode::close);
 
-            await().atMost(50, TimeUnit.SECONDS).ignoreExceptions().untilAsserted(this::assertFound);
+            await().ignoreExceptions().untilAsserted(this::assertFound);
 
             assertThat(others.queries()).isPositive();
         }

@@ -34,6 +34,7 @@ import org.morphogen.client.party.Layout;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 
 final class LookupTest {
     private static final FakeSnapshot SNAPSHOT = FakeSnapshot.of(11);
@@ -155,12 +156,13 @@ final class LookupTest {
     void looksUpWithoutWaiting() throws Exception {
         Entry entry = SNAPSHOT.table("notes").entries().get(9);
 
-        assertThat(client.lookupAsync("notes", entry.key()).get(30, TimeUnit.SECONDS))
+        assertThat(client.lookupAsync("notes", entry.key()).get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(new Found(entry.value(), AS_OF));
-        assertThat(client.lookupAllAsync("notes", List.of(entry.key())).get(30, TimeUnit.SECONDS))
+        assertThat(client.lookupAllAsync("notes", List.of(entry.key()))
+                        .get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .containsExactly(new Found(entry.value(), AS_OF));
         assertThat(client.lookupAsync("nowhere", entry.key()))
-                .failsWithin(30, TimeUnit.SECONDS)
+                .failsWithin(Waits.TIMEOUT)
                 .withThrowableThat()
                 .withMessageContaining("nowhere");
     }

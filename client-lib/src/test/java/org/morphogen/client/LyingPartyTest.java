@@ -29,6 +29,7 @@ import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.row.Account32;
 import org.morphogen.row.RowTag;
 
@@ -46,7 +47,7 @@ final class LyingPartyTest {
     private static final int TARGETS = 8;
     private static final int NONCE_AT = 25;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.seed();
     private final Random random = new Random(seed);
     private TwoParties parties;
 

@@ -32,6 +32,7 @@ import org.morphogen.client.party.Layout;
 import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.row.Account32;
 import org.morphogen.row.RowTag;
 
@@ -44,7 +45,7 @@ final class PrivacyTest {
     private static final ReplicaOrder AS_LISTED = ready -> ready;
     private static final int TARGETS = 16;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.seed();
     private final Random random = new Random(seed);
     private TwoParties parties;
 

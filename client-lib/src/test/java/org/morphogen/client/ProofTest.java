@@ -29,6 +29,7 @@ import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
@@ -40,7 +41,7 @@ final class ProofTest {
     private static final FakeState STATE = FakeState.of(51);
     private static final BlockInfo BLOCK = STATE.chain().head().epoch().block();
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.seed();
     private final Random random = new Random(seed);
     private TwoParties parties;
 

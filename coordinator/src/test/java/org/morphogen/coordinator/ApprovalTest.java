@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.membership.Admission;
@@ -40,11 +41,12 @@ final class ApprovalTest {
     }
 
     @Test
+    @Tag("slow")
     void newNodesGetNothingUntilTheyAreApproved() {
         party.admit(Admission.APPROVED);
         party.startCoordinator("c1");
         party.startNodes("n1", "n2", "n3");
-        assertThatThrownBy(() -> party.publish("first"))
+        assertThatThrownBy(() -> party.pastTimeouts(() -> party.publish("first")))
                 .hasMessageContaining("Node n1 is new and gets nothing until an administrator approves it")
                 .hasMessageContaining("morphogen admin approve n2");
 

@@ -2,7 +2,6 @@ package org.morphogen.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.morphogen.coordinator.TestParty.PATIENCE;
 import static org.morphogen.coordinator.TestParty.awaitThat;
 import static org.morphogen.coordinator.TestParty.ready;
 
@@ -19,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.Chains;
@@ -27,6 +27,7 @@ import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
@@ -87,7 +88,7 @@ class CatchingUpTest {
     void theNewGenerationIsServedWhenItHasComeToTheBlockOfTheOldOne() {
         CompletableFuture<PublishProgress> publication = party.publishInBackground("new");
 
-        assertThat(publication).succeedsWithin(PATIENCE);
+        assertThat(publication).succeedsWithin(Waits.TIMEOUT);
         ClusterView view = awaitServed("c1", 2, 40);
         assertThat(ready(view)).containsExactly("n1", "n2");
         assertNeverBehind(40);
@@ -140,7 +141,7 @@ class CatchingUpTest {
         assertThat(publication).isNotDone();
 
         assertThat(abandon(2).getState().name()).isEqualTo("FAILED");
-        assertThat(publication).failsWithin(PATIENCE);
+        assertThat(publication).failsWithin(Waits.TIMEOUT);
         awaitThat(
                 "the drop",
                 () -> Optional.of(nodes.getFirst())
@@ -171,7 +172,7 @@ class CatchingUpTest {
                 .contains("refused the trace")
                 .contains("127.0.0.1");
         assertThat(view.getEarlier(0).getHead().getBlockNumber()).isEqualTo(40);
-        assertThat(publication).succeedsWithin(PATIENCE);
+        assertThat(publication).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -189,7 +190,7 @@ class CatchingUpTest {
         assertRefused(() -> serve(2), "cannot be served yet");
         assertThat(abandon(2).getState().name()).isEqualTo("FAILED");
         assertThat(abandon(2)).as("asked for again").isEqualTo(generation(2));
-        assertThat(publication).failsWithin(PATIENCE);
+        assertThat(publication).failsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -214,7 +215,7 @@ class CatchingUpTest {
                 .contains("Build a snapshot of a block of that chain");
         assertThat(party.view("c1").getServing().getGeneration()).isEqualTo(1);
         abandon(2);
-        assertThat(publication).failsWithin(PATIENCE);
+        assertThat(publication).failsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -225,7 +226,7 @@ class CatchingUpTest {
 
         ethereum.serve(TO_45);
 
-        assertThat(publication).succeedsWithin(PATIENCE);
+        assertThat(publication).succeedsWithin(Waits.TIMEOUT);
         awaitServed("c1", 2, 45);
         assertNeverBehind(40);
     }
@@ -254,7 +255,7 @@ class CatchingUpTest {
         ethereum.serve(Chains.joined(TO_40.subList(0, 27), Chains.branch('c', Chains.info('a', 27), 41)));
         ethereum.refuseTraces(number -> false);
 
-        assertThat(publication).succeedsWithin(PATIENCE);
+        assertThat(publication).succeedsWithin(Waits.TIMEOUT);
         ClusterView view = awaitServed("c1", 2, 41);
         assertThat(epoch(view.getServing().getHead()).block()).isEqualTo(Chains.info('c', 41));
         // The earlier generation may reach that block a moment later.
@@ -320,12 +321,13 @@ class CatchingUpTest {
         awaitStalled("c1", "Node n1 is not at block");
         party.startNode("n1");
 
-        assertThat(publication).succeedsWithin(PATIENCE);
+        assertThat(publication).succeedsWithin(Waits.TIMEOUT);
         assertThat(ready(awaitServed("c1", 2, 40))).containsExactly("n1", "n2");
         assertNeverBehind(40);
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatStaysAwayIsLeftOutAndReplacedLater() {
         beImpatient();
         haltAt(30);
@@ -335,7 +337,7 @@ class CatchingUpTest {
         nodes.getFirst().kill();
         ethereum.refuseTraces(number -> false);
 
-        assertThat(publication).succeedsWithin(PATIENCE);
+        party.pastTimeouts(() -> assertThat(publication).succeedsWithin(Waits.TIMEOUT));
         assertThat(ready(awaitServed("c1", 2, 40))).containsExactly("n2");
         FakeNode another = party.startNode("n3");
         awaitThat(
@@ -344,6 +346,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void aPublicationFailsIfNoNodeHasItsChunksAnyMore() {
         beImpatient();
         haltAt(30);
@@ -351,8 +354,7 @@ class CatchingUpTest {
         awaitStaged("c1", 30);
 
         nodes.forEach(FakeNode::kill);
-        assertThat(publication)
-                .failsWithin(PATIENCE)
+        party.pastTimeouts(() -> assertThat(publication).failsWithin(Waits.TIMEOUT))
                 .withThrowableThat()
                 .withMessageContaining("No other node holds them");
         party.awaitGeneration(2, "FAILED");
@@ -375,7 +377,7 @@ class CatchingUpTest {
         FakeNode refusing = party.startNode("n3");
         refusing.epochControl().beforeApplyTo(2, FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
 
-        PublishProgress published = party.publish("new");
+        PublishProgress published = party.pastTimeouts(() -> party.publish("new"));
 
         assertThat(published.getGeneration()).isEqualTo(2);
         assertThat(ready(awaitServed("c1", 2, 40))).containsExactly("n1", "n2");

@@ -2,7 +2,6 @@ package org.morphogen.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.morphogen.coordinator.TestParty.PATIENCE;
 import static org.morphogen.coordinator.TestParty.awaitThat;
 import static org.morphogen.coordinator.TestParty.ready;
 
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.HeldShard;
@@ -138,11 +138,11 @@ class CoordinatorTest {
         assertThat(refused.reason()).isEqualTo(FailureReason.CHANGE_IN_PROGRESS);
         assertThat(refused.facts()).containsEntry("generation", "1");
         assertThat(first)
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(Waits.TIMEOUT)
                 .extracting(progress -> progress.getPhase().name())
                 .isEqualTo("SERVING");
         assertThat(joined)
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(Waits.TIMEOUT)
                 .extracting(PublishProgress::getGeneration)
                 .isEqualTo(1L);
     }
@@ -199,7 +199,7 @@ class CoordinatorTest {
         party.writeSnapshot("first", 1);
         party.startNodes("n1");
 
-        MorphogenException failure = failureOf(() -> party.publish("first"));
+        MorphogenException failure = failureOf(() -> party.pastTimeouts(() -> party.publish("first")));
         party.startNodes("n2");
         awaitThat(
                 "two nodes",

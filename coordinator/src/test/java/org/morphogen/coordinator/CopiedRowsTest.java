@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
@@ -20,6 +21,7 @@ import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.RecordCodec;
 
 /** While rows are copied for the next generation, a node that others have replaced keeps its chunks. */
+@Tag("slow")
 class CopiedRowsTest {
     private static final ClusterPaths PATHS = new ClusterPaths(0);
     private static final RecordCodec<AssignmentRecord> ASSIGNMENT = new RecordCodec<>(AssignmentRecord.class);

@@ -22,6 +22,7 @@ import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.view.ServedView;
+import org.morphogen.fixture.Waits;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.transport.TlsSettings;
@@ -30,8 +31,6 @@ import org.morphogen.transport.TlsSettings;
 record HandmadeLeader(NodeWatch watch, GenerationControl control) implements AutoCloseable {
     private static final ClusterPaths PATHS = new ClusterPaths(0);
     private static final int TERM = 40;
-    /** On a busy machine, a node that answers late must not count as away. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /**
      * Starts a leader for a party that has none.
@@ -50,7 +49,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
         Membership membership = new Membership(mirror, PATHS);
         Duration second = Duration.ofSeconds(1);
         NodeWatch watch = new NodeWatch(
-                membership, () -> TERM, (_, _) -> {}, TlsSettings.NONE, () -> NodeAdmission.OPEN, PATIENCE);
+                membership, () -> TERM, (_, _) -> {}, TlsSettings.NONE, () -> NodeAdmission.OPEN, Waits.TIMEOUT);
         LeaderContext context = new LeaderContext(
                 client,
                 new ClusterState(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.protocol.v1.ClusterView;
@@ -21,6 +22,7 @@ import org.morphogen.protocol.v1.PlanResponse;
 import org.morphogen.protocol.v1.Replica;
 
 /** The leader moves chunks when nodes are lost, drained and added. */
+@Tag("slow")
 final class HealingTest {
     @TempDir
     private Path folder;

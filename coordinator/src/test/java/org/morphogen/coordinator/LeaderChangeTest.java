@@ -1,7 +1,6 @@
 package org.morphogen.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.morphogen.coordinator.TestParty.PATIENCE;
 import static org.morphogen.coordinator.TestParty.awaitThat;
 import static org.morphogen.coordinator.TestParty.ready;
 
@@ -15,11 +14,13 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -72,12 +73,13 @@ class LeaderChangeTest {
 
         party.awaitGeneration(1, "SERVING");
         assertThat(next).isNotEqualTo(dead);
-        assertThat(publication).as("the administrator's call followed").succeedsWithin(PATIENCE);
+        assertThat(publication).as("the administrator's call followed").succeedsWithin(Waits.TIMEOUT);
         assertThat(party.generations()).hasSize(1);
         assertThat(nodes.getFirst().holds().getLast().getSourcesList()).hasSize(1);
     }
 
     @Test
+    @Tag("slow")
     void aFollowerServesTheSameViewAndPointsToTheLeader() {
         Coordinator first = party.startCoordinator("c1");
         party.awaitLeader();
@@ -101,6 +103,7 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestartNeedsNothingButZooKeeperAndTheSnapshots() {
         party.startCoordinator("c1");
         List<FakeNode> nodes = party.startNodes("n1", "n2");
@@ -137,6 +140,7 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void theLastViewIsServedWhileZooKeeperIsAwayAndWorkGoesOnAfterwards() {
         party.writeSnapshot("second", 2);
         party.startCoordinator("c1");
@@ -157,6 +161,7 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderWhoseTermIsOverChangesNothingAndStepsDown() throws Exception {
         Coordinator leader = party.startCoordinator("c1");
         party.startNodes("n1", "n2");
@@ -190,13 +195,15 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatReportsAnImpossibleTermIsLeftOut() {
         Coordinator leader = party.startCoordinator("c1");
         party.startNodes("n1", "n2", "n3").getLast().haveSeenTerm(Long.MAX_VALUE);
         party.awaitLeader();
         long term = leader.leadingTerm();
 
-        assertThat(party.publish("first").getPhase().name()).isEqualTo("SERVING");
+        assertThat(party.pastTimeouts(() -> party.publish("first")).getPhase().name())
+                .isEqualTo("SERVING");
 
         assertThat(leader.leadingTerm()).isEqualTo(term);
         party.awaitView("c1", view -> ready(view).equals(List.of("n1", "n2")));

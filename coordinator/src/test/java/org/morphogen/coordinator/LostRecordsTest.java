@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.cli.admin.AdminRun;
@@ -54,6 +55,7 @@ class LostRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void anEmptyZooKeeperCostsNoRowsAndIsWrittenAnew() {
         ClusterView before = party.view("c1");
 
@@ -105,6 +107,7 @@ class LostRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void processesThatKeepRunningFindItToo() {
         ClusterView before = party.view("c1");
 
@@ -118,6 +121,7 @@ class LostRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void recordsOfAnEarlierDayAreNotFollowed() {
         restartZooKeeper(() -> party.zooKeeper().save(folder.resolve("yesterday")));
         party.publish("second");
@@ -173,6 +177,7 @@ class LostRecordsTest {
 
     /** The publication has to be started again. An administrator abandons what nodes hold of the first attempt. */
     @Test
+    @Tag("slow")
     void aGenerationThatWasBeingPublishedStaysWithoutARecord() {
         ClusterView before = party.view("c1");
         nodes.getFirst().hold(2, party.writeSnapshot("other", 3), List.of());
@@ -200,8 +205,7 @@ class LostRecordsTest {
     void adoptAsksForTheNodesWhenNoneAnswers() {
         nodes.forEach(FakeNode::kill);
 
-        await().atMost(TestParty.PATIENCE)
-                .untilAsserted(() -> assertThatThrownBy(() -> adopt("")).hasMessageContaining("Start all nodes"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> adopt("")).hasMessageContaining("Start all nodes"));
     }
 
     @Test

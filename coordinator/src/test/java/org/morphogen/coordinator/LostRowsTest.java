@@ -14,12 +14,14 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
@@ -29,6 +31,7 @@ import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.transport.TlsSettings;
 
 /** Nodes lose their rows long after the snapshot, while their party follows a chain. */
+@Tag("slow")
 class LostRowsTest {
     private static final long SEED = 7;
     private static final int WINDOW = 4;
@@ -55,8 +58,7 @@ class LostRowsTest {
         record(BLOCKS);
         leader = lead("c1");
         awaitThat("a leader", () -> Optional.of(leader).filter(one -> one.leadingTerm() > 0));
-        new AdminClient(List.of(leader.endpoint()), TlsSettings.NONE, TestParty.PATIENCE)
-                .publish("first", false, _ -> {});
+        new AdminClient(List.of(leader.endpoint()), TlsSettings.NONE, Waits.TIMEOUT).publish("first", false, _ -> {});
         awaitView(view -> ready(view).size() == 2 && view.getServing().getHead().getEpoch() == BLOCKS);
     }
 
@@ -118,7 +120,7 @@ class LostRowsTest {
                         WINDOW,
                         usual.rounds(),
                         Optional.empty()),
-                TestParty.QUICK,
+                party.timings(),
                 ChainStepListener.NONE);
     }
 

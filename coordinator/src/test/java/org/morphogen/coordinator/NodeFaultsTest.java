@@ -2,7 +2,6 @@ package org.morphogen.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.morphogen.coordinator.TestParty.PATIENCE;
 import static org.morphogen.coordinator.TestParty.awaitThat;
 import static org.morphogen.coordinator.TestParty.ready;
 
@@ -13,11 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.placement.SizedChunk;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -60,7 +61,7 @@ class NodeFaultsTest {
         nodes.get(1).setLoading(true);
         party.startNode("n2");
 
-        assertThat(publication).succeedsWithin(PATIENCE);
+        assertThat(publication).succeedsWithin(Waits.TIMEOUT);
         assertThat(nodes.get(1).holds()).hasSizeGreaterThan(1);
     }
 
@@ -77,7 +78,7 @@ class NodeFaultsTest {
 
         nodes.get(1).kill();
 
-        party.pastTimeouts(() -> assertThat(publication).failsWithin(PATIENCE));
+        party.pastTimeouts(() -> assertThat(publication).failsWithin(Waits.TIMEOUT));
         party.awaitGeneration(2, "FAILED");
         assertThat(party.generations().get(1).getProblem()).contains("n2").contains("gone");
         awaitThat(
@@ -104,7 +105,7 @@ class NodeFaultsTest {
 
         nodes.get(1).setHanging(true);
 
-        party.pastTimeouts(() -> assertThat(publication).failsWithin(PATIENCE));
+        party.pastTimeouts(() -> assertThat(publication).failsWithin(Waits.TIMEOUT));
         party.awaitGeneration(1, "FAILED");
         assertThat(party.generations().getFirst().getProblem()).contains("n2").contains("does not answer");
     }
@@ -199,6 +200,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingIsPlacedOnAFullDisk() {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3");
         nodes.getFirst().setDiskFreeBytes(100);

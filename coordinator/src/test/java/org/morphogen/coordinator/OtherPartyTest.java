@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
@@ -46,6 +47,7 @@ class OtherPartyTest {
     }
 
     @Test
+    @Tag("slow")
     void aGenerationOutlastsItsGraceUntilTheOtherPartyHasMovedOn() {
         party.startCoordinator("c1");
         other.serve(first);
@@ -62,6 +64,7 @@ class OtherPartyTest {
     }
 
     @Test
+    @Tag("slow")
     void whatClientsNeedIsGivenUpByForceAlone() {
         party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");
@@ -82,6 +85,7 @@ class OtherPartyTest {
     }
 
     @Test
+    @Tag("slow")
     void anOtherPartyThatIsAwayMayNeedWhatItNeededBefore() {
         party.noticeSilentOtherParty();
         party.keepSuperseded(TestParty.NEVER);
@@ -96,6 +100,7 @@ class OtherPartyTest {
     }
 
     @Test
+    @Tag("slow")
     void aPublicationWithoutRoomTellsWhetherAnEarlierGenerationCanGo() {
         party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");

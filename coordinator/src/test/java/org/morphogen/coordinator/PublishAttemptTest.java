@@ -56,7 +56,7 @@ class PublishAttemptTest {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
         nodes.forEach(node -> node.setProblem("The disk is full."));
-        assertThat(catchThrowableOfType(MorphogenException.class, () -> again("a")))
+        assertThat(catchThrowableOfType(MorphogenException.class, () -> party.pastTimeouts(() -> again("a"))))
                 .isNotNull();
         nodes.forEach(node -> node.setProblem(""));
         party.killCoordinator("c1");

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.protocol.v1.ClusterView;
@@ -19,6 +20,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 
 /** Nodes have room for some two and a half times the matrix, and each chunk has two replicas. */
+@Tag("slow")
 class RollingPublicationTest {
     /** Makes a matrix of 1.2 MiB; the four nodes have 4 MiB. */
     private static final int CHUNK_ROWS = 4096;
@@ -48,7 +50,7 @@ class RollingPublicationTest {
 
     @Test
     void theNewGenerationComesReplicaByReplica() {
-        assertThatThrownBy(() -> publish(false)).hasMessageContaining("--rolling");
+        assertThatThrownBy(() -> party.pastTimeouts(() -> publish(false))).hasMessageContaining("--rolling");
         party.awaitView("c1", view -> isServed(view, 1, 2));
         AtomicBoolean enough = new AtomicBoolean();
         CompletableFuture<Integer> watching = CompletableFuture.supplyAsync(() -> watchUntil(enough));
@@ -90,7 +92,7 @@ class RollingPublicationTest {
         TestSnapshots.write(party.snapshots(), "big", 3, 8 * CHUNK_ROWS);
         party.awaitView("c1", view -> isServed(view, 1, 2));
 
-        assertThatThrownBy(() -> pause("big")).hasMessageContaining("even if they drop all");
+        assertThatThrownBy(() -> party.pastTimeouts(() -> pause("big"))).hasMessageContaining("even if they drop all");
 
         assertThat(isServed(party.view("c1"), 1, 2)).isTrue();
     }

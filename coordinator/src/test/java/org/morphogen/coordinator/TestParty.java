@@ -35,6 +35,7 @@ import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.round.RoundSettings;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
@@ -58,7 +59,6 @@ import org.morphogen.transport.TrustSettings;
 
 /** One party for a test: a real ZooKeeper, real coordinators, fake nodes. */
 public final class TestParty implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int PARTY = 0;
     /** Longer than any test, even if its clock skips ahead. */
     public static final Duration NEVER = Duration.ofDays(3650);
@@ -80,7 +80,7 @@ public final class TestParty implements AutoCloseable {
     private Admission admission = Admission.ANY;
     private int windowEpochs = 64;
     private final LeaderClock clock = new LeaderClock();
-    private Duration pollDeadline = PATIENCE;
+    private Duration pollDeadline = Waits.TIMEOUT;
     private Duration retiredGrace = Duration.ofSeconds(1);
     private Duration healAfter = NEVER;
     private Duration loadTimeout = NEVER;
@@ -179,7 +179,7 @@ public final class TestParty implements AutoCloseable {
                 pollDeadline,
                 TICK,
                 RESEND_PAUSE,
-                PATIENCE,
+                Waits.TIMEOUT,
                 LeaderClock.TIMEOUT,
                 LeaderClock.TIMEOUT,
                 LeaderClock.TIMEOUT,
@@ -241,7 +241,7 @@ public final class TestParty implements AutoCloseable {
     public AdminClient admin() {
         List<Endpoint> endpoints =
                 coordinators.values().stream().map(Coordinator::endpoint).toList();
-        return new AdminClient(endpoints, TlsSettings.NONE, PATIENCE);
+        return new AdminClient(endpoints, TlsSettings.NONE, Waits.TIMEOUT);
     }
 
     /** Publishes a snapshot and waits until it is served. */
@@ -346,7 +346,6 @@ public final class TestParty implements AutoCloseable {
     /** Waits until there is a value; exceptions meanwhile count as no value yet. */
     public static <T> Optional<T> awaitThat(String what, Callable<Optional<T>> value) {
         return await(what)
-                .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptions()
                 .until(value, Optional::isPresent);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /** The launcher at the root of the checkout. Creates its class archive from the jars under test. */
 public final class TestLauncher {
-    private static final Path PATH = rehearsed();
+    private static final Path PATH = warmedUp();
 
     private TestLauncher() {}
 
@@ -18,12 +18,12 @@ public final class TestLauncher {
      * Creates the class archive. Tests also work without it, but then each of their many processes starts a second
      * later.
      */
-    private static Path rehearsed() {
+    private static Path warmedUp() {
         Path launcher = Path.of("..", "morphogen").toAbsolutePath().normalize();
         try {
-            ProcessBuilder rehearsal = new ProcessBuilder(launcher.toString(), "rehearse").inheritIO();
-            rehearsal.environment().put("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"));
-            rehearsal.start().waitFor();
+            ProcessBuilder warmUp = new ProcessBuilder(launcher.toString(), "warm-up").inheritIO();
+            warmUp.environment().put("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"));
+            warmUp.start().waitFor();
             return launcher;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -3,10 +3,10 @@ package org.morphogen.dpf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.fixture.Seeds;
 
 class DpfDomainTest {
     @ParameterizedTest
@@ -40,7 +40,7 @@ class DpfDomainTest {
 
     @Test
     void refusesTargetsOutsideWithoutTellingThem() {
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         for (long target : new long[] {-1, 300, Long.MAX_VALUE, Long.MIN_VALUE}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> generator.generate(new DpfDomain(300), target))
@@ -50,7 +50,7 @@ class DpfDomainTest {
 
     @Test
     void partiesAreZeroAndOne() {
-        DpfKeyPair pair = new DpfKeyGenerator(new SecureRandom()).generate(new DpfDomain(300), 7);
+        DpfKeyPair pair = new DpfKeyGenerator(Seeds.secureRandom()).generate(new DpfDomain(300), 7);
         assertThat(pair.of(0)).isSameAs(pair.party0());
         assertThat(pair.of(1)).isSameAs(pair.party1());
         assertThat(pair.party0().party()).isZero();
@@ -60,7 +60,7 @@ class DpfDomainTest {
 
     @Test
     void everyPairIsFresh() {
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         byte[] one =
                 DpfKeyCodec.encode(generator.generate(new DpfDomain(300), 7).party0());
         byte[] other =

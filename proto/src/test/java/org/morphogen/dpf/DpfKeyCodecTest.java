@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 
 class DpfKeyCodecTest {
     private static final long RANDOM_SEED = 20267;
@@ -57,7 +57,7 @@ class DpfKeyCodecTest {
 
     @Test
     void aKeyForTwoToTheThirtyRowsIsUnder500Bytes() {
-        DpfKeyPair pair = new DpfKeyGenerator(new SecureRandom()).generate(new DpfDomain(1L << 30), 12345);
+        DpfKeyPair pair = new DpfKeyGenerator(Seeds.secureRandom()).generate(new DpfDomain(1L << 30), 12345);
         assertThat(DpfKeyCodec.encode(pair.party0())).hasSize(409);
         assertThat(DpfKeyCodec.MAX_ENCODED_BYTES).isEqualTo(572);
         assertThatIllegalArgumentException().isThrownBy(() -> DpfKeyCodec.encodedBytes(34));

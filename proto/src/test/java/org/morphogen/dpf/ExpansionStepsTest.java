@@ -5,19 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Seeds;
 
 /**
  * Tests that vectors of every width give the results of the scalar passes, and many keys together those of each alone.
  */
 class ExpansionStepsTest {
-    private static final DpfKeyGenerator GENERATOR = new DpfKeyGenerator(new SecureRandom());
+    private static final DpfKeyGenerator GENERATOR = new DpfKeyGenerator(Seeds.secureRandom());
 
     @Test
     void vectorsAgreeWithScalars() {
@@ -26,6 +27,7 @@ class ExpansionStepsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {16, 32, 64})
+    @Tag("slow")
     void vectorsOfEveryWidthAgree(int vectorBytes) throws IOException, InterruptedException {
         Process narrow = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -51,7 +53,7 @@ class ExpansionStepsTest {
 
     @Test
     void manyKeysAtOnceAreLikeEachAlone() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         for (ExpansionSteps passes : List.of(new ScalarExpansionSteps(), new VectorExpansionSteps())) {
             for (int round = 0; round < 60; round++) {

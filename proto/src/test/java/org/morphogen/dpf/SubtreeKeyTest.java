@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.fixture.Seeds;
 
 class SubtreeKeyTest {
     private static final long SEED = 5101;
@@ -25,7 +25,7 @@ class SubtreeKeyTest {
     void holdsAllThatTheLeavesBelowItsNodeNeed(int depth, int level) {
         Random random = new Random(SEED + depth + level);
         DpfDomain domain = new DpfDomain(128L << depth);
-        DpfKeyPair pair = new DpfKeyGenerator(new SecureRandom()).generate(domain, random.nextLong(domain.rows()));
+        DpfKeyPair pair = new DpfKeyGenerator(Seeds.secureRandom()).generate(domain, random.nextLong(domain.rows()));
         for (int party = 0; party < 2; party++) {
             DpfKey key = pair.of(party);
             DpfNodes nodes = new DpfNodes();
@@ -49,7 +49,7 @@ class SubtreeKeyTest {
 
     @Test
     void refusesNodesThatAreNotKnown() {
-        DpfKey key = new DpfKeyGenerator(new SecureRandom())
+        DpfKey key = new DpfKeyGenerator(Seeds.secureRandom())
                 .generate(new DpfDomain(1024), 7)
                 .of(0);
         DpfNodes nodes = new DpfNodes();

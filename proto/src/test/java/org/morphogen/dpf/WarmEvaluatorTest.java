@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * stay in registers. The JVM's behaviour depends on the code that ran before, so the test starts a new JVM, which waits
  * for each compilation.
  */
+@Tag("slow")
 class WarmEvaluatorTest {
     /** Even one vector object for each tile would take more than this. */
     private static final long MAX_BYTES = 16L * WarmEvaluatorMain.TILES;

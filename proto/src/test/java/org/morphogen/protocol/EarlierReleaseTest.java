@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ class EarlierReleaseTest {
     /** Records this version's protocol. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
+    @Tag("long")
     void record() throws IOException {
         Path file = Path.of("src/test/resources/releases/" + System.getProperty("record.release") + ".protoset");
         Files.write(

@@ -3,11 +3,11 @@ package org.morphogen.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.QueryAnswer;
@@ -46,7 +46,7 @@ class QueryCostTest {
         WayKeys.Builder way = WayKeys.newBuilder()
                 .setWay(2)
                 .addChunks(ChunkRange.newBuilder().setFirst(16).setCount(16));
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         for (int i = 0; i < keys; i++) {
             byte[] key = DpfKeyCodec.encode(generator.generate(ROWS, i).party1());
             way.addKeys(ByteString.copyFrom(key));

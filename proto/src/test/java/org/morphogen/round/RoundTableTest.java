@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 
@@ -47,7 +48,7 @@ class RoundTableTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 240, 241, 242, 5_000, 100_000})
     void eachRecordComesOutOfItsBand(int count) {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Seeds.seed();
         List<long[]> records = records(seed, count);
 
         RoundTable table = RoundTable.make(MASTER, new Listed(records));
@@ -102,7 +103,7 @@ class RoundTableTest {
 
     @Test
     void anyOrderOfTheRecordsGivesTheSameTable() {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Seeds.seed();
         List<long[]> records = records(seed, 3_000);
         byte[] rows = RoundTable.make(MASTER, new Listed(records)).bytes(ROW_BYTES);
 
@@ -133,7 +134,7 @@ class RoundTableTest {
     /** At this size, more than 19 of 20 tables exist at once. */
     @Test
     void aSecondAttemptIsRare() {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Seeds.seed();
         int again = 0;
         for (int i = 0; i < 60; i++) {
             again += RoundTable.make(MASTER, new Listed(records(seed + i, 100_000)))

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.transport.Endpoint;
 
 final class SettingsFileTest {
@@ -206,7 +207,7 @@ final class SettingsFileTest {
 
     @Test
     void garbageIsRefusedAndNothingElseHappens() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
             byte[] bytes = new byte[random.nextInt(200)];

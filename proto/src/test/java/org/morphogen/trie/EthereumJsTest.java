@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
@@ -32,6 +33,7 @@ class EthereumJsTest {
     }
 
     @Test
+    @Tag("slow")
     void rootsAndProofsAreTheSame() throws IOException {
         compare(6, 20);
     }
@@ -44,7 +46,7 @@ class EthereumJsTest {
     }
 
     private static void compare(int tries, int rounds) throws IOException {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         for (int i = 0; i < tries; i++) {
             compare(first + i, rounds);
         }

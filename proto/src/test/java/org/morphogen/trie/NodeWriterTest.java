@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.RlpException;
 
@@ -14,7 +15,7 @@ class NodeWriterTest {
     private static final byte[] SLOT = {5};
     private static final byte[] NO_ACCOUNT = {(byte) 0xc1, 5};
 
-    private final long seed = Long.getLong("morphogen.seed", System.nanoTime());
+    private final long seed = Seeds.seed();
 
     @Test
     void severalHashesAtATimeAreTheSame() {

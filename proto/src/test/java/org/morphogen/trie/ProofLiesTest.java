@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.trie.proof.ProofVerifier;
@@ -35,7 +36,7 @@ class ProofLiesTest {
     }
 
     private static void tell(int lies) {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         long refused = 0;
         for (int i = 0; i < lies / LIES_A_TRIE; i++) {
             refused += new Liar(first + i).refused();

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Keccak256;
 
 class TrieBuilderTest {
@@ -28,7 +29,7 @@ class TrieBuilderTest {
     /** Threads build what is under prefixes of one or two nibbles; together it is the whole trie. */
     @Test
     void partsOfSeveralThreadsGiveThePiecesOfTheWhole() throws ExecutionException, InterruptedException {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
             for (int i = 0; i < 60; i++) {
                 Random random = new Random(first + i);
@@ -85,7 +86,7 @@ class TrieBuilderTest {
 
     @Test
     void restoredBuilderGoesOnAfterEveryLeaf() throws IOException {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         for (long seed = first; seed < first + 20; seed++) {
             Random random = new Random(seed);
             RandomLeaves leaves = new RandomLeaves(random, STORAGE);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
@@ -41,7 +42,7 @@ class TrieEditorTest {
     }
 
     private static void changeManyTries(int tries) {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         for (int i = 0; i < tries; i++) {
             changeOften(first + i);
         }

@@ -11,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.trie.proof.ProofVerifier;
@@ -22,7 +23,7 @@ class TrieProverTest {
     /** The proofs of present and absent keys are those of another implementation, and say the same. */
     @Test
     void proofsAreTheNodesFromTheRootToTheKey() {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         for (int i = 0; i < TRIES; i++) {
             String story = "-Dmorphogen.seed=" + (first + i);
             Random random = new Random(first + i);

@@ -46,7 +46,6 @@ import org.slf4j.LoggerFactory;
 /** Tests a whole node with engine cuda, started from its settings. */
 @NeedsHostGpu
 class CudaShardNodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** Memory of a GPU that chunks cannot take. */
     private static final long OWN_BYTES = 512L << 20;
 
@@ -85,7 +84,7 @@ class CudaShardNodeTest {
             try (ShardNode node = ShardNode.start(settings);
                     NodeClient leader = new NodeClient(node.endpoint())) {
                 String path = new ClusterPaths(0).node("gpu");
-                await().atMost(TIMEOUT).until(() -> observer.checkExists().forPath(path) != null);
+                await().until(() -> observer.checkExists().forPath(path) != null);
                 assertThat(new RecordCodec<>(NodeRegistration.class)
                                 .decode(path, observer.getData().forPath(path)))
                         .isEqualTo(new NodeRegistration("gpu", node.endpoint().toString(), MEMORY.bytes()));
@@ -105,7 +104,7 @@ class CudaShardNodeTest {
     }
 
     private static void assertAnswersFromGpus(ShardNode node, NodeClient leader, SyntheticSnapshot snapshot) {
-        await().atMost(TIMEOUT).until(() -> {
+        await().until(() -> {
             NodeStatus now = leader.status();
             return now.getState().name().equals(NodeState.READY.name()) && now.getMemoryUsedBytes() == snapshot.bytes();
         });
@@ -132,7 +131,6 @@ class CudaShardNodeTest {
                         .hold(NodeClient.request(1, snapshot.assignment(0, 1, source.endpoint()))
                                 .build());
                 await().pollInterval(Duration.ofMillis(1))
-                        .atMost(TIMEOUT)
                         .until(() -> leader.status().getGenerations(0).getChunksReady() > 0);
             }
             gpus.assertNothingIsLeft();

@@ -8,12 +8,12 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureCodec;
@@ -78,6 +78,7 @@ class OtherClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void itRemembersItsClusterAndLeavesItOnlyWhenTold() throws IOException {
         try (ShardNode node = ShardNode.start(settings());
                 NodeClient leader = new NodeClient(node.endpoint())) {
@@ -96,7 +97,7 @@ class OtherClusterTest {
                 NodeClient leader = new NodeClient(node.endpoint())) {
             // The terms of the old cluster's leaders no longer count.
             leader.controlFrom(OTHER).hold(holdRequest(1));
-            await().atMost(Duration.ofMinutes(3)).until(() -> node.state() == NodeState.READY);
+            await().until(() -> node.state() == NodeState.READY);
             assertRefused(FailureReason.OTHER_CLUSTER, () -> leader.control().drop(drop(9)));
         }
     }
@@ -140,8 +141,7 @@ class OtherClusterTest {
 
     private void hold(ShardNode node, NodeClient leader) {
         leader.control().hold(holdRequest(3));
-        await().atMost(Duration.ofMinutes(3))
-                .until(() -> node.state() == NodeState.READY && leader.status().getGenerationsCount() == 1);
+        await().until(() -> node.state() == NodeState.READY && leader.status().getGenerationsCount() == 1);
     }
 
     private HoldRequest holdRequest(long term) {

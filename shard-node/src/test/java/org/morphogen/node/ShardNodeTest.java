@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureCodec;
@@ -46,7 +46,6 @@ import org.morphogen.transport.TlsSettings;
 /** Tests a whole node with a real ZooKeeper, real sockets and real files. */
 class ShardNodeTest {
     private static final ByteSize MEMORY = new ByteSize(1 << 20);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder;
@@ -100,7 +99,7 @@ class ShardNodeTest {
             assertThat(coordinator.status().getMemoryUsedBytes()).isZero();
             assertThat(node.state()).isEqualTo(NodeState.EMPTY);
         }
-        await().atMost(TIMEOUT).until(() -> registration("n1").isEmpty());
+        await().until(() -> registration("n1").isEmpty());
     }
 
     @Test
@@ -142,7 +141,7 @@ class ShardNodeTest {
 
             zooKeeper.endSession(session);
 
-            await().atMost(TIMEOUT).ignoreExceptions().until(() -> session("n1") != session && session("n1") != 0);
+            await().ignoreExceptions().until(() -> session("n1") != session && session("n1") != 0);
             awaitRegistered("n1", node.endpoint());
         }
     }
@@ -160,6 +159,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesAnIdThatAnotherLivingNodeHas() {
         try (ShardNode first = ShardNode.start(settings("n1"))) {
             awaitRegistered("n1", first.endpoint());
@@ -243,10 +243,9 @@ class ShardNodeTest {
                                     .encode(new NodeRegistration("n1", endpoint.toString(), 1)));
             try (ShardNode after =
                     ShardNode.start(settings("n1", folder.resolve("data-n1"), zooKeeper.settings(), endpoint.port()))) {
-                await().atMost(TIMEOUT)
-                        .until(() -> registration("n1")
-                                .filter(r -> r.memoryLimitBytes() == MEMORY.bytes())
-                                .isPresent());
+                await().until(() -> registration("n1")
+                        .filter(r -> r.memoryLimitBytes() == MEMORY.bytes())
+                        .isPresent());
                 assertThat(after.endpoint()).isEqualTo(endpoint);
             }
         }
@@ -329,12 +328,11 @@ class ShardNodeTest {
     }
 
     private static void awaitState(ShardNode node, NodeState state) {
-        await("state " + state).atMost(TIMEOUT).until(() -> node.state() == state);
+        await("state " + state).until(() -> node.state() == state);
     }
 
     private void awaitRegistered(String nodeId, Endpoint endpoint) {
         await("registration of " + nodeId)
-                .atMost(TIMEOUT)
                 .until(() -> registration(nodeId)
                         .filter(r -> r.equals(new NodeRegistration(nodeId, endpoint.toString(), MEMORY.bytes())))
                         .isPresent());

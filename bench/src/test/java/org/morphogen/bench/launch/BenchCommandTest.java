@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -77,6 +78,7 @@ class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void transportLoadsAGenerationInBothWays() {
         int code = run("transport", "--memory=30MiB", "--rounds=1");
 
@@ -86,6 +88,7 @@ class BenchCommandTest {
 
     /** The parties' processes need the jars that Maven's phase {@code package} makes. */
     @Test
+    @Tag("slow")
     void browserAsksTwoParties() {
         assumeTrue(
                 Stream.of("deploy/target/morphogen/lib", "client-lib/typescript/node_modules")

@@ -18,17 +18,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.transport.Endpoint;
 
 /** Sends a gateway thousands of requests that it must refuse, while a good wallet gets all of its answers. */
+@Tag("slow")
 class HostileWalletsTest {
     private static final int REQUESTS = 10_000;
     private static final int SENDERS = 8;
     private static final int SLOW = 50;
     private static final String CALL = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"eth_one\",\"params\":[]}";
 
-    private final long seed = Long.getLong("morphogen.seed", System.nanoTime());
+    private final long seed = Seeds.seed();
     private final Gateway gateway = Gateway.start(
             (method, parameters) -> TextNode.valueOf(method), List::of, List.of(), Endpoint.parse("127.0.0.1:0"));
     private final HttpClient http = HttpClient.newHttpClient();

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestParty;
@@ -14,6 +15,7 @@ import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
+@Tag("slow")
 class ChangeHistoryTest {
     private static final int MOST = 10;
     private static final int MORE = 5;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.AccountAddress;
@@ -27,6 +28,7 @@ import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustSettings;
 
 /** One coordinator reads another's archive over the network. */
+@Tag("slow")
 class BlockArchiveEndpointTest {
     private static final BlockInfo FIRST = Chains.info('a', 1);
 

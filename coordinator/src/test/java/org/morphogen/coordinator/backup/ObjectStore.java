@@ -6,7 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -50,8 +49,7 @@ final class ObjectStore implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start();
         ENVIRONMENT.forEach(System::setProperty);
-        System.setProperty(
-                ENDPOINT, await().atMost(Duration.ofMinutes(3)).until(() -> address(log), text -> !text.isEmpty()));
+        System.setProperty(ENDPOINT, await().until(() -> address(log), text -> !text.isEmpty()));
     }
 
     private static String address(Path log) throws IOException {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ class FullDiskTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void failsClearlyWhileReading() throws Exception {
         StringBuilder csv = new StringBuilder("address,balance\n");
         for (int i = 0; i < 5000; i++) {

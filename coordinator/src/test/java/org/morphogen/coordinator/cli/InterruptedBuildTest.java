@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -13,6 +14,7 @@ import org.morphogen.coordinator.ChildJvm;
 
 /** An operator interrupts the build of a snapshot. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@Tag("slow")
 class InterruptedBuildTest {
     @TempDir
     Path folder;

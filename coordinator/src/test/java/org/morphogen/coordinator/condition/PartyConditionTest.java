@@ -117,6 +117,11 @@ class PartyConditionTest {
 
     @Test
     void aNodeThatHangsOrHasFailedIsNamed() {
+        party.noticeHangingNodes();
+        party.killCoordinator("c1");
+        party.startCoordinator("c1");
+        awaitState("c1", State.SERVING);
+
         nodes.getFirst().setHanging(true);
         assertThat(awaitProblem("c1", Kind.NODE_UNREACHABLE).getCondition().getState())
                 .isEqualTo(State.DEGRADED);

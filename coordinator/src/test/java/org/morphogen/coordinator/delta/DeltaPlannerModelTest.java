@@ -14,9 +14,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applies random blocks to small tables, and compares the results with a map and with {@link ReferencePlan}. */
+@Tag("slow")
 class DeltaPlannerModelTest {
     private static final int TABLES = 100;
     private static final int BLOCKS = 25;

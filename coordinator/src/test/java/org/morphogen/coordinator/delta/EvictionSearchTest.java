@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class EvictionSearchTest {
     /** Checks the documented figures: the mean number of examined rows, and the steps of the longest path. */
     @ParameterizedTest
     @CsvSource({"0.85, 5, 25, 8", "0.90, 20, 120, 10", "0.91, 50, 350, 11"})
+    @Tag("slow")
     void examinesFewRows(double load, double leastMean, double mostMean, int mostSteps) {
         TestTable table = BuiltTable.of((int) (load * TestTable.WAYS * ROWS_PER_WAY), ROWS_PER_WAY);
         PlannedRows rows =

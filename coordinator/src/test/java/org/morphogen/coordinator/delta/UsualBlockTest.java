@@ -7,10 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 
 /** Plans blocks of 1,500 changed keys, 150 of them new, for a table that was built at load 0.90. */
+@Tag("slow")
 class UsualBlockTest {
     private static final int KEYS = 300_000;
     private static final int BLOCKS = 20;

@@ -7,13 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeNode;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 
 /** A single leader that follows a chain, and the problems that it meets. */
@@ -25,7 +26,7 @@ class ChainFollowerTest {
 
     @BeforeEach
     void startParty() {
-        long seed = new Random().nextInt(1 << 20);
+        long seed = Seeds.seed();
         System.out.println("seed " + seed);
         party = FollowedParty.of(folder, 4, seed);
     }
@@ -254,6 +255,7 @@ class ChainFollowerTest {
     }
 
     @Test
+    @Tag("slow")
     void aStagedGenerationMovesOnWithAllOfItsNodesOnly() {
         party.ledger().stage(true);
         party.chain().grow(3);

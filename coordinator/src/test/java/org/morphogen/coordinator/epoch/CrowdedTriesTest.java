@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.morphogen.trie.TrieId;
  * A stranger creates contracts whose addresses were searched so that the top pieces of their tries all want the same few
  * rows. They must not stop a block, and their slots must have proofs.
  */
+@Tag("slow")
 class CrowdedTriesTest {
     /** In each way, the chosen pieces lie among this many rows. */
     private static final int CROWDED = 8;

@@ -242,7 +242,7 @@ final class FollowedParty implements AutoCloseable {
     }
 
     static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(10));
+        return Awaitility.await().pollInterval(Duration.ofMillis(10));
     }
 
     /** Waits until the newest block is the head and these nodes, by number, can answer it. */

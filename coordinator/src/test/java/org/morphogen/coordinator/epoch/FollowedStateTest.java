@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.AccountChange;
@@ -21,6 +22,7 @@ import org.morphogen.coordinator.feed.CatchUpFeed;
 import org.morphogen.coordinator.feed.ForgetfulNode;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -33,8 +35,9 @@ class FollowedStateTest {
     private record Applied(Epoch epoch, Overflow overflow, Optional<BuiltDelta.Whole> built) {}
 
     @Test
+    @Tag("slow")
     void tablesAreAsIfBuiltAnewFromTheNewestState() throws IOException {
-        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        long seed = Seeds.seed();
         RandomChain chain = new RandomChain(seed, 400, 900);
         SnapshotDirectory snapshot = build(chain, "first");
         MemoryTables tables = new MemoryTables(snapshot);
@@ -92,6 +95,7 @@ class FollowedStateTest {
 
     /** So many writes take 120 million gas. {@link FullestBlockTest} shows what they change in larger tables. */
     @Test
+    @Tag("slow")
     void aBlockMayRewriteEveryRowManyTimes() throws IOException {
         RandomChain chain = new RandomChain(1, 10, 100_000);
         SnapshotDirectory snapshot = build(chain, "snapshot");

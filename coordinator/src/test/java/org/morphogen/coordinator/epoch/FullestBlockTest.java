@@ -49,6 +49,7 @@ class FullestBlockTest {
 
     /** Few writes in many rows show what a write takes when it shares its row with no other. */
     @Test
+    @Tag("slow")
     void writesOfAnyLengthFitIntoADeltaThatEveryNodeTakes() throws IOException {
         FollowedTables tables = tables(50_000);
         long room = USUAL_DELTA_BYTES / MAX_WRITES - BYTES_OF_DEEPER_BRANCHES;
@@ -86,6 +87,7 @@ class FullestBlockTest {
 
     /** The worst write joins 16 groups or splits one, and so changes 17 rows. */
     @Test
+    @Tag("slow")
     void writesThatJoinOrSplitGroupsLeaveRoomForTheFullestBlock() throws IOException {
         int writes = 5;
         prepare(writes);
@@ -101,6 +103,7 @@ class FullestBlockTest {
     }
 
     @Test
+    @Tag("slow")
     void aCoordinatorWithTooLittleHeapSaysSoAndBuildsTheSameDeltaWithMore() throws IOException {
         int writes = 100;
         prepare(writes);

@@ -5,7 +5,6 @@ import static org.morphogen.coordinator.epoch.FollowedParty.GENERATION;
 import static org.morphogen.coordinator.epoch.FollowedParty.await;
 
 import java.nio.file.Path;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeEpochControl;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.Seeds;
 
 /** Leaders that stop in the middle of a block or a reorganisation, and the work of the next leader. */
 class LeaderFailoverTest {
@@ -25,7 +25,7 @@ class LeaderFailoverTest {
 
     @BeforeEach
     void startParty() {
-        long seed = new Random().nextInt(1 << 20);
+        long seed = Seeds.seed();
         System.out.println("seed " + seed);
         party = FollowedParty.of(folder, 4, seed);
         party.chain().grow(4);

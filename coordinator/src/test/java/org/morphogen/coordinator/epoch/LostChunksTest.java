@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeNode;
@@ -66,6 +67,7 @@ class LostChunksTest {
 
     /** After a publication, a new node is at the snapshot's epoch; those of other shards may all have begun later. */
     @Test
+    @Tag("slow")
     void aNodeWhoseEpochNobodyElseAnswersForCopiesItsRows() {
         int window = 2 * FakeNode.WINDOW_EPOCHS;
         try (FollowedParty party = new FollowedParty(folder, 4, SEED, window, Duration.ofSeconds(2))) {

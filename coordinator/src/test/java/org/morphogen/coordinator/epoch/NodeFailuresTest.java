@@ -10,18 +10,19 @@ import ch.qos.logback.core.read.ListAppender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeEpochControl;
 import org.morphogen.coordinator.FakeNode;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.Seeds;
 import org.slf4j.LoggerFactory;
 
 /** Nodes that are slow, refuse deltas, lose data, die or send invalid answers while the others follow the chain. */
@@ -37,7 +38,7 @@ class NodeFailuresTest {
 
     @BeforeEach
     void startParty() {
-        long seed = new Random().nextInt(1 << 20);
+        long seed = Seeds.seed();
         System.out.println("seed " + seed);
         party = new FollowedParty(folder, 4, seed, FakeNode.WINDOW_EPOCHS, ENDLESS);
         party.chain().grow(2);
@@ -379,6 +380,7 @@ class NodeFailuresTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatTalksNonsenseIsLeftOut() {
         party.node(3).epochControl().omitEpochs(true);
 

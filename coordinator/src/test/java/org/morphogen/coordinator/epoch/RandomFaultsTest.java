@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeEpochControl;
 import org.morphogen.coordinator.FakeNode;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.fixture.Seeds;
 
 /**
  * Injects random faults at random times. Once they are over, the party must be in the same state as without them. The
@@ -26,15 +27,16 @@ class RandomFaultsTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void allIsRightOnceTheFaultsAreOver() throws InterruptedException {
-        run(new Random().nextLong(1 << 20), 60);
+        run(Seeds.seed(), 60);
     }
 
     @Test
     @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void allIsRightAfterManyFaults() throws InterruptedException {
-        long first = new Random().nextLong(1 << 20);
+        long first = Seeds.seed();
         for (int round = 0; round < 80; round++) {
             run(first + round, 60);
         }

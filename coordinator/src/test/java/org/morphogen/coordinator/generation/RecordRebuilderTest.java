@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestSnapshots;
@@ -66,6 +67,7 @@ class RecordRebuilderTest {
     }
 
     @Test
+    @Tag("slow")
     void theHeadIsTheNewestEpochThatEveryShardCanAnswer() {
         RebuiltRecords found =
                 adoption.records(List.of(node("a", 1, low, 0, 5), node("b", 1, high, 0, 6)), Optional.empty());

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.LossyProxy;
@@ -52,6 +52,7 @@ class LostAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void aTransactionThatWasMadeCounts() throws Exception {
         FencedWriter writer = new FencedWriter(client, PATHS, new TermCounter(client, PATHS, "c1").raise(0));
         writer.commit(List.of(
@@ -71,6 +72,7 @@ class LostAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void aTermThatWasRaisedIsHeld() throws Exception {
         TermCounter terms = new TermCounter(client, PATHS, "c1");
         terms.raise(0);
@@ -93,8 +95,7 @@ class LostAnswersTest {
                 new SelfRegistration(client, PATHS, new CoordinatorRegistration("c1", "127.0.0.1:1"))) {
             presence.start();
 
-            await().atMost(3, TimeUnit.MINUTES)
-                    .until(() -> proxy.hasLost() && client.checkExists().forPath(PATHS.coordinator("c1")) != null);
+            await().until(() -> proxy.hasLost() && client.checkExists().forPath(PATHS.coordinator("c1")) != null);
         }
     }
 }

@@ -15,8 +15,10 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.placement.PlannedNode.Standing;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.ChunkId;
 
 final class RebalancePlannerTest {
@@ -146,8 +148,9 @@ final class RebalancePlannerTest {
 
     /** Whatever happens to a cluster, it never has too few replicas because of a move, and comes to rest. */
     @Test
+    @Tag("slow")
     void madeClustersComeToRest() {
-        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        long seed = Seeds.seed();
         for (int round = 0; round < CLUSTERS; round++) {
             story(seed + round);
         }

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestZooKeeper;
@@ -29,6 +30,7 @@ import org.morphogen.coordinator.membership.KnownNodes;
 import org.morphogen.coordinator.membership.NodeLink;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.Round;
@@ -48,7 +50,6 @@ class RoundLeadersTest {
     private static final int RECORD_BYTES = 48;
     private static final int PIECE_BYTES = 1 << 20;
     private static final int TROUBLES = 12;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder;
@@ -176,8 +177,9 @@ class RoundLeadersTest {
     }
 
     @Test
+    @Tag("slow")
     void whatWasAcknowledgedStaysThroughAnyDeaths() throws Exception {
-        long first = Long.getLong("morphogen.seed", System.nanoTime());
+        long first = Seeds.seed();
         try (TestZooKeeper zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"))) {
             for (int story = 0; story < STORIES; story++) {
                 try (Party party = new Party(zooKeeper, folder.resolve("publications"), first + story)) {
@@ -229,7 +231,6 @@ class RoundLeadersTest {
         party.troubles(0);
 
         await(seed)
-                .atMost(PATIENCE)
                 .until(() -> party.ask(leader -> leader.find(id))
                         .filter(now ->
                                 now.state() == Round.State.READY && now.ready().equals(homes))
@@ -247,7 +248,7 @@ class RoundLeadersTest {
             leader.delete(id);
             return true;
         });
-        await(seed).atMost(PATIENCE).until(() -> party.nodes.values().stream().noneMatch(node -> node.holds(round)));
+        await(seed).until(() -> party.nodes.values().stream().noneMatch(node -> node.holds(round)));
         Optional<RoundRecord> left = party.ask(leader -> leader.find(id));
         assertThat(left).as(seed).isEmpty();
     }

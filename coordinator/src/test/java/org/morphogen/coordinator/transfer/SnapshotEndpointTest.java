@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -187,7 +186,7 @@ class SnapshotEndpointTest {
         stalled.request(1);
         stalled.sendMessage(request(CHUNK, 0));
         stalled.halfClose();
-        await().atMost(20, TimeUnit.SECONDS).until(() -> received.get() == 1);
+        await().until(() -> received.get() == 1);
 
         assertThat(failure(request(CHUNK, 0))).isEqualTo(FailureReason.BUSY);
         caller = Caller.STRANGER;
@@ -238,9 +237,7 @@ class SnapshotEndpointTest {
                 .setFile(Manifest.FILE)
                 .build();
 
-        await().atMost(20, TimeUnit.SECONDS)
-                .ignoreExceptions()
-                .until(() -> !fetch(request).isEmpty());
+        await().ignoreExceptions().until(() -> !fetch(request).isEmpty());
     }
 
     /** Makes the file longer than the largest flow-control window of a connection. */
@@ -270,12 +267,11 @@ class SnapshotEndpointTest {
      * Fetches a file, and tries again while there is no free place: a place is freed a moment after its call has ended.
      */
     private List<FilePiece> fetchWhenFree(FetchRequest request) {
-        return await().atMost(20, TimeUnit.SECONDS).ignoreExceptions().until(() -> fetch(request), got -> true);
+        return await().ignoreExceptions().until(() -> fetch(request), got -> true);
     }
 
     private FailureReason failureWhenFree(FetchRequest request) {
-        return await().atMost(20, TimeUnit.SECONDS)
-                .until(() -> failure(request), reason -> reason != FailureReason.BUSY);
+        return await().until(() -> failure(request), reason -> reason != FailureReason.BUSY);
     }
 
     private FailureReason failure(FetchRequest request) {

@@ -21,6 +21,7 @@ public final class ChildProcess {
     private final String name;
     private final Path log;
     private final Process process;
+    private volatile boolean killed;
 
     private ChildProcess(String name, Path log, Process process) {
         this.name = name;
@@ -79,8 +80,13 @@ public final class ChildProcess {
 
     /** Kills the process at once, like a power cut (SIGKILL). */
     public void kill() {
+        killed = true;
         process.destroyForcibly();
         awaitEnd();
+    }
+
+    boolean wasKilled() {
+        return killed;
     }
 
     /** Asks the process to end, and does not wait for it. */

@@ -2,6 +2,7 @@ package org.morphogen.deploy.cluster;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.settings.ByteSize;
 
@@ -13,8 +14,17 @@ import org.morphogen.settings.ByteSize;
  * @param nodesPerParty number of shard nodes of each party
  * @param replicas number of nodes that hold each chunk
  * @param nodeMemory off-heap memory of each node
+ * @param sessionTimeout of ZooKeeper sessions, in whole seconds
  */
-public record ClusterPlan(Path launcher, Path folder, int nodesPerParty, int replicas, ByteSize nodeMemory) {
+public record ClusterPlan(
+        Path launcher, Path folder, int nodesPerParty, int replicas, ByteSize nodeMemory, Duration sessionTimeout) {
+    /** All processes share one machine, so one may not get a CPU for seconds. */
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
+
+    public ClusterPlan(Path launcher, Path folder, int nodesPerParty, int replicas, ByteSize nodeMemory) {
+        this(launcher, folder, nodesPerParty, replicas, nodeMemory, SESSION_TIMEOUT);
+    }
+
     public ClusterPlan {
         if (!Files.isExecutable(launcher)) {
             throw FailureReason.SETTINGS_INVALID.because("There is no launcher at " + launcher + "; run ./morphogen.");
@@ -22,6 +32,11 @@ public record ClusterPlan(Path launcher, Path folder, int nodesPerParty, int rep
         if (replicas < 1 || nodesPerParty < replicas) {
             throw new IllegalArgumentException("a party needs at least as many nodes as replicas");
         }
+    }
+
+    /** Returns a tick with which ZooKeeper grants the session timeout: it grants 2 to 20 ticks. */
+    public int zooKeeperTickMillis() {
+        return (int) sessionTimeout.toMillis() / 10;
     }
 
     /** Returns the path of the {@code morphogen} script that started this JVM. */

@@ -93,6 +93,7 @@ public final class LocalParty {
         Optional.ofNullable(zooKeeper).ifPresent(all::add);
         Optional.ofNullable(coordinator).ifPresent(all::add);
         all.addAll(nodes.values());
+        all.removeIf(ChildProcess::wasKilled);
         return all;
     }
 
@@ -112,22 +113,25 @@ public final class LocalParty {
 
     /** Starts ZooKeeper with the data of its last run. */
     public void startZooKeeper() {
-        zooKeeper =
-                launch("zookeeper", List.of("zookeeper", "--data=" + zooKeeperData(), "--listen=" + zooKeeperEndpoint));
+        zooKeeper = launch(
+                "zookeeper",
+                List.of(
+                        "zookeeper",
+                        "--data=" + zooKeeperData(),
+                        "--listen=" + zooKeeperEndpoint,
+                        "--tick=" + plan.zooKeeperTickMillis()));
     }
 
-    public void killZooKeeper() {
-        Optional.ofNullable(zooKeeper).ifPresent(ChildProcess::kill);
-        zooKeeper = null;
+    Optional<ChildProcess> zooKeeperProcess() {
+        return Optional.ofNullable(zooKeeper);
     }
 
     public void startCoordinator() {
         coordinator = launch("coordinator", List.of("coordinator", "--config=" + coordinatorSettings()));
     }
 
-    public void killCoordinator() {
-        Optional.ofNullable(coordinator).ifPresent(ChildProcess::kill);
-        coordinator = null;
+    Optional<ChildProcess> coordinatorProcess() {
+        return Optional.ofNullable(coordinator);
     }
 
     /** Starts node {@code index} with the data of its last run. */
@@ -135,11 +139,8 @@ public final class LocalParty {
         nodes.put(index, launch(nodeId(index), List.of("node", "--config=" + nodeSettings(index))));
     }
 
-    public void killNode(int index) {
-        ChildProcess node = nodes.remove(index);
-        if (node != null) {
-            node.kill();
-        }
+    Optional<ChildProcess> nodeProcess(int index) {
+        return Optional.ofNullable(nodes.get(index));
     }
 
     /** Returns the data folder of node {@code index}, which contains its chunks. */
@@ -190,10 +191,17 @@ public final class LocalParty {
                 replicas: %d
                 zookeeper:
                   servers: ["%s"]
-                  sessionTimeout: 4s
+                  sessionTimeout: %ds
                 web:
                   listen: %s
-                """.formatted(party, party, coordinatorEndpoint, plan.replicas(), zooKeeperEndpoint, webEndpoint);
+                """.formatted(
+                        party,
+                        party,
+                        coordinatorEndpoint,
+                        plan.replicas(),
+                        zooKeeperEndpoint,
+                        plan.sessionTimeout().toSeconds(),
+                        webEndpoint);
     }
 
     private String nodeText(int index) {
@@ -205,7 +213,7 @@ public final class LocalParty {
                 memory: %d
                 zookeeper:
                   servers: ["%s"]
-                  sessionTimeout: 4s
+                  sessionTimeout: %ds
                 web:
                   listen: %s
                 """.formatted(
@@ -215,6 +223,7 @@ public final class LocalParty {
                         nodeId(index),
                         plan.nodeMemory().bytes(),
                         zooKeeperEndpoint,
+                        plan.sessionTimeout().toSeconds(),
                         nodeWebEndpoints.get(index));
     }
 }

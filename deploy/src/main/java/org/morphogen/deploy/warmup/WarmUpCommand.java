@@ -49,7 +49,7 @@ public final class WarmUpCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try {
             Files.createDirectories(folder);
-            rehearse();
+            warmUp();
             return ExitCode.OK;
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
@@ -62,11 +62,11 @@ public final class WarmUpCommand implements Callable<Integer> {
         }
     }
 
-    private void rehearse() {
+    private void warmUp() {
         ClusterPlan plan = new ClusterPlan(ClusterPlan.ownLauncher(), folder, 1, 1, new ByteSize(64L << 20));
         LocalCluster cluster = new LocalCluster(plan);
         for (int party = 0; party < 2; party++) {
-            start(cluster.party(party));
+            start(cluster.party(party), plan.zooKeeperTickMillis());
         }
         cluster.awaitNodes();
         for (int party = 0; party < 2; party++) {
@@ -78,8 +78,8 @@ public final class WarmUpCommand implements Callable<Integer> {
         }
     }
 
-    private void start(LocalParty party) {
-        open.push(StandaloneZooKeeper.start(party.zooKeeperData(), party.zooKeeper(), 1000));
+    private void start(LocalParty party, int tickMillis) {
+        open.push(StandaloneZooKeeper.start(party.zooKeeperData(), party.zooKeeper(), tickMillis));
         open.push(Coordinator.start(SettingsFile.load(party.coordinatorSettings(), CoordinatorSettings.class)));
         open.push(ShardNode.start(SettingsFile.load(party.nodeSettings(0), NodeSettings.class)));
     }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.math.BigInteger;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -16,6 +15,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.addressing.TableAddressing;
@@ -47,6 +47,7 @@ import picocli.CommandLine;
  * A stranger creates accounts whose addresses were searched so that all of their rows are among the same few. They must
  * not stop the parties, and clients must find them.
  */
+@Tag("slow")
 class CrowdedRowsTest {
     private static final long SEED = 20261217;
     private static final int ACCOUNTS = 300;
@@ -54,7 +55,6 @@ class CrowdedRowsTest {
     private static final int CROWDED = 16;
 
     private static final int CHOSEN = 80;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @TempDir
     private Path folder;
@@ -173,7 +173,7 @@ class CrowdedRowsTest {
         Progress.assertSameChunks(at.getFirst(), at.getLast(), "seed " + SEED);
         boolean overflowing =
                 !Progress.window(at.getFirst()).getLast().overflow().equals(Overflow.EMPTY.digest());
-        await().atMost(PATIENCE).until(() -> statuses().stream().allMatch(status -> reportsIt(status) == overflowing));
+        await().until(() -> statuses().stream().allMatch(status -> reportsIt(status) == overflowing));
         return overflowing;
     }
 
@@ -194,8 +194,7 @@ class CrowdedRowsTest {
     }
 
     private void assertRight(MorphogenClient client, List<String> addresses, GeneratedChain.Block... blocks) {
-        await().atMost(PATIENCE)
-                .ignoreExceptionsInstanceOf(MorphogenException.class)
+        await().ignoreExceptionsInstanceOf(MorphogenException.class)
                 .until(() -> client.newest().block().equals(chain.last().info()));
         for (GeneratedChain.Block block : blocks) {
             long number = block.info().number();

@@ -90,6 +90,7 @@ class FlatOutTest {
     }
 
     @Test
+    @Tag("slow")
     void someSeconds() throws Exception {
         run(15);
     }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.deploy.cluster.Kill;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.protocol.v1.PartyStatus;
@@ -49,14 +49,14 @@ class MissedBlocksIT {
             growUntilTraced(ethereum, 3);
             awaitHeads(first, second, "before");
 
-            first.killNode(0);
-            first.killZooKeeper();
-            second.killNode(0);
-            second.killZooKeeper();
-            second.killCoordinator();
+            Kill.node(first, 0);
+            Kill.zooKeeper(first);
+            Kill.node(second, 0);
+            Kill.zooKeeper(second);
+            Kill.coordinator(second);
             growUntilTraced(ethereum, AT_A_TIME);
             growUntilTraced(ethereum, AT_A_TIME);
-            first.killCoordinator();
+            Kill.coordinator(first);
             cluster.launch();
 
             awaitHeads(first, second, "after");
@@ -74,8 +74,7 @@ class MissedBlocksIT {
         for (int i = 0; i < blocks; i++) {
             chain.append(BLOCK);
         }
-        await().atMost(Duration.ofMinutes(3))
-                .until(() -> ethereum.traced() == chain.last().info().number());
+        await().until(() -> ethereum.traced() == chain.last().info().number());
     }
 
     private void awaitHeads(LocalParty first, LocalParty second, String what) {

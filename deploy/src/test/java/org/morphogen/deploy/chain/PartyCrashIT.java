@@ -43,6 +43,9 @@ import org.morphogen.settings.SettingsFile;
  * the last block with the same epochs, the same bytes and the right accounts.
  */
 class PartyCrashIT {
+    /** Sessions last 20 ticks at most. Their expiry is part of each crash, and one that comes unasked is one more. */
+    private static final int CRASH_TICK_MILLIS = 100;
+
     private static final long SEED = Long.getLong("morphogen.seed", 20261203);
     private static final int ACCOUNTS = 2_000;
     private static final GeneratedChain.Plan BLOCK = new GeneratedChain.Plan(30, 5, 5);
@@ -52,7 +55,6 @@ class PartyCrashIT {
     private static final int MAX_MILLIS = 500;
     private static final int ADDRESSES = 40;
     private static final int WINDOW = 64;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /** Which process is killed, and at which step. */
     private enum Kind {
@@ -124,7 +126,7 @@ class PartyCrashIT {
                         "zookeeper",
                         "--data=" + party.zooKeeperData(),
                         "--listen=" + party.zooKeeper(),
-                        "--tick=" + PartyParts.TICK_MILLIS,
+                        "--tick=" + CRASH_TICK_MILLIS,
                         "--exit-with=" + ProcessHandle.current().pid()));
     }
 
@@ -268,7 +270,6 @@ class PartyCrashIT {
      */
     private void untilAnswered(String what, Consumer<MorphogenClient> questions) {
         await(what)
-                .atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(MorphogenException.class)

@@ -15,8 +15,8 @@ import org.morphogen.settings.SettingsFile;
 
 /** The processes of one party, run inside this JVM. They communicate over sockets like separate processes. */
 final class PartyParts implements AutoCloseable {
-    /** ZooKeeper's longest session timeout is 20 ticks. So no session outlives its process by more than two seconds. */
-    static final int TICK_MILLIS = 100;
+    /** ZooKeeper grants sessions of 2 to 20 ticks. */
+    private static final int TICK_MILLIS = 3000;
 
     private final LocalParty party;
     private final Deque<Runnable> running = new ArrayDeque<>();

@@ -26,6 +26,7 @@ import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ChunkDigestsRequest;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
@@ -45,7 +46,6 @@ import org.morphogen.transport.TlsSettings;
 final class Progress {
     static final String TABLE = "accounts";
     private static final int CHUNK_ROWS = 1024;
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** For hundreds of blocks on a busy machine. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
 
@@ -76,9 +76,9 @@ final class Progress {
                 party.snapshots().resolve("first"),
                 BuildListener.SILENT);
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
-            admin.awaitNodes(nodes, TIMEOUT);
+            admin.awaitNodes(nodes, Waits.TIMEOUT);
             admin.publish("first", progress -> {});
-            admin.awaitAllReplicasReady(TIMEOUT);
+            admin.awaitAllReplicasReady(Waits.TIMEOUT);
         }
     }
 
@@ -151,7 +151,7 @@ final class Progress {
                     .withInterceptors(ClusterIdHeader.sending(
                             () -> Optional.of(new ClusterId(status.getView().getClusterId()))))
                     .withWaitForReady()
-                    .withDeadlineAfter(TIMEOUT)
+                    .withDeadlineAfter(Waits.TIMEOUT)
                     .chunkDigests(ChunkDigestsRequest.newBuilder()
                             .setTerm(status.getTerm())
                             .setGeneration(serving.getGeneration())

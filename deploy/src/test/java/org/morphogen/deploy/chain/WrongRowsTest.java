@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.ClientSettings;
@@ -41,11 +41,11 @@ import org.morphogen.snapshot.ChunkId;
  * Rows change in the memory of nodes that do not check them. The leaders find out by asking all replicas the same.
  * Party 0 can ask the other party who is right, party 1 cannot.
  */
+@Tag("slow")
 class WrongRowsTest {
     private static final long SEED = Long.getLong("morphogen.seed", 20261224);
     private static final int ACCOUNTS = 2_000;
     private static final int LOOKUPS = 24;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final ChunkId CHUNK = new ChunkId(Progress.TABLE, 1, 0);
     private static final int ROW = 77;
     private static final int BALANCE_AT = 8;
@@ -118,7 +118,6 @@ class WrongRowsTest {
         Optional<LiveChunk> before = chunk(wrongNode);
         change(party, wrong, change);
         await("party %d, seed %d".formatted(party, SEED))
-                .atMost(PATIENCE)
                 .until(() -> chunk(wrongNode).isPresent() && !chunk(wrongNode).equals(before));
         assertAllRight();
         assertThat(rightNode.damagedChunks()).as("seed %d", SEED).isZero();
@@ -127,7 +126,6 @@ class WrongRowsTest {
 
     private void awaitDifferences(String... subjects) {
         await("differences, seed " + SEED)
-                .atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(status(0).getCondition().getProblemsList())
                         .filteredOn(problem -> problem.getKind() == Problem.Kind.ROWS_DIFFER)
                         .extracting(Problem::getSubject)

@@ -106,9 +106,9 @@ class ChainIT {
     @Test
     @Order(2)
     void killedNodesAndCoordinatorsFindTheirEpochsAgain() {
-        cluster.party(0).killCoordinator();
+        Kill.coordinator(cluster.party(0));
         cluster.killNode(1, 0);
-        cluster.party(0).killNode(1);
+        Kill.node(cluster.party(0), 1);
         cluster.party(0).startCoordinator();
         cluster.party(1).startNode(0);
         cluster.party(0).startNode(1);
@@ -116,9 +116,7 @@ class ChainIT {
             cluster.awaitAllReplicasReady(party);
         }
         try (MorphogenClient client = cluster.connect()) {
-            await().atMost(Duration.ofMinutes(3))
-                    .ignoreExceptionsInstanceOf(MorphogenException.class)
-                    .untilAsserted(() -> assertRight(client));
+            await().ignoreExceptionsInstanceOf(MorphogenException.class).untilAsserted(() -> assertRight(client));
         }
     }
 

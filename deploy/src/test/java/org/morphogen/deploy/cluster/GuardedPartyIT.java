@@ -15,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,6 @@ import org.morphogen.transport.Endpoint;
 
 /** Two parties whose processes speak TLS, with certificates that the command line makes, and ports of their own for clients. */
 class GuardedPartyIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Address RICH = Address.parse("0x5abfec25f74cd88437631a7731906932776356f9");
 
     private static final String TOKEN = "0123456789abcdef";
@@ -104,8 +102,8 @@ class GuardedPartyIT {
                     settings,
                     Files.readString(settings)
                             .replace(
-                                    "  sessionTimeout: 4s\n",
-                                    "  sessionTimeout: 4s\n  root: /shared\n  passwordFile: " + password + "\n"));
+                                    "  sessionTimeout: 30s\n",
+                                    "  sessionTimeout: 30s\n  root: /shared\n  passwordFile: " + password + "\n"));
         }
         Endpoint coordinatorDoor = cluster.freeEndpoint();
         Endpoint nodeDoor = cluster.freeEndpoint();
@@ -142,15 +140,13 @@ class GuardedPartyIT {
     }
 
     private void approveOnceItShowsItsOwn(LocalParty party, String node) throws Exception {
-        await().atMost(PATIENCE)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(admin(party, "o", "approve", node).err())
                                 .contains("its certificate does not name it: it is that of OU=node,CN=other"));
         run("certificates", "make", "--folder=" + folder.resolve("own-0"), "node:" + node + "@127.0.0.1");
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(admin(party, "v", "nodes").out())
-                        .contains("WAITING")
-                        .contains("morphogen admin approve " + node));
+        await().untilAsserted(() -> assertThat(admin(party, "v", "nodes").out())
+                .contains("WAITING")
+                .contains("morphogen admin approve " + node));
         Launched approved = admin(party, "o", "approve", node);
         assertThat(approved.code()).as(approved.err()).isEqualTo(ExitCode.OK);
     }
@@ -194,7 +190,7 @@ class GuardedPartyIT {
                 MainnetGenesis.plan(RunningCluster.CHUNK_ROWS),
                 party.snapshots().resolve("genesis"),
                 BuildListener.SILENT);
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Launched published = admin(party, "o", "publish", "genesis");
             assertThat(published.code()).as(published.err()).isEqualTo(ExitCode.OK);
         });
@@ -260,12 +256,10 @@ class GuardedPartyIT {
         for (int i = 0; i < servers.size(); i++) {
             Endpoint server = servers.get(i);
             X509Certificate old = before.get(i);
-            await(server.toString())
-                    .atMost(PATIENCE)
-                    .until(() -> !certificate(server).equals(old));
+            await(server.toString()).until(() -> !certificate(server).equals(old));
         }
         int then = asked.get();
-        await().atMost(PATIENCE).until(() -> asked.get() > then + 10);
+        await().until(() -> asked.get() > then + 10);
         assertThat(asking.isAlive()).as("no lookup has failed").isTrue();
         stop.set(true);
         asking.join();

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,7 +41,6 @@ class HealingIT {
                 assertThat(rounds.join()).isPositive();
             }
             await("party 0 at rest")
-                    .atMost(Duration.ofMinutes(3))
                     .until(() -> cluster.admin(0, "plan").get("steps").isEmpty());
             cluster.awaitAllReplicasReady(0);
             cluster.awaitSameRows();
@@ -64,7 +62,7 @@ class HealingIT {
     }
 
     private static void losesANodeForGood(RunningCluster cluster) {
-        cluster.party(0).killNode(0);
+        Kill.node(cluster.party(0), 0);
         awaitNodes(cluster, node -> !node.equals(cluster.party(0).nodeId(0)));
         cluster.party(0).startNode(0);
         awaitNodes(
@@ -80,14 +78,13 @@ class HealingIT {
         String node = cluster.party(0).nodeId(1);
         // The other nodes have room for what this one holds once the leader has seen that the lost one is back.
         await("room for what the node holds")
-                .atMost(Duration.ofMinutes(3))
                 .untilAsserted(() -> assertThat(cluster.admin(0, "plan", "--drain", node)
                                 .get("problem")
                                 .asText())
                         .isEmpty());
         cluster.admin(0, "drain", node);
         awaitNodes(cluster, other -> !other.equals(node));
-        await("the node is empty").atMost(Duration.ofMinutes(3)).until(() -> {
+        await("the node is empty").until(() -> {
             for (var info : cluster.admin(0, "nodes")) {
                 if (info.get("node").asText().equals(node)) {
                     return info.get("state").asText().equals("DRAINED");
@@ -101,7 +98,6 @@ class HealingIT {
     private static void awaitNodes(RunningCluster cluster, Predicate<String> nodes) {
         try (PartyAdminClient admin = new PartyAdminClient(cluster.party(0))) {
             await("all shards on two nodes")
-                    .atMost(Duration.ofMinutes(3))
                     .ignoreExceptions()
                     .until(() -> isWhole(admin.status().getView(), nodes));
         }

@@ -55,7 +55,6 @@ class HeliosIT {
     /** Stays between runs, so that Helios is installed once. */
     private static final Path GATEWAY_FOLDER = Path.of("target/gateway").toAbsolutePath();
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String ABSENT = "0x00000000000000000000000000000000000ace77";
     private static final String PAYEE = "0x00000000000000000000000000000000000ace01";
     private static final String ETHER = "0xde0b6b3a7640000";
@@ -279,7 +278,7 @@ class HeliosIT {
             assertThat(new BalanceSearch(node, vyper).find(List.of(rich)))
                     .contains(new BalanceMapping(3, BalanceMapping.Language.VYPER));
         }
-        await().atMost(PATIENCE).until(() -> client.newest().block().equals(chain.head()));
+        await().until(() -> client.newest().block().equals(chain.head()));
         List<String> holders = List.of(rich, PAYEE, ABSENT);
         List<Holdings> holdings =
                 client.tokens(holders.stream().map(Address::parse).toList(), tokens);
@@ -374,8 +373,7 @@ class HeliosIT {
     private static void awaitHead(Anvil chain, EthereumNodeClient wallet, String proxy) {
         String head = Anvil.hex(chain.head().number());
         JsonNode tokens = chain.call("eth_call", balanceOf(proxy, PAYEE), "latest");
-        await().atMost(PATIENCE)
-                .ignoreExceptionsInstanceOf(MorphogenException.class)
+        await().ignoreExceptionsInstanceOf(MorphogenException.class)
                 .until(() -> wallet.call("eth_blockNumber").asText().equals(head)
                         && wallet.call("eth_call", balanceOf(proxy, PAYEE), head)
                                 .equals(tokens));

@@ -20,7 +20,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +48,7 @@ import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.FetchRequest;
@@ -100,7 +100,7 @@ class HostileCallersIT {
 
     @BeforeAll
     void startCluster() {
-        cluster = RunningCluster.start(folder, 1, 1, "", "httpListen: 127.0.0.1:0\n", "sessionTimeout: 30s");
+        cluster = RunningCluster.start(folder, 1, 1, "", "httpListen: 127.0.0.1:0\n");
         cluster.publish(new SnapshotPlan(
                 MainnetGenesis.BLOCK,
                 List.of(
@@ -386,7 +386,7 @@ class HostileCallersIT {
     private byte[] wideQuestion(int rowsAWay) {
         ServedGeneration serving = serving();
         TableManifest wide = wide();
-        byte[] key = DpfKeyCodec.encode(new DpfKeyGenerator(new SecureRandom())
+        byte[] key = DpfKeyCodec.encode(new DpfKeyGenerator(Seeds.secureRandom())
                 .generate(wide.geometry().domain(), 1)
                 .of(0));
         QueryRequest.Builder question = QueryRequest.newBuilder()

@@ -31,6 +31,7 @@ import org.morphogen.deploy.genesis.Genesis;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.row.BasicAccount;
@@ -39,7 +40,6 @@ import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Makes blocks on a live node and checks that clients of the two parties read what the node reports. */
 final class LiveChainChecks implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int WINDOW = 64;
     private static final int OTHERS = 10;
     /** So many slots are hashed to find some whose hashes begin alike; some ten pairs are among them. */
@@ -158,7 +158,7 @@ final class LiveChainChecks implements AutoCloseable {
         blocks++;
         transactions += made.transactions();
         for (int party = 0; party < 2; party++) {
-            long nanos = heads.get(party).await(made.block().hash(), PATIENCE);
+            long nanos = heads.get(party).await(made.block().hash(), Waits.TIMEOUT);
             latencies.add(party, nanos - made.requestedNanos(), nanos - made.madeNanos());
         }
         long startNanos = System.nanoTime();
@@ -176,8 +176,7 @@ final class LiveChainChecks implements AutoCloseable {
     private record Known(BlockInfo block, Set<String> touched) {}
 
     private void awaitClient(BlockInfo block) {
-        await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
                 .ignoreExceptionsInstanceOf(MorphogenException.class)
                 .until(() -> client.newest().block().equals(block));

@@ -15,6 +15,7 @@ import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
 import org.morphogen.deploy.genesis.MainnetGenesis;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -36,7 +37,7 @@ class LiveChainIT {
 
     @Test
     void everyAnswerIsWhatTheNodeSays(@TempDir Path folder) throws IOException {
-        long seed = Long.getLong("live.seed", System.nanoTime());
+        long seed = Seeds.seed();
         int blocks = Integer.getInteger("live.blocks", 200);
         System.out.println("LiveChainIT seed " + seed);
         try (RunningCluster cluster = RunningCluster.start(folder, 2, 1);

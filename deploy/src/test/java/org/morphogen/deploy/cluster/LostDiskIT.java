@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,16 +39,14 @@ class LostDiskIT {
             delete(cluster.party(0).nodeData(1));
             cluster.party(0).startNode(1);
             // The leader may need a moment to notice that the node has lost its data.
-            await().atMost(Duration.ofMinutes(3))
-                    .untilAsserted(() -> assertThat(log(cluster.party(0), 1))
-                            .contains("begins again at epoch")
-                            .contains("taken over from"));
+            await().untilAsserted(() -> assertThat(log(cluster.party(0), 1))
+                    .contains("begins again at epoch")
+                    .contains("taken over from"));
             cluster.awaitAllReplicasReady(0);
 
             cluster.killNode(0, 0);
             try (MorphogenClient client = cluster.connect()) {
-                await().atMost(Duration.ofMinutes(3))
-                        .ignoreExceptionsInstanceOf(MorphogenException.class)
+                await().ignoreExceptionsInstanceOf(MorphogenException.class)
                         .untilAsserted(() -> RecordedAccounts.requireRight(client));
             }
         }

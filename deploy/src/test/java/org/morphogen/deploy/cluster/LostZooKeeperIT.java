@@ -17,17 +17,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.cli.admin.AdminCommand;
+import org.morphogen.deploy.TestLauncher;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.settings.ByteSize;
 import picocli.CommandLine;
 
 /** ZooKeeper loses its data in a party of real processes, while clients continue their lookups. */
 class LostZooKeeperIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @Test
     void anEmptyZooKeeperCostsNeitherRowsNorLookups(@TempDir Path folder) throws IOException {
-        try (RunningCluster cluster = RunningCluster.start(folder, 2, 2)) {
+        // Processes find an empty ZooKeeper only once their sessions have expired.
+        ClusterPlan plan =
+                new ClusterPlan(TestLauncher.path(), folder, 2, 2, new ByteSize(64 << 20), Duration.ofSeconds(10));
+        try (RunningCluster cluster = RunningCluster.start(plan, "", "")) {
             cluster.publishGenesis();
             LocalParty party = cluster.party(0);
             ServedGeneration before = served(party);
@@ -37,27 +41,22 @@ class LostZooKeeperIT {
                 CompletableFuture<Integer> asking =
                         CompletableFuture.supplyAsync(() -> new GenesisLookups(client, 20).until(enough));
 
-                party.killZooKeeper();
+                Kill.zooKeeper(party);
                 empty(party.zooKeeperData());
                 party.startZooKeeper();
 
                 await("a leader that changes nothing")
-                        .atMost(PATIENCE)
                         .until(() -> admin(party, "abandon", "77").contains("RECORDS_LOST"));
                 assertThat(chunkFiles(party)).isEqualTo(files).isNotEmpty();
-                party.killCoordinator();
+                Kill.coordinator(party);
                 party.startCoordinator();
-                await("lookups of a new client")
-                        .atMost(PATIENCE)
-                        .ignoreExceptions()
-                        .untilAsserted(() -> {
-                            try (MorphogenClient late = cluster.connect()) {
-                                new GenesisLookups(late, 20).once();
-                            }
-                        });
+                await("lookups of a new client").ignoreExceptions().untilAsserted(() -> {
+                    try (MorphogenClient late = cluster.connect()) {
+                        new GenesisLookups(late, 20).once();
+                    }
+                });
 
                 await("the records to be written again")
-                        .atMost(PATIENCE)
                         .until(() -> admin(party, "adopt").contains("rebuilt from nodes node-0a, node-0b"));
                 cluster.awaitAllReplicasReady(0);
                 assertThat(served(party)).isEqualTo(before);

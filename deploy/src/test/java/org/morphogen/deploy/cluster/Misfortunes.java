@@ -83,7 +83,7 @@ final class Misfortunes {
     }
 
     private void crash(int node) {
-        parties.large().killNode(node);
+        Kill.node(parties.large(), node);
         awaitMissed(node);
         parties.large().startNode(node);
     }
@@ -102,7 +102,7 @@ final class Misfortunes {
 
     /** Others take what the node held; then a new machine comes in its place. */
     private void dieForGood(int node) throws IOException {
-        parties.large().killNode(node);
+        Kill.node(parties.large(), node);
         awaitMissed(node);
         awaitWithout(node);
         parties.replaceMachine(node, "%s-%d".formatted(parties.large().nodeId(node), ++machines));
@@ -137,7 +137,7 @@ final class Misfortunes {
     }
 
     private String crashZooKeeper() throws InterruptedException {
-        parties.large().killZooKeeper();
+        Kill.zooKeeper(parties.large());
         pause(20);
         parties.large().startZooKeeper();
         return "zookeeper";

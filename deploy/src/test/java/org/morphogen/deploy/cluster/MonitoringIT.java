@@ -29,13 +29,13 @@ import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.MainnetGenesis;
+import org.morphogen.fixture.Waits;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.transport.Endpoint;
 
 /** The real Prometheus watches a party with the rules that a release has, while one thing after another breaks. */
 class MonitoringIT {
     private static final Path MONITORING = Path.of("src/release/monitoring");
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Pattern METRIC = Pattern.compile("\\b(?:morphogen|jvm|disk|process)_[a-z_]+");
 
     @TempDir
@@ -67,12 +67,12 @@ class MonitoringIT {
                 awaitAlerts(
                         prometheus,
                         Set.of("MorphogenBlocksStandStill", "MorphogenCertificateEnds", "MorphogenDiskFull"));
-                party.killNode(1);
+                Kill.node(party, 1);
                 viewer.seesWhatIsWrong("node-0b");
                 awaitAlerts(prometheus, Set.of("MorphogenProcessGone", "MorphogenOneReplicaLeft"));
-                party.killNode(0);
+                Kill.node(party, 0);
                 awaitAlerts(prometheus, Set.of("MorphogenLookupsFail"));
-                party.killZooKeeper();
+                Kill.zooKeeper(party);
                 awaitAlerts(prometheus, Set.of("MorphogenZooKeeperAway", "MorphogenNoLeader"));
             } finally {
                 process.destroy();
@@ -116,9 +116,9 @@ class MonitoringIT {
                 BuildListener.SILENT);
         party.start();
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
-            admin.awaitNodes(2, PATIENCE);
+            admin.awaitNodes(2, Waits.TIMEOUT);
             admin.publish("genesis", progress -> {});
-            admin.awaitAllReplicasReady(PATIENCE);
+            admin.awaitAllReplicasReady(Waits.TIMEOUT);
         }
     }
 
@@ -170,7 +170,6 @@ class MonitoringIT {
 
     private static void awaitAlerts(Endpoint prometheus, Set<String> wanted) {
         await("alerts " + wanted)
-                .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> assertThat(firing(prometheus)).containsAll(wanted));
     }

@@ -38,6 +38,7 @@ import org.morphogen.coordinator.building.TablePlan;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.genesis.RecordedBlocks;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.row.Account32;
 import org.morphogen.row.BasicAccount;
@@ -144,20 +145,19 @@ class NewerSnapshotIT {
             awaitAnother(rounds);
             assertThat(client.newest().snapshot()).isEqualTo(old);
             cluster.publish(1, "newer");
-            await().atMost(Duration.ofMinutes(3))
-                    .until(() -> !client.newest().snapshot().equals(old));
+            await().until(() -> !client.newest().snapshot().equals(old));
             awaitAnother(rounds);
             cluster.awaitNoEarlier(0);
             cluster.awaitNoEarlier(1);
             awaitAnother(rounds);
             enough.set(true);
-            assertThat(asking).succeedsWithin(Duration.ofSeconds(60));
+            assertThat(asking).succeedsWithin(Waits.TIMEOUT);
         }
     }
 
     private static void awaitAnother(AtomicInteger rounds) {
         int before = rounds.get();
-        await().atMost(Duration.ofMinutes(3)).until(() -> rounds.get() > before + 1);
+        await().until(() -> rounds.get() > before + 1);
     }
 
     private void buildSnapshot(String name, long number) throws IOException {

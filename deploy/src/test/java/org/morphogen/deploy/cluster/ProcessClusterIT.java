@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -152,7 +151,7 @@ class ProcessClusterIT {
     @Order(4)
     void lookupsGoOnWithoutACoordinator() {
         try (MorphogenClient client = cluster.connect()) {
-            cluster.party(1).killCoordinator();
+            Kill.coordinator(cluster.party(1));
             assertRightAnswer(client);
             assertThatThrownBy(() -> cluster.connect().close())
                     .isInstanceOf(MorphogenException.class)
@@ -170,7 +169,7 @@ class ProcessClusterIT {
     @Order(5)
     void lookupsGoOnWithoutZooKeeper() {
         try (MorphogenClient client = cluster.connect()) {
-            cluster.party(0).killZooKeeper();
+            Kill.zooKeeper(cluster.party(0));
             assertRightAnswer(client);
             cluster.party(0).startZooKeeper();
             cluster.awaitAllReplicasReady(0);
@@ -182,25 +181,21 @@ class ProcessClusterIT {
     @Order(6)
     void everythingOfAPartyRestarts() {
         LocalParty party = cluster.party(1);
-        party.killCoordinator();
-        party.killNode(0);
-        party.killNode(1);
-        party.killZooKeeper();
+        Kill.coordinator(party);
+        Kill.node(party, 0);
+        Kill.node(party, 1);
+        Kill.zooKeeper(party);
         party.start();
         cluster.awaitAllReplicasReady(1);
-        await().atMost(Duration.ofMinutes(3))
-                .ignoreExceptionsInstanceOf(MorphogenException.class)
-                .untilAsserted(() -> {
-                    try (MorphogenClient client = cluster.connect()) {
-                        assertRightAnswer(client);
-                    }
-                });
+        await().ignoreExceptionsInstanceOf(MorphogenException.class).untilAsserted(() -> {
+            try (MorphogenClient client = cluster.connect()) {
+                assertRightAnswer(client);
+            }
+        });
     }
 
     private static void awaitRightAnswer(MorphogenClient client) {
-        await().atMost(Duration.ofMinutes(3))
-                .ignoreExceptionsInstanceOf(MorphogenException.class)
-                .untilAsserted(() -> assertRightAnswer(client));
+        await().ignoreExceptionsInstanceOf(MorphogenException.class).untilAsserted(() -> assertRightAnswer(client));
     }
 
     private static void assertRightAnswer(MorphogenClient client) {

@@ -39,7 +39,6 @@ class RenewalIT {
     /** A generation takes some 4 MiB on each node. */
     private static final ByteSize MEMORY = new ByteSize(6 << 20);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String SETTINGS = """
             retiredGenerationGrace: 5s
             otherParty:
@@ -96,7 +95,6 @@ class RenewalIT {
     private static void awaitBothReplicas(RunningCluster cluster, int party) {
         try (PartyAdminClient admin = new PartyAdminClient(cluster.party(party))) {
             await("both replicas at party " + party)
-                    .atMost(PATIENCE)
                     .until(() -> admin.status().getView().getServing().getShardsList().stream()
                             .allMatch(RenewalIT::hasBothReplicas));
         }
@@ -119,7 +117,6 @@ class RenewalIT {
 
     private static void awaitAnother(MorphogenClient client, Bytes32 before) {
         await("another snapshot at both parties")
-                .atMost(PATIENCE)
                 .until(() -> !client.newest().snapshot().equals(before));
     }
 

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,13 +69,11 @@ class ReplicatedClusterIT {
                     client.lookup(MainnetGenesis.TABLE, newcomer).asOf().snapshot();
             publishOneAccount(cluster, folder, 0, "one", "0x00000000000000000000000000000000000000aa,5");
             publishOneAccount(cluster, folder, 1, "one", "0x00000000000000000000000000000000000000aa,5");
-            await().atMost(3, TimeUnit.MINUTES)
-                    .ignoreExceptionsInstanceOf(MorphogenException.class)
-                    .untilAsserted(() -> {
-                        LookupOutcome lookup = client.lookup(MainnetGenesis.TABLE, newcomer);
-                        assertThat(lookup).isInstanceOf(Found.class);
-                        assertThat(lookup.asOf().snapshot()).isNotEqualTo(before);
-                    });
+            await().ignoreExceptionsInstanceOf(MorphogenException.class).untilAsserted(() -> {
+                LookupOutcome lookup = client.lookup(MainnetGenesis.TABLE, newcomer);
+                assertThat(lookup).isInstanceOf(Found.class);
+                assertThat(lookup.asOf().snapshot()).isNotEqualTo(before);
+            });
         }
     }
 

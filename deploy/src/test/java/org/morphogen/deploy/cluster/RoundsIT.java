@@ -30,12 +30,13 @@ import org.morphogen.deploy.launch.Launched;
 import org.morphogen.deploy.round.FriendsTogether;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
+import org.morphogen.fixture.Waits;
 import org.morphogen.round.RoundPlan;
 import org.morphogen.settings.SettingsFile;
 
 /** Rounds between two parties of real processes, while a node and a coordinator are killed. */
 class RoundsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final byte[] SECRET = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private static final String TOKEN = "a-token-of-the-workers";
@@ -166,7 +167,7 @@ class RoundsIT {
         Map<PlainKey, byte[]> all = pairs(0, 2 * count);
         round.publish("a", pairs(0, count));
         round.publish("b", pairs(count, 2 * count));
-        round.await(PATIENCE);
+        round.await(Waits.TIMEOUT);
 
         List<PlainKey> some = all.keySet().stream().limit(500).toList();
         Map<PlainKey, byte[]> found = round.lookupPresent(some);
@@ -189,7 +190,7 @@ class RoundsIT {
         round.publish("here", pairs(0, 1));
         assertThatThrownBy(() -> round.await(Duration.ofMillis(500))).hasMessageContaining("late");
         round.finish();
-        round.await(PATIENCE);
+        round.await(Waits.TIMEOUT);
         assertThat(round.lookup(PlainKey.of("key-0"))).isPresent();
         assertThatThrownBy(() -> round.publish("late", Map.of()))
                 .isInstanceOfSatisfying(
@@ -204,7 +205,7 @@ class RoundsIT {
                 .isInstanceOfSatisfying(
                         MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(FailureReason.ROUND_DIFFERS));
         assertThatThrownBy(() -> rounds.start("twice", RoundPlan.of("a", "b"))).hasMessageContaining("another plan");
-        round.await(PATIENCE);
+        round.await(Waits.TIMEOUT);
         assertThat(round.lookupPresent(pairs(0, 5).keySet())).hasSize(5);
         round.delete();
         assertThatThrownBy(() -> rounds.find("twice")).hasMessageContaining("has ended");
@@ -213,7 +214,7 @@ class RoundsIT {
     private static void othersFindNothing(MorphogenClient client, Rounds rounds) {
         rounds.start("secret", RoundPlan.of("a")).publish("a", pairs(0, 5));
         Round guessed = client.rounds().find("secret");
-        guessed.await(PATIENCE);
+        guessed.await(Waits.TIMEOUT);
         assertThatThrownBy(() -> guessed.lookup(PlainKey.of("key-0"))).hasMessageContaining("its secret is another");
     }
 
@@ -239,7 +240,7 @@ class RoundsIT {
 
     /** Nodes and coordinators are killed while two publish, and come back later. */
     private static void roundsSurviveKilledProcesses(RunningCluster cluster, Rounds rounds) {
-        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         for (int kill = 0; kill < KILLS; kill++) {
             int party = random.nextInt(2);
@@ -247,7 +248,7 @@ class RoundsIT {
             Runnable[] steps = {
                 () -> cluster.killNode(party, node),
                 () -> {
-                    cluster.party(1 - party).killCoordinator();
+                    Kill.coordinator(cluster.party(1 - party));
                     cluster.party(1 - party).startCoordinator();
                 }
             };
@@ -257,7 +258,7 @@ class RoundsIT {
             round.publish("a", pairs(0, 100));
             steps[1 - first].run();
             round.publish("b", pairs(100, 200));
-            round.await(PATIENCE);
+            round.await(Waits.TIMEOUT);
             assertThat(round.lookupPresent(pairs(0, 200).keySet()))
                     .as("seed %d", seed)
                     .hasSize(200);

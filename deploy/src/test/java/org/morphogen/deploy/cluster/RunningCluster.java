@@ -27,6 +27,7 @@ import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.cli.admin.AdminCommand;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.MainnetGenesis;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.settings.SettingsFile;
@@ -35,14 +36,11 @@ import picocli.CommandLine;
 
 /** A cluster of real processes for tests. Its methods wait until their effect is visible. */
 final class RunningCluster implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** Small chunks, so that even a small table is spread over all nodes. */
     static final OptionalInt CHUNK_ROWS = OptionalInt.of(1024);
 
     /** Placeholder in the coordinators' settings for the endpoint of the other party's coordinator. */
     static final String OTHER_COORDINATOR = "OTHER_COORDINATOR";
-
-    private static final String USUAL_SESSION = "sessionTimeout: 4s";
 
     private final LocalCluster cluster;
     private final int nodes;
@@ -59,36 +57,22 @@ final class RunningCluster implements AutoCloseable {
 
     /** Starts both parties with additional lines in the settings of all coordinators and all nodes. */
     static RunningCluster start(Path folder, int nodes, int replicas, String forCoordinators, String forNodes) {
-        return start(folder, nodes, replicas, forCoordinators, forNodes, USUAL_SESSION);
-    }
-
-    /** Starts both parties with another ZooKeeper session timeout: a busy process may be silent for seconds. */
-    static RunningCluster start(
-            Path folder, int nodes, int replicas, String forCoordinators, String forNodes, String session) {
         return start(
                 new ClusterPlan(TestLauncher.path(), folder, nodes, replicas, new ByteSize(64 << 20)),
                 forCoordinators,
-                forNodes,
-                session);
+                forNodes);
     }
 
     /** Starts both parties according to a plan, with additional lines in their settings. */
     static RunningCluster start(ClusterPlan plan, String forCoordinators, String forNodes) {
-        return start(plan, forCoordinators, forNodes, USUAL_SESSION);
-    }
-
-    private static RunningCluster start(ClusterPlan plan, String forCoordinators, String forNodes, String session) {
         LocalCluster cluster = new LocalCluster(plan);
         int nodes = plan.nodesPerParty();
         try {
             for (int party = 0; party < 2; party++) {
                 String other = cluster.party(1 - party).coordinator().toString();
-                change(
-                        cluster.party(party).coordinatorSettings(),
-                        forCoordinators.replace(OTHER_COORDINATOR, other),
-                        session);
+                append(cluster.party(party).coordinatorSettings(), forCoordinators.replace(OTHER_COORDINATOR, other));
                 for (int node = 0; node < nodes; node++) {
-                    change(cluster.party(party).nodeSettings(node), forNodes, session);
+                    append(cluster.party(party).nodeSettings(node), forNodes);
                 }
             }
             cluster.launch();
@@ -100,9 +84,9 @@ final class RunningCluster implements AutoCloseable {
         }
     }
 
-    private static void change(Path settings, String lines, String session) {
+    private static void append(Path settings, String lines) {
         try {
-            Files.writeString(settings, Files.readString(settings).replace(USUAL_SESSION, session) + lines);
+            Files.writeString(settings, lines, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -132,7 +116,7 @@ final class RunningCluster implements AutoCloseable {
         for (int party = 0; party < 2; party++) {
             Files.writeString(
                     party(party).coordinatorSettings(), setting + ": \"" + chain + "\"\n", StandardOpenOption.APPEND);
-            party(party).killCoordinator();
+            Kill.coordinator(party(party));
             party(party).startCoordinator();
         }
     }
@@ -141,7 +125,6 @@ final class RunningCluster implements AutoCloseable {
     void awaitHead(int party, long block) {
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
             await("block " + block + " at party " + party)
-                    .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(100))
                     .ignoreExceptions()
                     .until(() -> admin.status().getView().getServing().getHead().getBlockNumber() == block);
@@ -192,9 +175,9 @@ final class RunningCluster implements AutoCloseable {
 
     void publish(int party, String snapshot) {
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
-            admin.awaitNodes(nodes, TIMEOUT);
+            admin.awaitNodes(nodes, Waits.TIMEOUT);
             admin.publish(snapshot, progress -> {});
-            admin.awaitAllReplicasReady(TIMEOUT);
+            admin.awaitAllReplicasReady(Waits.TIMEOUT);
         }
     }
 
@@ -210,31 +193,29 @@ final class RunningCluster implements AutoCloseable {
     void awaitNoEarlier(int party) {
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
             await("no earlier generation at party " + party)
-                    .atMost(TIMEOUT)
                     .until(() -> admin.status().getView().getEarlierCount() == 0);
         }
     }
 
     void awaitAllReplicasReady(int party) {
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
-            admin.awaitNodes(nodes, TIMEOUT);
-            admin.awaitAllReplicasReady(TIMEOUT);
+            admin.awaitNodes(nodes, Waits.TIMEOUT);
+            admin.awaitAllReplicasReady(Waits.TIMEOUT);
         }
     }
 
     void awaitState(int party, PartyCondition.State state) {
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
             await(state + " at party " + party)
-                    .atMost(TIMEOUT)
                     .until(() -> admin.status().getCondition().getState() == state);
         }
     }
 
     /** Kills a node and waits until its party's view shows the loss. */
     void killNode(int party, int node) {
-        party(party).killNode(node);
+        Kill.node(party(party), node);
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
-            admin.awaitReplicaMissed(TIMEOUT);
+            admin.awaitReplicaMissed(Waits.TIMEOUT);
         }
     }
 

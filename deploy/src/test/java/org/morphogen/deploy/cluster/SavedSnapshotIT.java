@@ -41,12 +41,12 @@ class SavedSnapshotIT {
             cluster.awaitHead(1, last);
             assertThat(cluster.admin(0, "save", "saved")).isEqualTo(cluster.admin(1, "save", "saved"));
             Path backup = backups.resolve("party-1-block-" + last);
-            await("a backup").atMost(Duration.ofMinutes(3)).until(() -> Files.exists(backup.resolve(Manifest.FILE)));
+            await("a backup").until(() -> Files.exists(backup.resolve(Manifest.FILE)));
 
             stopAndLoseAll(cluster.party(1));
             Files.write(blocks, lines.subList(BEFORE, lines.size()), StandardOpenOption.APPEND);
             // A coordinator reads the file of recorded blocks once.
-            cluster.party(0).killCoordinator();
+            Kill.coordinator(cluster.party(0));
             cluster.party(0).startCoordinator();
             cluster.awaitHead(0, RecordedBlocks.LAST);
             start(cluster.party(1));
@@ -63,10 +63,10 @@ class SavedSnapshotIT {
 
     /** Stops all of a party, and deletes what its nodes, ZooKeeper and coordinator have but the settings. */
     private static void stopAndLoseAll(LocalParty party) throws IOException {
-        party.killCoordinator();
-        party.killNode(0);
-        party.killNode(1);
-        party.killZooKeeper();
+        Kill.coordinator(party);
+        Kill.node(party, 0);
+        Kill.node(party, 1);
+        Kill.zooKeeper(party);
         for (Path data : List.of(party.nodeData(0), party.nodeData(1), party.zooKeeperData(), party.snapshots())) {
             WorkFolder.remove(data);
             Files.createDirectories(data);

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.morphogen.client.lookup.QueryObserver;
@@ -45,8 +44,7 @@ final class SeenByParty implements QueryObserver {
         HttpRequest metrics =
                 HttpRequest.newBuilder(gateway.resolve("/metrics")).build();
         try (HttpClient http = HttpClient.newHttpClient()) {
-            await().atMost(Duration.ofMinutes(3))
-                    .ignoreExceptionsInstanceOf(IOException.class)
+            await().ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> http.send(metrics, HttpResponse.BodyHandlers.ofString())
                             .body()
                             .contains("morphogen_gateway_asking 0"));

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -48,10 +47,9 @@ class TracesIT {
                         "--table=" + MainnetGenesis.TABLE,
                         account);
 
-                await().atMost(Duration.ofMinutes(3))
-                        .untilAsserted(() -> assertThat(collector.processesOfTraces())
-                                .contains(Set.of("digests", "coordinator", "node"))
-                                .anyMatch(processes -> processes.contains("query")));
+                await().untilAsserted(() -> assertThat(collector.processesOfTraces())
+                        .contains(Set.of("digests", "coordinator", "node"))
+                        .anyMatch(processes -> processes.contains("query")));
             }
 
             assertThat(collector.everything().toLowerCase(Locale.ROOT))

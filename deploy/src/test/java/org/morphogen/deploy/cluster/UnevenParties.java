@@ -65,7 +65,8 @@ final class UnevenParties implements AutoCloseable {
 
     private UnevenParties(Path folder) throws IOException {
         this.folder = folder;
-        cluster = new LocalCluster(new ClusterPlan(TestLauncher.path(), folder, NODES, 2, MEMORY));
+        cluster = new LocalCluster(
+                new ClusterPlan(TestLauncher.path(), folder, NODES, 2, MEMORY, Duration.ofSeconds(10)));
         second = cluster.freeEndpoint();
         chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint());
     }
@@ -86,7 +87,6 @@ final class UnevenParties implements AutoCloseable {
     }
 
     private void writeSettings(String forCoordinators, String forNodes) throws IOException {
-        setSessionTimeout();
         String node = "ethereumNode: \"%s\"\n".formatted(chain.url());
         append(large().coordinatorSettings(), node + forCoordinators + otherParty(List.of(small().coordinator())));
         String first = Files.readString(large().coordinatorSettings());
@@ -108,16 +108,6 @@ final class UnevenParties implements AutoCloseable {
                 clientSettings(),
                 "party0:\n  coordinators: [%s]\nparty1:\n  coordinators: [%s]\nconnectTimeout: 2min\n"
                         .formatted(quoted(coordinators()), quoted(List.of(small().coordinator()))));
-    }
-
-    /** Sets the session timeout that operators have: with less, processes on a busy machine seem to be dead. */
-    private void setSessionTimeout() throws IOException {
-        try (Stream<Path> files = Files.walk(folder, 2)) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".yaml")).toList()) {
-                Files.writeString(file, Files.readString(file).replace("sessionTimeout: 4s", "sessionTimeout: 10s"));
-            }
-        }
     }
 
     private static void append(Path file, String lines) throws IOException {

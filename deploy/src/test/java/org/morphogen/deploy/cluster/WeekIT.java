@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
 import org.morphogen.deploy.genesis.MainnetGenesis;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.protocol.v1.PartyStatus;
 
 /**
@@ -38,7 +39,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 @Tag("long")
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 class WeekIT {
-    private static final long SEED = Long.getLong("morphogen.seed", System.nanoTime());
+    private static final long SEED = Seeds.seed();
     private static final int MINUTES = Integer.getInteger("morphogen.minutes", 10);
     private static final int RENEW_BLOCKS = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(8);

@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.morphogen.coordinator.cli.admin.AdminCommand;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.deploy.cluster.Kill;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
@@ -197,6 +199,7 @@ class EarlierReleaseIT {
     /** Records this version's files, records and messages. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
+    @Tag("long")
     void record() throws Exception {
         Path genesis = Files.writeString(folder.resolve("genesis.json"), chain.genesis());
         SnapshotPlan plan = SnapshotPlan.ofState(
@@ -236,8 +239,8 @@ class EarlierReleaseIT {
             for (int party = 0; party < 2; party++) {
                 RecordedQueries.ask(cluster.party(party).node(0), new ArrayList<>(sent.get(party)))
                         .write(folder.resolve(QUERIES + party));
-                cluster.party(party).killCoordinator();
-                cluster.party(party).killNode(0);
+                Kill.coordinator(cluster.party(party));
+                Kill.node(cluster.party(party), 0);
                 RecordedRounds.keepForever(cluster.party(party));
             }
         }

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +19,13 @@ import org.morphogen.client.round.PlainKey;
 import org.morphogen.client.round.Round;
 import org.morphogen.client.round.Rounds;
 import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.fixture.Waits;
 import org.morphogen.round.RoundPlan;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** The rounds in a release's record: one is complete, and one still waits for a publisher. */
 final class RecordedRounds {
     private static final byte[] SECRET = "the secret of all recorded round".getBytes(UTF_8);
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long FAR_FUTURE = Instant.parse("2200-01-01T00:00:00Z").getEpochSecond();
     private static final PlainKey FIRST = PlainKey.of("first");
     private static final PlainKey SECOND = PlainKey.of("second");
@@ -41,7 +40,7 @@ final class RecordedRounds {
         Round complete = rounds.start("complete", plan);
         complete.publish("a", Map.of(FIRST, ONE));
         complete.publish("b", Map.of(SECOND, OTHER));
-        complete.await(TIMEOUT);
+        complete.await(Waits.TIMEOUT);
         rounds.start("open", plan).publish("a", Map.of(FIRST, ONE));
     }
 
@@ -77,7 +76,7 @@ final class RecordedRounds {
         rounds.find("open").publish("b", Map.of(SECOND, OTHER));
         for (String name : List.of("complete", "open")) {
             Round round = rounds.find(name);
-            round.await(TIMEOUT);
+            round.await(Waits.TIMEOUT);
             assertThat(round.lookupPresent(List.of(FIRST, SECOND)))
                     .containsEntry(FIRST, ONE)
                     .containsEntry(SECOND, OTHER);

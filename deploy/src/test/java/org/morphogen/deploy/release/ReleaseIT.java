@@ -27,6 +27,8 @@ class ReleaseIT {
     /** Two busy cores have taken eight minutes for a release. */
     private static final int MINUTES = 25;
 
+    /** The full form also makes the start-up caches, and runs the demo in the image. */
+    private static final boolean FULL = Boolean.getBoolean("morphogen.long");
     /** The demo serves its page, which a release brings along. */
     private static final String DEMO = """
             bin/morphogen demo --keep >story &
@@ -50,7 +52,7 @@ class ReleaseIT {
         assumeTrue(
                 able || "true".equals(System.getenv("CI")),
                 "needs root, npm, and the packages busybox-static, dpkg, util-linux and systemd");
-        Done made = sh(ROOT, "MORPHOGEN_NO_BUILD=1 ./morphogen package");
+        Done made = sh(ROOT, "MORPHOGEN_NO_BUILD=1 ./morphogen package" + (FULL ? "" : " --no-cache"));
         assertThat(made.code()).as(made.out()).isZero();
     }
 
@@ -68,7 +70,8 @@ class ReleaseIT {
         Files.copy(
                 archive(".tar.gz"),
                 machine.resolve("data").resolve(archive(".tar.gz").getFileName()));
-        Files.writeString(machine.resolve("data/commands"), commands() + "\n" + DEMO + "kill $(jobs -p)\nwait\n");
+        Files.writeString(
+                machine.resolve("data/commands"), commands() + "\n" + (FULL ? DEMO : "") + "kill $(jobs -p)\nwait\n");
         Done done = sh(folder, """
                 unshare --mount --pid --net --fork --kill-child sh -c '
                   mount -o bind machine machine
@@ -80,8 +83,10 @@ class ReleaseIT {
                     /bin/sh -ec "cd; . ./commands" '
                 """);
         assertThat(done.code()).as(done.out()).isZero();
-        assertThat(done.out())
-                .contains("These settings, of a node, can be used.", "SERVING", "party 0", "noble-ciphers");
+        assertThat(done.out()).contains("These settings, of a node, can be used.", "SERVING");
+        if (FULL) {
+            assertThat(done.out()).contains("party 0", "noble-ciphers");
+        }
     }
 
     /** Returns the commands of the guide's first part, each block as it stands. */

@@ -12,11 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.dpf.DpfKeyPair;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.EngineAvailability;
@@ -54,11 +56,12 @@ class CarouselTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void queriesThatStartAtAnyTimeGetTheirRows(EngineChoice choice) throws Exception {
         if (!(choice.find(0) instanceof EngineAvailability.Available runs)) {
             return;
         }
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         RowMemory own = runs.engine().memory(256 << 20, MemoryBanks.ONE);
         try (TestWay ownWide = new TestWay(WIDE, 1, own);
@@ -89,7 +92,7 @@ class CarouselTest {
     void chunksOfAllBanksAreScannedWhereverTheWorkersAre(int workers) throws Exception {
         MemoryBanks banks = new MemoryBanks(List.of(new MemoryBank(0, List.of(0)), new MemoryBank(0, List.of(0))));
         MemoryBudget spread = new MemoryBudget(256 << 20, banks);
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         try (TestWay both = new TestWay(NARROW, 3, new HostMemory(spread));
                 Carousel carousel = new Carousel(workers, new ScalarEngine(), banks)) {
@@ -198,8 +201,9 @@ class CarouselTest {
     }
 
     @Test
+    @Tag("slow")
     void queriesThatAreDroppedSpoilNoAnswer() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         try (Carousel carousel = new Carousel(WORKERS, new ScalarEngine())) {
             for (int round = 0; round < 15; round++) {
@@ -229,6 +233,7 @@ class CarouselTest {
 
     /** A boxed vector takes 80 bytes, and a segment would need a hundred thousand of them. */
     @Test
+    @Tag("slow")
     void aWarmedScanMakesNextToNoGarbage() throws Exception {
         String output = OwnJvm.run(OwnJvm.COMPILES_IN_STEP, WarmCarouselMain.class);
 

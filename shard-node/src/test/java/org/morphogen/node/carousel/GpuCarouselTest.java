@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.cuda.NeedsTestGpus;
 import org.morphogen.node.cuda.TestGpus;
 import org.morphogen.node.numa.MemoryBanks;
@@ -27,7 +28,7 @@ class GpuCarouselTest {
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 1", "2, 4", "3, 7"})
     void queriesThatStartAtAnyTimeGetTheirRows(int count, int workers) throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         try (TestGpus gpus = TestGpus.open(count)) {
             MemoryBanks banks = gpus.memory().budget().banks();
@@ -56,7 +57,7 @@ class GpuCarouselTest {
 
     @Test
     void anyNumberOfKeysSharesAPass() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         ChunkGeometry small = new ChunkGeometry(32, 256 + 128, 256);
         try (TestGpus gpus = TestGpus.open(2);

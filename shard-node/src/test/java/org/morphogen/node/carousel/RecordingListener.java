@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.node.engine.Accumulators;
 
 /** Waits for the outcome of a scan, and closes the request. Fails if the outcome is reported twice. */
@@ -32,7 +33,7 @@ final class RecordingListener implements ScanListener {
 
     /** Returns the rows of the only way; empty if the scan was aborted. */
     Optional<byte[]> await() throws InterruptedException, ExecutionException, TimeoutException {
-        Optional<byte[]> found = rows.get(30, TimeUnit.SECONDS);
+        Optional<byte[]> found = rows.get(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (reportedTwice) {
             throw new IllegalStateException("the outcome was reported twice");
         }

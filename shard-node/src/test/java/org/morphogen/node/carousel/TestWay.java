@@ -1,7 +1,6 @@
 package org.morphogen.node.carousel;
 
 import java.lang.foreign.MemorySegment;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.stream.IntStream;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfKeyPair;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkLease;
 import org.morphogen.node.memory.ChunkMemory;
@@ -18,7 +18,7 @@ import org.morphogen.snapshot.ChunkGeometry;
 
 /** One way of random rows in real chunk memory, and scan requests for it. */
 final class TestWay implements AutoCloseable {
-    private static final DpfKeyGenerator GENERATOR = new DpfKeyGenerator(new SecureRandom());
+    private static final DpfKeyGenerator GENERATOR = new DpfKeyGenerator(Seeds.secureRandom());
 
     private final ChunkGeometry geometry;
     private final SegmentGeometry segments;

@@ -2,7 +2,6 @@ package org.morphogen.node.constantwork;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +10,7 @@ import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfNodes;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.EngineAvailability;
 import org.morphogen.node.engine.HostEngine;
@@ -70,7 +70,7 @@ record MeasuredWork(String name, Work work) {
 
     /** Expands a key to selection bits. */
     private static MeasuredWork expansion(String name, KeyExpander expander) {
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         DpfDomain domain = new DpfDomain((long) LEAVES * DpfDomain.ROWS_PER_LEAF);
         DpfKey[][] keys = {
             {generator.generate(domain, 3).of(0)},

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -24,6 +23,7 @@ import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfNodes;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.SegmentKeyBatch;
 import org.morphogen.node.layout.SegmentGeometry;
@@ -41,7 +41,7 @@ class CudaAnswersTest {
     private static final int[] ROWS = {128, 384, 1024 + 896, 4096 + 128};
 
     private final Random random = new Random(SEED);
-    private final DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+    private final DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
     private TestGpus gpus;
 
     @BeforeEach
@@ -55,6 +55,7 @@ class CudaAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void everyWidthAndOddSizes() {
         for (int rowBytes : WIDTHS) {
             for (int rows : rowBytes < 1000 ? ROWS : FEW_ROWS) {
@@ -64,6 +65,7 @@ class CudaAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void everyBatchSize() {
         for (int keys = 1; keys <= 67; keys++) {
             check(48, 1024 + 256, 0, keys, 0);
@@ -81,6 +83,7 @@ class CudaAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsAsTheyWereAtOtherEpochs() {
         for (int entries : new int[] {1, 2, 31, 500}) {
             for (int rowBytes : new int[] {16, 48, 256, 1008}) {
@@ -91,6 +94,7 @@ class CudaAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsWiderThanThoseOfOtherEngines() {
         for (int keyCount : new int[] {1, 9}) {
             checkPlainly(4112, 384, keyCount);

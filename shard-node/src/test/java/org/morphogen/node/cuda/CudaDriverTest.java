@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Seeds;
 
 /** Tests that a GPU does its work, and in the right order. */
 @NeedsHostGpu
@@ -48,7 +49,7 @@ class CudaDriverTest {
 
     @Test
     void bytesGoThereAndBack() {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         System.out.println("seed " + seed);
         MemorySegment here = gpu.allocatePinned(4096);
         MemorySegment back = gpu.allocatePinned(4096);
@@ -149,7 +150,7 @@ class CudaDriverTest {
         try (InputStream resource = CudaDriver.class.getResourceAsStream("kernels.ptx")) {
             ptx = resource == null ? new byte[0] : resource.readAllBytes();
         }
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         System.out.println("seed " + seed);
         int rows = 512;
         int rowWords = 4;
@@ -280,7 +281,7 @@ class CudaDriverTest {
 
     @Test
     void anyThreadMayCall() throws InterruptedException, ExecutionException {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         System.out.println("seed " + seed);
         SplittableRandom seeds = new SplittableRandom(seed);
         CudaDriver other = CudaDriver.open(1, Probes.module());

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.lang.foreign.MemorySegment;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +22,7 @@ import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.epoch.DeltaPieceBuilder;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.memory.ChunkLease;
 import org.morphogen.node.memory.ChunkMemory;
 import org.morphogen.snapshot.ChunkId;
@@ -101,6 +102,7 @@ class GpuMemoryTest {
         "cuEventRecord, 1",
         "cuStreamSynchronize, 1"
     })
+    @Tag("slow")
     void whatLoadingFailsWithLeavesNothing(String call, int nth) {
         for (int i = 0; i < 20; i++) {
             ChunkMemory chunk = allocate(ROWS);
@@ -164,7 +166,7 @@ class GpuMemoryTest {
     void whatRoomForSumsFailsWithLeavesNothing(String call) {
         Random random = new Random(1);
         DpfDomain domain = new DpfDomain(128);
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         List<DpfKey> keys = IntStream.range(0, 80)
                 .mapToObj(row -> generator.generate(domain, row).of(0))
                 .toList();
@@ -303,7 +305,7 @@ class GpuMemoryTest {
     }
 
     private static List<DpfKey> keys(int count) {
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         return IntStream.range(0, count)
                 .mapToObj(row -> generator.generate(DOMAIN, row).of(0))
                 .toList();

@@ -158,6 +158,7 @@ class GpuRowsTest {
 
     /** Reads more rows at once than half of a staging holds. */
     @Test
+    @Tag("slow")
     void moreRowsThanPassThroughAtOnce() {
         int rows = RowTransferBuffer.HALF_BYTES / 16 + 128;
         try (Chunk chunk = chunk(16, rows)) {
@@ -233,6 +234,7 @@ class GpuRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void moreDifferencesThanPassThroughAtOnce() {
         int rowBytes = 4096;
         int fit = RowTransferBuffer.HALF_BYTES / (rowBytes + Integer.BYTES);

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ class KernelSourcesTest {
     }
 
     @Test
+    @Tag("long")
     void isWhatTheCompilerMakesOfThem() throws Exception {
         Optional<String> version = run(List.of("nvcc", "--version"));
         assumeThat(version).as("nvcc is there").isPresent();
@@ -70,6 +72,7 @@ class KernelSourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sm_80", "sm_90"})
+    @Tag("long")
     void assemblesWithFewSpills(String architecture) throws Exception {
         assumeThat(run(List.of("ptxas", "--version"))).as("ptxas is there").isPresent();
 

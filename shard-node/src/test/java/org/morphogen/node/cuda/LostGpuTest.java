@@ -13,6 +13,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +170,7 @@ class LostGpuTest {
 
     /** Another process takes all of the GPU's memory for a while. */
     @Test
+    @Tag("slow")
     void hasNoMemoryForTheChunksUntilOthersLetGo() {
         CudaDriver other = CudaDriver.open(0, Probes.module());
         long taken = other.allocate(other.freeBytes());

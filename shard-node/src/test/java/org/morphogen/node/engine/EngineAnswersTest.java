@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.node.layout.SlicedLayout;
@@ -23,6 +24,7 @@ class EngineAnswersTest {
 
     @ParameterizedTest
     @MethodSource("engines")
+    @Tag("slow")
     void everyWidth(HostEngine engine) {
         for (int rowBytes : WIDTHS) {
             for (int rows : ROWS) {
@@ -34,6 +36,7 @@ class EngineAnswersTest {
 
     @ParameterizedTest
     @MethodSource("engines")
+    @Tag("slow")
     void everyBatchSize(HostEngine engine) {
         for (int keys = 1; keys <= 130; keys++) {
             check(engine, new Case(48, 1024 + 256, keys, 0, Fill.RANDOM));
@@ -42,6 +45,7 @@ class EngineAnswersTest {
 
     @ParameterizedTest
     @MethodSource("engines")
+    @Tag("slow")
     void batchesOfEveryWidth(HostEngine engine) {
         for (int rowBytes : new int[] {16, 32, 112, 256, 1024}) {
             for (int keys : KEYS) {

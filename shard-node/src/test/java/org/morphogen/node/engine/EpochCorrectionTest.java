@@ -3,11 +3,11 @@ package org.morphogen.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.foreign.MemorySegment;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.dpf.DpfDomain;
@@ -17,6 +17,7 @@ import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfNodes;
 import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.epoch.DeltaPieceBuilder;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.fixture.RandomDifferences;
 import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkRows;
@@ -26,6 +27,7 @@ import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.snapshot.ChunkId;
 
 /** Compares sums that are corrected to another epoch with those over the rows of that epoch, for every engine. */
+@Tag("slow")
 class EpochCorrectionTest {
     private static final long SEED = Long.getLong("morphogen.seed", 20261217);
     private static final int[] WIDTHS = {16, 32, 48, 256, 560, 4096};
@@ -35,7 +37,7 @@ class EpochCorrectionTest {
     private static final int FIRST_CORRECTED = 1;
 
     private final Random random = new Random(SEED);
-    private final DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+    private final DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
     private final DpfEvaluator evaluator = new DpfEvaluator();
 
     static Stream<HostEngine> engines() {

@@ -3,7 +3,6 @@ package org.morphogen.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
@@ -15,6 +14,7 @@ import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfNodes;
+import org.morphogen.fixture.Seeds;
 
 /** Compares the key expanders in C with the one in Java. */
 class KeyExpanderTest {
@@ -23,7 +23,7 @@ class KeyExpanderTest {
     private static final int GAP_BYTES = 32;
 
     private final DpfEvaluator evaluator = new DpfEvaluator();
-    private final DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+    private final DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
 
     @ParameterizedTest
     @CsvSource({

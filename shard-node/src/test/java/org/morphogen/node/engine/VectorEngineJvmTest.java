@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.fixture.OwnJvm;
@@ -19,11 +20,13 @@ class VectorEngineJvmTest {
     }
 
     @Test
+    @Tag("slow")
     void isNotLoadedWithoutItsModule() throws IOException, InterruptedException {
         assertThat(child(EngineChoice.AUTO, List.of())).contains(" agrees").doesNotContain("NoClassDefFoundError");
     }
 
     @Test
+    @Tag("slow")
     void agreesOnAMachineWithNarrowerVectors() throws IOException, InterruptedException {
         List<String> narrow = new ArrayList<>(List.of("--add-modules", "jdk.incubator.vector"));
         if (System.getProperty("os.arch").equals("amd64")) {

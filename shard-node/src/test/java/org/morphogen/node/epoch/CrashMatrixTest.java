@@ -48,6 +48,7 @@ class CrashMatrixTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void aNodeFindsWhatItAcknowledged() throws IOException, InterruptedException {
         rounds(10, SEED);
     }

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Delta;
@@ -77,6 +78,7 @@ class EpochQueriesTest {
     }
 
     @Test
+    @Tag("slow")
     void everyEpochOfTheWindowIsAnsweredExactly() {
         for (int block = 0; block < 3 * WINDOW; block++) {
             applyToBoth(chain.next(40));
@@ -109,6 +111,7 @@ class EpochQueriesTest {
     }
 
     @Test
+    @Tag("slow")
     void aReorganisationIsUndoneAndRedone() {
         for (int round = 0; round < 5; round++) {
             for (int block = 0; block < WINDOW; block++) {
@@ -132,6 +135,7 @@ class EpochQueriesTest {
     }
 
     @Test
+    @Tag("slow")
     void aDeltaThatDoesNotLeadOnChangesNothing() {
         Delta first = chain.next(5);
         Delta second = chain.next(5);

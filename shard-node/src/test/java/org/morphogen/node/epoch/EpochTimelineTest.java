@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.epoch.DeltaPieceBuilder;
@@ -23,6 +24,7 @@ class EpochTimelineTest {
     private static final int ROW_BYTES = 8;
 
     @Test
+    @Tag("slow")
     void behavesAsOneThatForgetsNothing() {
         for (int round = 0; round < 60; round++) {
             new Round(SEED + round).run(150);

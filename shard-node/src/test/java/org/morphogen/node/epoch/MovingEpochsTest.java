@@ -114,6 +114,7 @@ class MovingEpochsTest {
     }
 
     @Test
+    @Tag("slow")
     void someSeconds() throws InterruptedException, ExecutionException {
         run(some());
     }

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
@@ -79,8 +79,7 @@ class HeldPartsTest {
         try {
             hold(a, firstCoordinator, b, 0);
 
-            await().atMost(Duration.ofMinutes(3))
-                    .until(() -> a.holder().progress(1).bytesArrived() == snapshot.bytes() / PARTS * (PARTS - 1));
+            await().until(() -> a.holder().progress(1).bytesArrived() == snapshot.bytes() / PARTS * (PARTS - 1));
             assertThat(a.holder().progress(1).bytesReady()).isZero();
         } finally {
             last.countDown();
@@ -99,6 +98,7 @@ class HeldPartsTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeGivesWhatItHasAfterARestart() {
         hold(b, firstCoordinator, a, 1);
         awaitAllRows(b, "b");
@@ -145,6 +145,7 @@ class HeldPartsTest {
     }
 
     @Test
+    @Tag("slow")
     void theOtherNodesAreKnownAfterARestart() {
         hold(a, firstCoordinator, b, 1);
         AssignedChunks before = a.holder().progress(1).assignment();

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.fixture.Holder;
@@ -29,7 +31,7 @@ final class ScrubberTest {
     /** One bit changes by itself, as in a failing memory. */
     @Test
     void aChangedBitIsFoundAndTheChunkLoadedAgain() throws Exception {
-        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         SyntheticSnapshot snapshot =
                 SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));
@@ -46,7 +48,6 @@ final class ScrubberTest {
 
             checker.start();
             await("the chunk as it was; seed " + seed)
-                    .atMost(Duration.ofMinutes(3))
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(rows(held, damaged)).isEqualTo(snapshot.chunk(damaged)));
             assertThat(node.generations().damagedChunks()).isEqualTo(1);
@@ -55,8 +56,9 @@ final class ScrubberTest {
 
     /** Otherwise nobody would notice before the node starts again, when other replicas may be gone. */
     @Test
+    @Tag("slow")
     void aDamagedFileIsWrittenAgain() throws Exception {
-        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         SyntheticSnapshot snapshot =
                 SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));
@@ -77,10 +79,8 @@ final class ScrubberTest {
             }
 
             checker.start();
-            await("the damaged file to be replaced; seed " + seed)
-                    .atMost(Duration.ofMinutes(3))
-                    .until(() -> !Files.exists(file));
-            await("a right one").atMost(Duration.ofMinutes(3)).until(() -> store.checkFile(damaged, 1 << 30));
+            await("the damaged file to be replaced; seed " + seed).until(() -> !Files.exists(file));
+            await("a right one").until(() -> store.checkFile(damaged, 1 << 30));
             assertThat(node.generations().damagedChunks())
                     .as("chunks in memory")
                     .isZero();
@@ -98,7 +98,7 @@ final class ScrubberTest {
     /** A leader that does not know which replica is wrong asks both whether their rows have the right seals. */
     @Test
     void theLeaderCanHaveADamagedChunkTakenAnew() throws Exception {
-        long seed = Long.getLong("morphogen.seed", System.nanoTime());
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         SyntheticSnapshot snapshot =
                 SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("accounts", 64, 3, 1024, 256));

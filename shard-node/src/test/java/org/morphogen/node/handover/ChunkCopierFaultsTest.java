@@ -7,11 +7,11 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,6 +171,7 @@ class ChunkCopierFaultsTest {
 
     @ParameterizedTest
     @EnumSource(Lie.class)
+    @Tag("slow")
     void wrongDataOfADonorIsNotLoaded(Lie lie) throws IOException {
         try (DonorProxy liar = new DonorProxy(pair.donor().endpoint())) {
             liar.tamper(lie::send);
@@ -187,6 +188,7 @@ class ChunkCopierFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void anUnknownEpochIsNoProblemAndCausesARetry() {
         try (DonorProxy ahead = new DonorProxy(pair.donor().endpoint())) {
             AtomicInteger refused = new AtomicInteger();
@@ -210,6 +212,7 @@ class ChunkCopierFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aDonorThatStopsIsReplacedByAnother() {
         try (QueryNode second = pair.another("second")) {
             pair.bringToHead(second);
@@ -242,7 +245,7 @@ class ChunkCopierFaultsTest {
             });
             restartReceiver(slow.endpoint());
 
-            await().atMost(Duration.ofMinutes(3)).until(() -> pair.status().getBytesArrived() > 0);
+            await().until(() -> pair.status().getBytesArrived() > 0);
             assertThat(pair.status().getBytesReady()).isZero();
 
             rest.countDown();
@@ -254,6 +257,7 @@ class ChunkCopierFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullDiskIsReportedAndLeftEmptyUntilThereIsRoom() throws IOException {
         FullDisk disk = new FullDisk(Long.MAX_VALUE);
         pair.stopReceiver();

@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.DeltaCodec;
@@ -87,6 +88,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsAreThoseOfTheirEpochEvenIfTheChainChangesMeanwhile() throws InterruptedException {
         List<Epoch> window = pair.leader().chain().epochs();
         Epoch oldest = window.get(window.size() - Pair.WINDOW);
@@ -106,6 +108,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void aKeptEpochIsSentAfterTheWindowHasLeftIt() throws InterruptedException {
         Epoch kept = pair.leader().chain().head();
         byte[] expected = pair.leader().chain().chunk(kept, WIDE);
@@ -177,6 +180,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void aCancelledCallReleasesEverything() throws InterruptedException {
         for (int i = 0; i < 5 * ChunkSender.MAX_AT_ONCE; i++) {
             await().until(() -> {
@@ -194,6 +198,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void aDroppedChunkIsSentCompletely() throws InterruptedException {
         Reader reader = new Reader(WIDE, 0);
         Epoch epoch = reader.start();

@@ -83,6 +83,7 @@ class HandoverCrashTest {
     }
 
     @Test
+    @Tag("slow")
     void aKilledNodeContinues() throws IOException, InterruptedException {
         rounds(KILLS_IN_A_ROW, SEED);
     }

@@ -62,6 +62,7 @@ class LateChunkTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3 * Pair.WINDOW})
+    @Tag("slow")
     void aNodeIsAssignedMoreChunks(int behind) {
         pair.hold(1, first);
         pair.receiver().holder().awaitComplete(1);
@@ -104,6 +105,7 @@ class LateChunkTest {
     }
 
     @Test
+    @Tag("slow")
     void theLogStaysShortWhileAChunkIsWanted() throws IOException {
         pair.hold(1, first);
         pair.receiver().holder().awaitComplete(1);
@@ -118,6 +120,7 @@ class LateChunkTest {
     }
 
     @Test
+    @Tag("slow")
     void damagedCheckpointsAreCopiedFromAReplica() throws IOException {
         pair.holdSnapshot();
         pair.outgrowTheLog(pair.receiverStore());
@@ -154,6 +157,7 @@ class LateChunkTest {
     /** The chunk is copied at an epoch that is undone before the copy ends, or at one that stays. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
+    @Tag("slow")
     void theChainIsRewoundWhileAChunkIsCopied(int back) throws InterruptedException {
         pair.hold(1, first);
         pair.receiver().holder().awaitComplete(1);
@@ -199,6 +203,7 @@ class LateChunkTest {
     }
 
     @Test
+    @Tag("slow")
     void aChunkOnDiskAtAnUndoneEpochIsWrittenAgain() {
         copyAtAnEpochThatIsUndone();
         await().until(() -> pair.receiverFiles(".checkpoint").stream()
@@ -213,6 +218,7 @@ class LateChunkTest {
 
     /** The chunk is copied again, and the other chunks can be queried at all epochs as before. */
     @Test
+    @Tag("slow")
     void aFileOfAnEpochThatIsUndoneDoesNotShortenTheWindow() {
         copyAtAnEpochThatIsUndone(step -> {
             if (step == CrashPointListener.Step.CHECKPOINT_BEGUN) {
@@ -256,6 +262,7 @@ class LateChunkTest {
     /** While the node stops loading, it applies a block or learns of another leader, so the command is refused. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void anOutdatedCommandDiscardsNothing(boolean anotherLeads) throws InterruptedException {
         CountDownLatch stopping = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);

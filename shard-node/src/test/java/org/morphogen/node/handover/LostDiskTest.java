@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.DeltaCodec;
@@ -52,6 +53,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void anEmptyNodeCopiesAllChunksAndGivesTheSameAnswersAtEveryEpoch() throws IOException {
         pair.outgrowTheLog();
         pair.holdSnapshot();
@@ -72,6 +74,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingOfTheSnapshotIsNeededButItsManifest() {
         pair.outgrowTheLog();
         pair.server().misbehave(request -> request.getFile().endsWith(".rows") ? Fault.REFUSE : Fault.NONE);
@@ -84,6 +87,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void copiedChunksAreThereAfterARestartWithoutADonor() {
         pair.outgrowTheLog();
         pair.holdSnapshot();
@@ -104,6 +108,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatWasStoppedForLongerThanTheWindowCopiesAllChunks() {
         pair.holdSnapshot();
         pair.leader().blocks(3, pair.donorStore(), pair.receiverStore());
@@ -119,6 +124,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void blocksAreAppliedWhileChunksAreCopied() {
         pair.outgrowTheLog();
         pair.holdSnapshot();
@@ -144,6 +150,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aDamagedLogIsReplaced() throws IOException {
         pair.holdSnapshot();
         pair.outgrowTheLog(pair.receiverStore());
@@ -168,6 +175,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aLateCommandDiscardsNothing() throws IOException {
         pair.outgrowTheLog();
         pair.holdSnapshot();
@@ -216,6 +224,7 @@ class LostDiskTest {
 
     /** When the node can reach the donor, the donor no longer has the epoch at which the node should start. */
     @Test
+    @Tag("slow")
     void aNodeWithoutTheOverflowGetsANewStartEpoch() {
         pair.outgrowTheLog();
         pair.holdSnapshot();
@@ -231,6 +240,7 @@ class LostDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void anOverflowThatArrivesLaterNeedsNoCommand() {
         pair.outgrowTheLog();
         pair.holdSnapshot();

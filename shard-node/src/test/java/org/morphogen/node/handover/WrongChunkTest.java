@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.node.epoch.LiveChunk;
@@ -41,6 +42,7 @@ class WrongChunkTest {
 
     /** The node has written the wrong rows to its disk meanwhile. */
     @Test
+    @Tag("slow")
     void comesFromAnotherReplica() {
         flipBit();
         pair.outgrowTheLog(pair.receiverStore());

@@ -20,8 +20,6 @@ final class MixedLoad {
     /** Each load writes the whole snapshot to disk twice. */
     private static final int MILLIS_BETWEEN_LOADS = 10_000;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     private final TwoNodes nodes;
     private final Outcomes outcomes = new Outcomes();
     private int mostQueries;
@@ -56,7 +54,7 @@ final class MixedLoad {
         outcomes.firstProblem().ifPresent(problem -> {
             throw new AssertionError("seed " + seed + ": " + problem, problem);
         });
-        await("clients are gone").atMost(TIMEOUT).until(this::idle);
+        await("clients are gone").until(this::idle);
     }
 
     private void repeat(BooleanSupplier over, Runnable once) {

@@ -21,6 +21,7 @@ class MixedLoadTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void someSeconds() {
         try (TwoNodes nodes = new TwoNodes(folder, SEED, EngineChoice.AUTO.open(0))) {
             MixedLoad load = new MixedLoad(nodes);

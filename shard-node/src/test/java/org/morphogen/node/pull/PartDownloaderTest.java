@@ -20,10 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.disk.UnfinishedDiskFile;
 import org.morphogen.node.disk.UnfinishedFile;
@@ -45,8 +47,6 @@ class PartDownloaderTest {
 
     private static final int PARTS = 7;
     private static final int BYTES = (PARTS * 1024 - 100) * ROW_BYTES;
-    /** So long that a coordinator which is merely slow is not taken for a silent one. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** For coordinators that are silent. */
     private static final Duration SHORT = Duration.ofSeconds(3);
 
@@ -92,6 +92,7 @@ class PartDownloaderTest {
     }
 
     @Test
+    @Tag("slow")
     void eachPartLeavesOneCoordinatorOnce() {
         pull(firstServer, secondServer);
 
@@ -134,6 +135,7 @@ class PartDownloaderTest {
     }
 
     @Test
+    @Tag("slow")
     void othersGiveWhatASilentCoordinatorKeepsBack() {
         CountDownLatch end = new CountDownLatch(1);
         first.misbehave((part, data) -> {
@@ -163,6 +165,7 @@ class PartDownloaderTest {
     }
 
     @Test
+    @Tag("slow")
     void goesOnAfterARestartWithWhatIsThere() {
         first.misbehave((part, data) -> {
             if (part >= 4) {
@@ -223,7 +226,7 @@ class PartDownloaderTest {
     }
 
     private void pull(UnfinishedFile.Opener opener, SnapshotServer... from) {
-        pull(PATIENCE, opener, from);
+        pull(Waits.TIMEOUT, opener, from);
     }
 
     private void pull(Duration patience, UnfinishedFile.Opener opener, SnapshotServer... from) {

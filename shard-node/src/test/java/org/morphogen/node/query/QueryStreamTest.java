@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
@@ -195,6 +196,7 @@ class QueryStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void dropsTheWorkOfAStreamWhoseDeadlinePassed() {
         engine.shut();
         try (QueryClient hasty = new QueryClient(node.endpoint(), Duration.ofSeconds(5))) {

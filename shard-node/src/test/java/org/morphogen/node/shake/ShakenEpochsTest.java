@@ -41,6 +41,7 @@ class ShakenEpochsTest {
     private final Map<String, Integer> outcomes = new TreeMap<>();
 
     @Test
+    @Tag("slow")
     void everyEpochIsExactWhateverTheSchedule() {
         runStories(REPLAY ? 1 : 100);
         if (!REPLAY) {

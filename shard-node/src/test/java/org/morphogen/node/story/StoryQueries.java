@@ -1,6 +1,5 @@
 package org.morphogen.node.story;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfKeyPair;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.TableManifest;
 
 /**
@@ -18,7 +18,7 @@ import org.morphogen.snapshot.TableManifest;
  * that takes long.
  */
 final class StoryQueries {
-    private static final DpfKeyGenerator GENERATOR = new DpfKeyGenerator(new SecureRandom());
+    private static final DpfKeyGenerator GENERATOR = new DpfKeyGenerator(Seeds.secureRandom());
     private static final Map<DpfDomain, StoryQueries> CACHE = new HashMap<>();
     private static final int KEYS = 6;
 

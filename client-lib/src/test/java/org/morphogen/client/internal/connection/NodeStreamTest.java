@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
@@ -99,7 +99,7 @@ final class NodeStreamTest {
 
         await().until(() -> node.taken.size() == NodeStream.MAX_SENT + 3);
         assertThat(node.taken.getLast().getQueryId()).isEqualTo(NodeStream.MAX_SENT + 2);
-        assertThat(asked.getFirst()).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(asked.getFirst()).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -118,7 +118,7 @@ final class NodeStreamTest {
         await().until(() -> !node.taken.isEmpty() && node.taken.getLast().getQueryId() == 201);
         assertThat(node.taken.size()).isLessThan(50);
         node.answer(201);
-        assertThat(last).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(last).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -140,8 +140,8 @@ final class NodeStreamTest {
         node.answer(1);
         node.answer(2);
         node.answer(3);
-        assertThat(wanted).succeedsWithin(10, TimeUnit.SECONDS);
-        assertThat(last).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(wanted).succeedsWithin(Waits.TIMEOUT);
+        assertThat(last).succeedsWithin(Waits.TIMEOUT);
         assertThat(stream.isOpen()).isTrue();
     }
 
@@ -151,7 +151,7 @@ final class NodeStreamTest {
         CompletableFuture<AnswerRows> answered = stream.ask(QUERY);
         await().until(() -> node.taken.size() == 1);
         node.answer(1);
-        assertThat(answered).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(answered).succeedsWithin(Waits.TIMEOUT);
         assertThat(answered.cancel(false)).isFalse();
         assertThat(stream.ask(QUERY)).isNotCompletedExceptionally();
 
@@ -168,7 +168,7 @@ final class NodeStreamTest {
             node.answer(1);
         }
 
-        assertThat(first).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(first).succeedsWithin(Waits.TIMEOUT);
         await().until(() -> !stream.isOpen());
         assertReason(stream.ask(QUERY), FailureReason.PARTY_MISBEHAVES);
     }
@@ -235,12 +235,12 @@ final class NodeStreamTest {
         await().until(() -> node.taken.size() == 3);
 
         node.answer(3);
-        assertThat(asked.get(2)).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(asked.get(2)).succeedsWithin(Waits.TIMEOUT);
         assertThat(asked.get(0)).isNotDone();
         node.answer(1);
         node.answer(2);
-        assertThat(asked.get(0)).succeedsWithin(10, TimeUnit.SECONDS);
-        assertThat(asked.get(1)).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(asked.get(0)).succeedsWithin(Waits.TIMEOUT);
+        assertThat(asked.get(1)).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -253,11 +253,11 @@ final class NodeStreamTest {
         stream.retire();
         assertThat(stream.isOpen()).isFalse();
         node.answer(1);
-        assertThat(answered).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(answered).succeedsWithin(Waits.TIMEOUT);
         assertThat(node.ended).isNotDone();
         forgotten.cancel(false);
 
-        assertThat(node.ended).succeedsWithin(10, TimeUnit.SECONDS);
+        assertThat(node.ended).succeedsWithin(Waits.TIMEOUT);
     }
 
     @Test
@@ -298,7 +298,7 @@ final class NodeStreamTest {
 
     private static void assertReason(CompletableFuture<AnswerRows> answer, FailureReason reason) {
         assertThat(answer)
-                .failsWithin(10, TimeUnit.SECONDS)
+                .failsWithin(Waits.TIMEOUT)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOfSatisfying(

@@ -3,7 +3,6 @@ package org.morphogen.client.internal.query;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Deadline;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.morphogen.client.party.Layout;
 import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.dpf.DpfKeyGenerator;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.transport.TrustSettings;
 
 final class SentBatchTest {
@@ -63,7 +63,7 @@ final class SentBatchTest {
         }
         TableQueryPlan plan = TableQueryPlan.of(view, BlockChoice.LATEST, "accounts", 1);
         KeyBatch batch = KeyBatch.generate(
-                plan, List.of(FakeSnapshot.randomAddress(new Random(1))), new DpfKeyGenerator(new SecureRandom()));
+                plan, List.of(FakeSnapshot.randomAddress(new Random(1))), new DpfKeyGenerator(Seeds.secureRandom()));
         List<ShardCall> calls = new ArrayList<>();
         for (ShardPlan shard : plan.shards()) {
             if (shard.party() == 0) {

@@ -2,7 +2,6 @@ package org.morphogen.client.internal.round;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,6 +12,7 @@ import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfKeyPair;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.round.Band;
 import org.morphogen.round.RoundShape;
 
@@ -23,10 +23,10 @@ class LeafPatternsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5, 8})
     void anyBandComesOutOfTheKeys(int leavesPerWay) {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         RoundShape shape = new RoundShape(leavesPerWay);
-        DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
+        DpfKeyGenerator generator = new DpfKeyGenerator(Seeds.secureRandom());
         for (int start = 0; start <= shape.rows() - 128; start += 1 + random.nextInt(9)) {
             Band band = new Band(start, random.nextLong() | 1, random.nextLong());
             DpfKeyPair[] keys = LeafPatterns.keys(generator, shape, band);

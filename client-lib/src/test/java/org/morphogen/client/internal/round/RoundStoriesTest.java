@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.protocol.v1.Round;
 import org.morphogen.protocol.v1.RoundPublication;
 import org.morphogen.round.RoundId;
@@ -22,6 +24,7 @@ import org.morphogen.round.RoundPlan;
  * between, somebody finishes the round early or ends it. Whatever happens, the parties never state different tables for one id,
  * what was acknowledged is there, and a single client that is left completes the round.
  */
+@Tag("slow")
 class RoundStoriesTest {
     private static final int STORIES = Integer.getInteger("morphogen.stories", 3_000);
     private static final List<String> PUBLISHERS = List.of("a", "b", "c");
@@ -121,7 +124,7 @@ class RoundStoriesTest {
 
     @Test
     void oneClientThatIsLeftCompletesTheRoundAtBothParties() {
-        long first = Long.getLong("morphogen.seed", new SplittableRandom().nextLong());
+        long first = Seeds.seed();
         for (long seed = first; seed < first + STORIES; seed++) {
             try {
                 Story story = new Story(seed);

@@ -11,7 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +44,6 @@ final class Anvil implements AutoCloseable {
                 .start();
         Anvil anvil = new Anvil(process, port);
         Awaitility.await()
-                .atMost(Duration.ofMinutes(3))
                 .ignoreExceptions()
                 .until(() -> anvil.call("eth_chainId", "[]").isTextual());
         return anvil;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
@@ -32,7 +33,7 @@ class BlockRecorderTest {
 
     @Test
     void whatIsRecordedIsWhatTheFeedGave() throws InterruptedException {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         List<FeedStep> steps = new ArrayList<>();
         for (BlockInfo block : Chains.infos('a', 2, 30)) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 
 class JsonRpcFaultsTest {
@@ -257,7 +258,7 @@ class JsonRpcFaultsTest {
 
     @Test
     void aGarbledReplyIsNothingWorseThanUnavailable() throws IOException, InterruptedException {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         String headers = node.answer(RpcCall.body(List.of(RpcCall.header(1), RpcCall.header(2))));
         String trace = node.answer(RpcCall.body(List.of(new RpcCall(

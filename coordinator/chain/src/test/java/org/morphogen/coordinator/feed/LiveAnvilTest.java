@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -33,7 +34,7 @@ class LiveAnvilTest {
     @ParameterizedTest
     @ValueSource(strings = {"london", "cancun", "prague"})
     void followsItThroughReorganisations(String fork) throws IOException, InterruptedException {
-        long seed = Long.getLong("anvil.seed", System.nanoTime());
+        long seed = Seeds.seed();
         System.out.println("LiveAnvilTest " + fork + " seed " + seed);
         try (Anvil anvil = Anvil.start(Path.of(System.getProperty("anvil.path")), "--hardfork", fork);
                 JsonRpcFeed feed = new JsonRpcFeed(anvil.url(), limits())) {

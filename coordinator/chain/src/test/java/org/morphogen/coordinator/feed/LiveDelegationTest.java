@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
@@ -38,7 +39,7 @@ class LiveDelegationTest {
 
     @Test
     void everyAccountIsWhatTheNodeSays() throws IOException, InterruptedException {
-        long seed = Long.getLong("anvil.seed", System.nanoTime());
+        long seed = Seeds.seed();
         System.out.println("LiveDelegationTest seed " + seed);
         try (Anvil anvil = Anvil.start(Path.of(System.getProperty("anvil.path")), "--hardfork", "prague");
                 JsonRpcFeed feed = new JsonRpcFeed(anvil.url(), limits())) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -36,7 +37,7 @@ class LiveSlotsTest {
     @ParameterizedTest
     @ValueSource(strings = {DEFAULT_FORK, "prague", "cancun"})
     void everySlotIsWhatTheNodeSays(String fork) throws IOException, InterruptedException {
-        long seed = Long.getLong("anvil.seed", System.nanoTime());
+        long seed = Seeds.seed();
         System.out.println("LiveSlotsTest " + fork + " seed " + seed);
         String[] options = fork.equals(DEFAULT_FORK) ? new String[0] : new String[] {"--hardfork", fork};
         try (Anvil anvil = Anvil.start(Path.of(System.getProperty("anvil.path")), options);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Checks the slots that system calls wrote, which are in no trace. */
@@ -213,7 +214,7 @@ class SlotsFeedTest {
 
     @Test
     void aGarbledReplyIsNothingWorseThanUnavailable() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         systemCalls(Chains.info('a', 11));
         String storage = node.answer(RpcCall.body(SystemCallSlots.of(11, Chains.timestamp(11)).stream()

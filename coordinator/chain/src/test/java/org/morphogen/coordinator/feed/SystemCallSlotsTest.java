@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.morphogen.fixture.Seeds;
 
 class SystemCallSlotsTest {
     static final String BEACON_ROOTS = "0x000f3df6d732807ef1319fb7b8bb8522d0beac02";
@@ -49,7 +50,7 @@ class SystemCallSlotsTest {
 
     @Test
     void noSlotOccursTwice() {
-        long seed = System.nanoTime();
+        long seed = Seeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 1000; i++) {
             assertThat(SystemCallSlots.of(1 + random.nextLong(1L << 40), random.nextLong(1L << 40)))

@@ -20,6 +20,7 @@ import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.building.state.SyntheticState.Entry;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -129,7 +130,7 @@ class InvalidStateTest {
     /** Damages exports at random: each is refused, or has another root. */
     @Test
     void randomDamageNeverPasses() {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         byte[] export = STATE.export();
         Bytes32 root = StateSnapshots.build(export, folder.resolve("sound"))

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.input.InputFormat;
@@ -72,6 +73,7 @@ class SnapshotBuilderTest {
     }
 
     @Test
+    @Tag("slow")
     void threeHundredThousandKeysFitAtTheUsualLoad() throws IOException {
         RandomAccounts accounts = new RandomAccounts(300_000, 23);
         BuildReport report = Plans.build(Plans.plan(random(accounts)), out());
@@ -97,6 +99,7 @@ class SnapshotBuilderTest {
 
     /** Uses enough keys to share the work among threads, and small chunks that end within a thread's part. */
     @Test
+    @Tag("slow")
     void anyNumberOfThreadsGivesTheSameBytes() throws IOException {
         SnapshotPlan plan = Plans.withChunkRows(Plans.plan(random(new RandomAccounts(100_000, 29))), 8192);
         SnapshotBuilder.build(plan, folder.resolve("one"), 1, BuildListener.SILENT);

@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
@@ -80,6 +81,7 @@ class SnapshotStateTest {
     }
 
     @Test
+    @Tag("slow")
     void stateOfASnapshotGivesTheSameBytesAsTheExport() throws IOException {
         for (String source : List.of("first", "other")) {
             buildFrom(shared.resolve(source), folder.resolve(source));

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.StateSnapshots.Bytes;
@@ -35,6 +36,7 @@ class StateBuildTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void everyFormatGivesTheSameSnapshot() throws IOException {
         byte[] export = STATE.export();
         StateSnapshots.build(export, folder.resolve("export"));
@@ -57,6 +59,7 @@ class StateBuildTest {
     }
 
     @Test
+    @Tag("slow")
     void anyNumberOfThreadsGivesTheSameBytes() throws IOException {
         // So many slots of one contract that they take several batches, and small contracts around it.
         byte[] export = SyntheticState.random(SEED, 300, 150_000).export();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.ChildJvm;
@@ -51,6 +52,7 @@ class StoppedBuildTest {
     }
 
     @Test
+    @Tag("slow")
     void buildGoesOnFromEveryStep() throws IOException {
         SnapshotPlan plan =
                 StateSnapshots.plan(SyntheticState.random(3, 200, 400).export());
@@ -130,6 +132,7 @@ class StoppedBuildTest {
 
     /** Halts the process itself, so that nothing can be tidied up. */
     @Test
+    @Tag("slow")
     void killedProcessLeavesWhatTheNextOneNeeds() throws Exception {
         byte[] export = SyntheticState.random(3, 200, 400).export();
         Path file = Files.write(folder.resolve("state"), export);

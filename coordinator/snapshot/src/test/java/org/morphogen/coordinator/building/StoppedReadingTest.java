@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class StoppedReadingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"file", "packed", "pipe"})
+    @Tag("slow")
     void buildThatIsStoppedAfterEveryBatchComesToItsEnd(String form) throws IOException {
         TableInput input = form.equals("pipe")
                 ? pipe(EXPORT)
@@ -111,6 +113,7 @@ class StoppedReadingTest {
     }
 
     @Test
+    @Tag("slow")
     void whatADamagedCopyHasBroughtIsNotUsedWithASoundOne() {
         byte[] damaged = EXPORT.clone();
         damaged[

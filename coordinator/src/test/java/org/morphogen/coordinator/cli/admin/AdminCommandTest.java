@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.ChildJvm;
 import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.FakeNode;
 import org.morphogen.coordinator.TestParty;
+import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PublishProgress;
@@ -252,13 +254,14 @@ class AdminCommandTest {
 
         assertThat(admin("abandon", "2")).isZero();
         assertThat(out).contains("Generation 2 is FAILED.");
-        assertThat(publication).failsWithin(TestParty.PATIENCE);
+        assertThat(publication).failsWithin(Waits.TIMEOUT);
         party.awaitGeneration(2, "FAILED");
         assertThat(admin("generations")).isZero();
         assertThat(out).contains("An administrator gave the generation up.");
     }
 
     @Test
+    @Tag("slow")
     void interruptingAPublicationPrintsThatItContinues() throws Exception {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         nodes.getLast().setLoading(false);

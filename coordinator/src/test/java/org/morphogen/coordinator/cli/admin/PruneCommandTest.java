@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.Coordinator;
@@ -92,6 +93,7 @@ class PruneCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingGoesWhileNobodyKnowsWhatIsNeeded() throws IOException {
         List<String> all = snapshots();
         AdminRun early = prune("--keep", "0");

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.transport.Endpoint;
 
@@ -37,6 +38,7 @@ class MonitoringServerTest {
     }
 
     @Test
+    @Tag("slow")
     void halfARequestHoldsUpNoOther() throws Exception {
         try (MonitoringServer endpoint = open(ANY_PORT);
                 Socket half = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {

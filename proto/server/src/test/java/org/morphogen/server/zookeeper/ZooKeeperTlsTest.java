@@ -20,6 +20,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.auth.X509AuthenticationProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
@@ -89,6 +90,7 @@ final class ZooKeeperTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void saysWhichFileIsWrong() {
         assertThat(problem(process.keyStore(), ensemble.certificate())).isEmpty();
         assertThat(problem(process.keyStore(), untrusted.certificate()))

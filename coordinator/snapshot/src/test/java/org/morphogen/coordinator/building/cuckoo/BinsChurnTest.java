@@ -18,12 +18,14 @@ class BinsChurnTest {
     private static final double SLOTS_LOAD = 0.93;
 
     @Test
+    @Tag("slow")
     void groupsOfAccountsFindRows() {
         SplittableRandom random = new SplittableRandom(1);
         replaceLeaves(100_000, MainnetTries.accounts(1_400_000, random), ACCOUNTS_LOAD, random, "seed 1");
     }
 
     @Test
+    @Tag("slow")
     void groupsOfSlotsFindRows() {
         SplittableRandom random = new SplittableRandom(1);
         replaceLeaves(100_000, MainnetTries.slots(1_000_000, random), SLOTS_LOAD, random, "seed 1");

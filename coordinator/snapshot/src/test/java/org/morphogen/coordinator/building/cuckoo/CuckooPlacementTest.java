@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 
@@ -31,6 +32,7 @@ class CuckooPlacementTest {
 
     /** Every key is in exactly one of its three candidate rows, and no row has two keys. */
     @Test
+    @Tag("slow")
     void neverLosesAKeyAtAnySizeAndLoad() {
         int placedTables = 0;
         for (long seed = 0; seed < 300; seed++) {

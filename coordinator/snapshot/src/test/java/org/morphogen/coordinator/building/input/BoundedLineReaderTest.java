@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BoundedLineReaderTest {
@@ -43,6 +44,7 @@ class BoundedLineReaderTest {
 
     /** Reads 3 GiB without a line break; the test runs out of memory if the line is buffered. */
     @Test
+    @Tag("slow")
     void endlessLineTakesNoMemory() throws IOException {
         InputStream endless = new InputStream() {
             private long left = 3L << 30;

@@ -9,10 +9,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.fixture.Seeds;
 
 class RecordSorterTest {
     @TempDir
@@ -21,8 +23,9 @@ class RecordSorterTest {
     /** With little memory many files are merged, with more a single one; 30 MB take several blocks. */
     @ParameterizedTest
     @ValueSource(longs = {20_000, 5 << 20, 1 << 30})
+    @Tag("slow")
     void sortsMoreThanFitsIntoMemory(long maxBytes) throws IOException {
-        long seed = new SplittableRandom().nextLong();
+        long seed = Seeds.seed();
         SplittableRandom random = new SplittableRandom(seed);
         int count = maxBytes < 1 << 20 ? 2000 : 60_000;
         List<Map.Entry<byte[], byte[]>> pairs = new ArrayList<>();

@@ -1,0 +1,118 @@
+package org.morphogen.deploy.summary;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+
+/**
+ * Ends {@code ./morphogen test}: reads Maven's reports, and prints what failed, what was skipped and why, and the counts.
+ * The launcher runs this file from source, so it uses the JDK alone.
+ */
+public final class TestSummary {
+    private static final double SLOW_SECONDS = 5;
+    private static final int MAX_LISTED = 15;
+    private static final int MAX_MESSAGE_CHARS = 300;
+
+    private final List<Case> cases = new ArrayList<>();
+
+    private record Case(String type, String name, double seconds, Optional<String> failure, Optional<String> skip) {}
+
+    /** Takes the folder of the checkout, and {@code quick} if cases that belong into the slow tier are to be named. */
+    public static void main(String[] args) throws Exception {
+        TestSummary summary = read(Path.of(args[0]));
+        if (args.length > 1 && args[1].equals("quick")) {
+            summary.printSlow(System.out);
+        }
+        System.exit(summary.print(System.out, "true".equals(System.getenv("CI"))) ? 0 : 1);
+    }
+
+    static TestSummary read(Path root) throws IOException, ParserConfigurationException, SAXException {
+        TestSummary summary = new TestSummary();
+        try (Stream<Path> reports = Files.find(root, 5, (file, _) -> isReport(file))) {
+            for (Path report : reports.sorted().toList()) {
+                NodeList all = DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(report.toFile())
+                        .getElementsByTagName("testcase");
+                for (int i = 0; i < all.getLength(); i++) {
+                    summary.cases.add(parse((Element) all.item(i)));
+                }
+            }
+        }
+        return summary;
+    }
+
+    private static boolean isReport(Path file) {
+        return file.toString().matches(".*/target/(surefire|failsafe)-reports/TEST-[^/]*\\.xml");
+    }
+
+    private static Case parse(Element test) {
+        return new Case(
+                test.getAttribute("classname").replaceFirst(".*\\.", ""),
+                test.getAttribute("name"),
+                Double.parseDouble(test.getAttribute("time")),
+                message(test, "failure").or(() -> message(test, "error")),
+                message(test, "skipped"));
+    }
+
+    private static Optional<String> message(Element test, String kind) {
+        return Optional.ofNullable((Element) test.getElementsByTagName(kind).item(0))
+                .map(found -> found.hasAttribute("message") ? found.getAttribute("message") : found.getTextContent())
+                .map(text -> text.split("\n\\s+at ", 2)[0]
+                        .replaceAll("org.opentest4j.TestAbortedException:|Assumption failed:", "")
+                        .replaceAll("\\s+", " ")
+                        .strip())
+                .map(text -> text.substring(0, Math.min(text.length(), MAX_MESSAGE_CHARS)));
+    }
+
+    /** Times depend on the machine, so they are only shown. */
+    void printSlow(PrintStream out) {
+        List<Case> slow =
+                cases.stream().filter(test -> test.seconds() > SLOW_SECONDS).toList();
+        if (!slow.isEmpty()) {
+            out.printf(
+                    "Cases over %.0f s; unless they test vectors or privacy, consider @Tag(\"slow\"):%n", SLOW_SECONDS);
+            slow.stream()
+                    .sorted((one, other) -> Double.compare(other.seconds(), one.seconds()))
+                    .limit(MAX_LISTED)
+                    .forEach(test -> out.printf("  %3.0f s  %s.%s%n", test.seconds(), test.type(), test.name()));
+        }
+    }
+
+    /** Returns whether the run has passed: some test ran, none failed, and in CI none was skipped. */
+    boolean print(PrintStream out, boolean isCi) {
+        List<Case> skipped =
+                cases.stream().filter(test -> test.skip().isPresent()).toList();
+        Map<String, TreeSet<String>> byReason = skipped.stream()
+                .collect(Collectors.groupingBy(
+                        test -> test.skip().orElseThrow(),
+                        TreeMap::new,
+                        Collectors.mapping(Case::type, Collectors.toCollection(TreeSet::new))));
+        byReason.forEach((why, types) -> out.println("Skipped " + String.join(", ", types) + ": " + why));
+        List<Case> failed =
+                cases.stream().filter(test -> test.failure().isPresent()).toList();
+        failed.forEach(test -> out.println("FAILED " + test.type() + "." + test.name() + ": "
+                + test.failure().orElseThrow()));
+        boolean skipFails = isCi && !skipped.isEmpty();
+        if (skipFails) {
+            out.println("With CI=true a skip is a failure.");
+        }
+        int passed = cases.size() - failed.size() - skipped.size();
+        out.printf("%d passed, %d failed, %d skipped%n", passed, failed.size(), skipped.size());
+        return passed > 0 && failed.isEmpty() && !skipFails;
+    }
+}

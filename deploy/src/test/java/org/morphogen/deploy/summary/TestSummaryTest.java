@@ -1,0 +1,57 @@
+package org.morphogen.deploy.summary;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestSummaryTest {
+    private static final String PASSED = "<testcase classname='a.GoodTest' name='works' time='0.1'/>";
+
+    @TempDir
+    private Path root;
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    @Test
+    void aFailureInASubModuleFailsTheRun() throws Exception {
+        String failed = "<testcase classname='a.BadTest' name='breaks' time='1'><error message='no disk'/></testcase>";
+
+        assertThat(passes(PASSED + failed, false)).isFalse();
+        assertThat(printed().lines())
+                .containsExactly("FAILED BadTest.breaks: no disk", "1 passed, 1 failed, 0 skipped");
+    }
+
+    @Test
+    void aSkipIsNamedWithItsReasonAndFailsInCiAlone() throws Exception {
+        String skipped = """
+                <testcase classname='a.BucketTest' name='keeps' time='0'><skipped>
+                org.opentest4j.TestAbortedException: Assumption failed: needs rclone
+                \tat a.BucketTest.keeps</skipped></testcase>""";
+
+        assertThat(passes(PASSED + skipped, false)).isTrue();
+        assertThat(printed().lines())
+                .containsExactly("Skipped BucketTest: needs rclone", "1 passed, 0 failed, 1 skipped");
+        assertThat(passes(PASSED + skipped, true)).isFalse();
+    }
+
+    @Test
+    void aRunWithoutTestsFails() throws Exception {
+        assertThat(passes("", false)).isFalse();
+    }
+
+    private boolean passes(String cases, boolean isCi) throws Exception {
+        Path reports = Files.createDirectories(root.resolve("module/part/target/surefire-reports"));
+        Files.writeString(reports.resolve("TEST-a.xml"), "<testsuite>" + cases + "</testsuite>");
+        return TestSummary.read(root).print(new PrintStream(out, true, StandardCharsets.UTF_8), isCi);
+    }
+
+    private String printed() {
+        return out.toString(StandardCharsets.UTF_8);
+    }
+}
