@@ -37,7 +37,7 @@ start=$(date +%s)
 failed=0
 if [ "$(tail -n 1 "$log")" != "exit code 0" ]; then
     echo "The build failed:"
-    grep -E '^\[(ERROR|WARNING)\]' "$log" | cut -c 1-300 | tail -n 40 || tail -n 40 "$log"
+    grep -E '\[(ERROR|WARNING)\]' "$log" | cut -c 1-300 | head -n 40 | grep . || tail -n 40 "$log"
     failed=1
 fi
 seconds=$(($(date +%s) - start))

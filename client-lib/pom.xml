@@ -34,6 +34,12 @@
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- The tests' fake parties are real gRPC servers. -->
+    <dependency>
+      <groupId>org.morphogen</groupId>
+      <artifactId>morphogen-server</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>

@@ -20,7 +20,10 @@ public final class ManyKeccak256 {
     private static final int LEAST_WORTHWHILE = 4;
     private static final int IDLE = -1;
 
-    /** Lane i of the hash in place p is word i * {@link #AT_A_TIME} + p. */
+    /**
+     * Lane i of the hash in place p is word i * {@link #AT_A_TIME} + p. Vectors passed to helper methods would be
+     * allocated on the heap, so the state lies in arrays.
+     */
     private final long[] lanes = new long[Keccak256.LANES * AT_A_TIME];
 
     private final long[] others = new long[lanes.length];

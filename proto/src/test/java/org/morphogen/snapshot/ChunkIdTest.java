@@ -7,7 +7,6 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.morphogen.server.zookeeper.ClusterPaths;
 
 final class ChunkIdTest {
     @ParameterizedTest
@@ -24,8 +23,6 @@ final class ChunkIdTest {
         Locale.setDefault(Locale.forLanguageTag("ar-EG"));
         try {
             assertThat(new ChunkId("accounts", 2, 13).fileName()).isEqualTo("accounts/way-2/chunk-00013.rows");
-            assertThat(new ClusterPaths(0).generation(7)).isEqualTo("/morphogen/party-0/generations/0000000007");
-            assertThat(new ClusterPaths(0).assignment(7)).isEqualTo("/morphogen/party-0/assignments/0000000007");
         } finally {
             Locale.setDefault(before);
         }

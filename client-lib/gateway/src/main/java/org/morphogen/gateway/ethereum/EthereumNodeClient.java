@@ -19,11 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
+import org.morphogen.server.ethereum.PrintableText;
 
 /** Sends JSON-RPC calls to an Ethereum node. Answers have at most {@value #MOST_BYTES} bytes. Thread-safe. */
 public final class EthereumNodeClient implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MOST_BYTES = 64 << 20;
+    /** Enough for a gateway's whole advice. */
+    private static final int MAX_REASON_CHARS = 1000;
+
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private final EthereumNodeUrl url;
@@ -86,7 +90,7 @@ public final class EthereumNodeClient implements AutoCloseable {
     private MorphogenException failed(String method, String why, @Nullable Throwable cause) {
         return FailureReason.UNAVAILABLE
                 .because("The execution client at " + url.target().getHost() + " failed at " + method + ": "
-                        + why.replaceAll("\\p{Cntrl}", "?") + ".")
+                        + PrintableText.of(why, MAX_REASON_CHARS) + ".")
                 .causedBy(cause);
     }
 

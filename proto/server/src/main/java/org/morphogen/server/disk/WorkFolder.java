@@ -46,7 +46,12 @@ public final class WorkFolder implements AutoCloseable {
         if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        try {
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        } catch (IOException e) {
+            // Guava's own message names neither the file nor the cause.
+            throw e.getSuppressed().length > 0 && e.getSuppressed()[0] instanceof IOException first ? first : e;
+        }
     }
 
     @Override

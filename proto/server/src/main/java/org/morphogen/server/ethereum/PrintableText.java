@@ -15,11 +15,16 @@ public final class PrintableText {
      * become question marks.
      */
     public static String of(@Nullable String text) {
+        return of(text, MAX_CHARS);
+    }
+
+    /** Does the same with another limit. */
+    public static String of(@Nullable String text, int maxChars) {
         if (text == null) {
             return "no reason given";
         }
         StringBuilder out = new StringBuilder();
-        text.codePoints().limit(MAX_CHARS).forEach(c -> out.appendCodePoint(c >= ' ' && c < 0x7f ? c : '?'));
-        return text.length() > MAX_CHARS ? out + "..." : out.toString();
+        text.codePoints().limit(maxChars).forEach(c -> out.appendCodePoint(c >= ' ' && c < 0x7f ? c : '?'));
+        return text.length() > maxChars ? out + "..." : out.toString();
     }
 }

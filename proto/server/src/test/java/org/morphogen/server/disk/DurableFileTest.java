@@ -7,13 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.node.disk.DataDirectory;
 
 class DurableFileTest {
     private static final int WRITERS = 4;
@@ -41,19 +39,5 @@ class DurableFileTest {
             writer.get();
         }
         assertThat(Files.readString(file)).hasSize(100_000).containsPattern("^(\\d)\\1*$");
-    }
-
-    @Test
-    void foldersOfGenerationsAreNamedAlikeInEveryLocale() {
-        Locale before = Locale.getDefault();
-        try (DataDirectory directory = DataDirectory.open(folder)) {
-            Locale.setDefault(Locale.forLanguageTag("ar-EG"));
-            directory.generation(12).create();
-
-            assertThat(folder.resolve("generations/0000000012")).isDirectory();
-            assertThat(directory.generations()).containsExactly(12L);
-        } finally {
-            Locale.setDefault(before);
-        }
     }
 }

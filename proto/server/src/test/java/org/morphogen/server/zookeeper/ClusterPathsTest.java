@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Locale;
 import org.apache.zookeeper.common.PathUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,18 @@ final class ClusterPathsTest {
         assertThatThrownBy(() -> new NodeRegistration(id, "127.0.0.1:1", 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("is not an id");
+    }
+
+    @Test
+    void pathsAreTheSameInEveryLocale() {
+        Locale before = Locale.getDefault();
+        Locale.setDefault(Locale.forLanguageTag("ar-EG"));
+        try {
+            assertThat(new ClusterPaths(0).generation(7)).isEqualTo("/morphogen/party-0/generations/0000000007");
+            assertThat(new ClusterPaths(0).assignment(7)).isEqualTo("/morphogen/party-0/assignments/0000000007");
+        } finally {
+            Locale.setDefault(before);
+        }
     }
 
     @Test

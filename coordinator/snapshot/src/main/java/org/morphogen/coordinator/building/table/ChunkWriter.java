@@ -17,7 +17,10 @@ import org.morphogen.server.disk.NewFile;
 import org.morphogen.snapshot.ChunkDigest;
 import org.morphogen.snapshot.ChunkId;
 
-/** Writes the sealed rows of one chunk after the other. Used by one thread; needs memory for one bucket. */
+/**
+ * Writes the sealed rows of one chunk after the other. Used by one thread; needs memory for one bucket. A memory mapping
+ * would be no faster, and would turn a full disk into a bus error.
+ */
 final class ChunkWriter {
     private static final int BUFFER_BYTES = 1 << 20;
 
