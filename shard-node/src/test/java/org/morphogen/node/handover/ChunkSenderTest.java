@@ -241,6 +241,9 @@ class ChunkSenderTest {
         }
 
         @Override
+        public void setOnCloseHandler(Runnable handler) {}
+
+        @Override
         public void onCompleted() {
             failure.completeExceptionally(new AssertionError("everything was sent"));
         }

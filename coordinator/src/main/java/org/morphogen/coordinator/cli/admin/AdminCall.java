@@ -2,11 +2,13 @@ package org.morphogen.coordinator.cli.admin;
 
 import java.time.Duration;
 import org.morphogen.coordinator.cli.CommandOutput;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** The mixin by which an admin command reaches the coordinators and the output. picocli sets the fields. */
+@Command
 final class AdminCall {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init")

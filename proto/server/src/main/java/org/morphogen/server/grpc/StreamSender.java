@@ -7,7 +7,6 @@ import java.util.Iterator;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,11 +96,9 @@ public final class StreamSender<A> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             receiver.onError(FailureReason.UNAVAILABLE.because("The process is stopping."));
-        } catch (MorphogenException e) {
-            receiver.onError(e);
         } catch (RuntimeException | Error e) {
-            LOG.error("Sending an answer failed", e);
-            receiver.onError(FailureReason.INTERNAL.because("The answer broke off; see the process's log."));
+            // FailureReplies logs what is unexpected, and tells the receiver no more than that.
+            receiver.onError(e);
         } finally {
             done.run();
         }
