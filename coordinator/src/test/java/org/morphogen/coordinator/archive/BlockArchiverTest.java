@@ -33,6 +33,10 @@ class BlockArchiverTest {
     @BeforeEach
     void start() {
         archive = new BlockArchive(folder);
+        startArchiver();
+    }
+
+    private void startArchiver() {
         BlockSources places = new BlockSources(List.of(archive), List.of(), List.of(), _ -> {});
         archiver = new BlockArchiver(archive, places, node, Duration.ofDays(1), Duration.ofMillis(5));
         archiver.start();
@@ -53,9 +57,13 @@ class BlockArchiverTest {
         });
         awaitNewest();
         long shared = node.chain().getLast().number() + 1;
+        // A running archiver could look into the archive before the block is shared, and ask the node after it has
+        // come.
+        archiver.close();
         archive.share(ForgetfulNode.block('a', shared, Chains.info('a', shared - 1)));
         int before = node.traces();
         node.grow('a', shared);
+        startArchiver();
         awaitNewest();
         assertThat(node.traces()).isEqualTo(before);
 
