@@ -17,6 +17,8 @@
     <maven.compiler.target>21</maven.compiler.target>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
+    <!-- Other modules are built beside this one. -->
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

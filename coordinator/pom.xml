@@ -12,6 +12,8 @@
 
   <properties>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
+    <!-- Most of these tests wait for ZooKeeper or a poll, and need little CPU. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>

@@ -14,6 +14,8 @@
 
   <properties>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
+    <!-- Other modules are built beside this one. -->
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -22,6 +22,7 @@ fail() {
 }
 
 [ -d "$jars" ] || fail "nothing is built; run ./morphogen --version first"
+command -v busybox >/dev/null || fail "busybox is missing; install it (package busybox-static)"
 [ -n "$version" ] && [ -n "$time" ] || fail "cannot read the version from $root/pom.xml"
 command -v node >/dev/null || fail "the SBOM and the demo's page need Node.js 20 or newer with npm"
 
@@ -41,7 +42,7 @@ for jar in "$stage"/lib/*.jar; do
     jar_name=$(basename "$jar" .jar)
     folder=$stage/licences/$jar_name
     mkdir "$folder"
-    (cd "$folder" && "$JAVA_HOME/bin/jar" xf "$jar" META-INF LICENSE LICENSE.txt)
+    busybox unzip -qo -d "$folder" "$jar" 'META-INF/*' LICENSE LICENSE.txt
     find "$folder" -type f ! -iname '*license*' ! -iname '*notice*' -delete
     find "$folder" -mindepth 2 -type f -exec mv {} "$folder" \;
     find "$folder" -mindepth 1 -type d -empty -delete

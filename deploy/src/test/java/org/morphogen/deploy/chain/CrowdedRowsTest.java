@@ -31,6 +31,7 @@ import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
+import org.morphogen.deploy.cluster.PartyParts;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Keccak256;

@@ -31,6 +31,7 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.Unreadable;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.deploy.cluster.PartyParts;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.row.RowValue;

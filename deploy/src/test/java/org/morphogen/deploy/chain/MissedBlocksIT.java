@@ -52,12 +52,15 @@ class MissedBlocksIT {
             Kill.node(first, 0);
             Kill.zooKeeper(first);
             Kill.node(second, 0);
-            Kill.zooKeeper(second);
             Kill.coordinator(second);
+            Kill.zooKeeper(second);
             growUntilTraced(ethereum, AT_A_TIME);
             growUntilTraced(ethereum, AT_A_TIME);
+            first.startZooKeeper();
             Kill.coordinator(first);
-            cluster.launch();
+            first.startNode(0);
+            first.startCoordinator();
+            second.start();
 
             awaitHeads(first, second, "after");
         }

@@ -31,6 +31,7 @@ import org.morphogen.coordinator.epoch.ChainStepListener.Step;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.deploy.cluster.PartyParts;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyStatus;

@@ -26,6 +26,7 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.deploy.cluster.PartyParts;
 import org.morphogen.node.ShardNode;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.generation.HeldGenerations;

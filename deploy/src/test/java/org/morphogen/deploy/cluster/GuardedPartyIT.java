@@ -17,7 +17,6 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
@@ -282,11 +281,11 @@ class GuardedPartyIT {
         List<String> all = new ArrayList<>(
                 List.of("admin", "--config=" + folder.resolve("own-" + party.number() + "/" + person + ".yaml")));
         all.addAll(List.of(arguments));
-        return Launched.run(folder, Map.of(), all.toArray(String[]::new));
+        return Launched.inJvm(all.toArray(String[]::new));
     }
 
     private void run(String... arguments) throws Exception {
-        Launched done = Launched.run(folder, Map.of(), arguments);
+        Launched done = Launched.inJvm(arguments);
         assertThat(done.code()).as(done.err()).isEqualTo(ExitCode.OK);
     }
 }

@@ -28,7 +28,8 @@ class HealingIT {
         Path blocks = folder.resolve("blocks.jsonl");
         RecordedBlocks.write(blocks);
         String settings = "blockFile: %s\nhealAfter: 3s\nretiredGenerationGrace: 3s\n".formatted(blocks);
-        try (RunningCluster cluster = RunningCluster.start(folder, 4, 2, settings, "transferRate: 64MiB\n")) {
+        try (RunningCluster cluster =
+                RunningCluster.startWithOneInJvm(folder, 4, 2, settings, "transferRate: 64MiB\n")) {
             cluster.publish(MainnetGenesis.plan(RecordedBlocks.BASE, RunningCluster.CHUNK_ROWS));
             cluster.awaitHead(0, RecordedBlocks.LAST);
             cluster.awaitHead(1, RecordedBlocks.LAST);

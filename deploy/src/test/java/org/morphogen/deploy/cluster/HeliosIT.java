@@ -93,7 +93,7 @@ class HeliosIT {
 
     @Test
     void readsBalancesCodeStorageAndCallsContracts(@TempDir Path folder) throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(folder, 1, 1);
+        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(folder, 1, 1, "", "");
                 Anvil chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             String rich = MainnetGenesis.balances().entrySet().stream()
                     .max(Map.Entry.comparingByValue())

@@ -31,7 +31,7 @@ class LostZooKeeperIT {
         // Processes find an empty ZooKeeper only once their sessions have expired.
         ClusterPlan plan =
                 new ClusterPlan(TestLauncher.path(), folder, 2, 2, new ByteSize(64 << 20), Duration.ofSeconds(10));
-        try (RunningCluster cluster = RunningCluster.start(plan, "", "")) {
+        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, "", "")) {
             cluster.publishGenesis();
             LocalParty party = cluster.party(0);
             ServedGeneration before = served(party);

@@ -74,7 +74,7 @@ class NewerSnapshotIT {
                 otherParty:
                   coordinators: ["%s"]
                 """.formatted(GRACE.toSeconds(), blocks, RunningCluster.OTHER_COORDINATOR);
-        cluster = RunningCluster.start(folder, 1, 1, settings, "");
+        cluster = RunningCluster.startWithOneInJvm(folder, 1, 1, settings, "");
         cluster.publish(MainnetGenesis.plan(RecordedBlocks.BASE, RunningCluster.CHUNK_ROWS));
     }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Absent;
 import org.morphogen.client.lookup.Address;
@@ -34,6 +35,7 @@ import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.row.BasicAccount;
+import org.morphogen.settings.SettingsFile;
 
 /**
  * Two parties of two nodes each, with every chunk on one node. Each server is a process. At the end of each test, all
@@ -149,11 +151,16 @@ class ProcessClusterIT {
 
     @Test
     @Order(4)
-    void lookupsGoOnWithoutACoordinator() {
+    void lookupsGoOnWithoutACoordinator() throws IOException {
+        Path brief = cluster.clientSettings().resolveSibling("brief-client.yaml");
+        Files.writeString(
+                brief,
+                Files.readString(cluster.clientSettings()).replace("connectTimeout: 2min", "connectTimeout: 10s"));
         try (MorphogenClient client = cluster.connect()) {
             Kill.coordinator(cluster.party(1));
             assertRightAnswer(client);
-            assertThatThrownBy(() -> cluster.connect().close())
+            assertThatThrownBy(() -> MorphogenClient.connect(SettingsFile.load(brief, ClientSettings.class))
+                            .close())
                     .isInstanceOf(MorphogenException.class)
                     .hasMessageContaining("arty 1");
             cluster.party(1).startCoordinator();

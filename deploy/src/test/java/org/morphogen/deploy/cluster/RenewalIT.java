@@ -52,7 +52,7 @@ class RenewalIT {
     void bothPartiesRenewByThemselves() throws IOException {
         System.out.println("seed " + SEED);
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 2, 2, MEMORY);
-        try (RunningCluster cluster = RunningCluster.start(plan, SETTINGS, "");
+        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, SETTINGS, "");
                 Anvil chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             LiveTraffic traffic = new LiveTraffic(chain, new Random(SEED), MainnetGenesis.balances());
             String rich = MainnetGenesis.balances().entrySet().stream()

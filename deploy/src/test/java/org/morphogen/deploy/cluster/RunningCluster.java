@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
@@ -44,6 +45,7 @@ final class RunningCluster implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final int nodes;
+    private Optional<PartyParts> inJvm = Optional.empty();
 
     private RunningCluster(LocalCluster cluster, int nodes) {
         this.cluster = cluster;
@@ -65,8 +67,26 @@ final class RunningCluster implements AutoCloseable {
 
     /** Starts both parties according to a plan, with additional lines in their settings. */
     static RunningCluster start(ClusterPlan plan, String forCoordinators, String forNodes) {
+        return start(plan, forCoordinators, forNodes, false);
+    }
+
+    /** Runs party 1 inside this JVM, for tests that hurt party 0 at most. */
+    static RunningCluster startWithOneInJvm(
+            Path folder, int nodes, int replicas, String forCoordinators, String forNodes) {
+        return startWithOneInJvm(
+                new ClusterPlan(TestLauncher.path(), folder, nodes, replicas, new ByteSize(64 << 20)),
+                forCoordinators,
+                forNodes);
+    }
+
+    static RunningCluster startWithOneInJvm(ClusterPlan plan, String forCoordinators, String forNodes) {
+        return start(plan, forCoordinators, forNodes, true);
+    }
+
+    private static RunningCluster start(ClusterPlan plan, String forCoordinators, String forNodes, boolean oneInJvm) {
         LocalCluster cluster = new LocalCluster(plan);
         int nodes = plan.nodesPerParty();
+        RunningCluster running = new RunningCluster(cluster, nodes);
         try {
             for (int party = 0; party < 2; party++) {
                 String other = cluster.party(1 - party).coordinator().toString();
@@ -75,11 +95,16 @@ final class RunningCluster implements AutoCloseable {
                     append(cluster.party(party).nodeSettings(node), forNodes);
                 }
             }
-            cluster.launch();
+            cluster.party(0).start();
+            if (oneInJvm) {
+                running.inJvm = Optional.of(PartyParts.start(cluster.party(1), nodes));
+            } else {
+                cluster.party(1).start();
+            }
             cluster.awaitNodes();
-            return new RunningCluster(cluster, nodes);
+            return running;
         } catch (RuntimeException e) {
-            cluster.close();
+            running.close();
             throw e;
         }
     }
@@ -116,8 +141,12 @@ final class RunningCluster implements AutoCloseable {
         for (int party = 0; party < 2; party++) {
             Files.writeString(
                     party(party).coordinatorSettings(), setting + ": \"" + chain + "\"\n", StandardOpenOption.APPEND);
-            Kill.coordinator(party(party));
-            party(party).startCoordinator();
+            if (party == 1 && inJvm.isPresent()) {
+                inJvm.get().restartCoordinator();
+            } else {
+                Kill.coordinator(party(party));
+                party(party).startCoordinator();
+            }
         }
     }
 
@@ -229,7 +258,9 @@ final class RunningCluster implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        cluster.close();
+    public void close() {
+        try (cluster) {
+            inJvm.ifPresent(PartyParts::close);
+        }
     }
 }

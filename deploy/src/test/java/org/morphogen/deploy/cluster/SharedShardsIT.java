@@ -39,7 +39,7 @@ class SharedShardsIT {
     void everyKeyIsFoundWithAllNodesAndWithoutOne() throws Exception {
         // The table has 2.7 MB. Each node has room for slightly more than two thirds of it.
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 3, 2, new ByteSize(2_200_000));
-        try (RunningCluster cluster = RunningCluster.start(plan, "", "")) {
+        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, "", "")) {
             cluster.publish(snapshot());
             assertThat(shards(cluster))
                     .hasSize(3)

@@ -19,7 +19,7 @@ import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.launch.Launched;
 import org.morphogen.settings.ByteSize;
 
-/** All processes run with OpenTelemetry's agent, started as the operators' guide says. */
+/** A node, a coordinator and the clients run with OpenTelemetry's agent, started as the operators' guide says. */
 class TracesIT {
     private static final Pattern OPTIONS = Pattern.compile("MORPHOGEN_JAVA_OPTS=\"(-javaagent[^\"]+)\"");
 
@@ -31,7 +31,7 @@ class TracesIT {
         String account = Genesis.balances().keySet().iterator().next();
         try (TraceCollector collector = new TraceCollector()) {
             ClusterPlan plan = new ClusterPlan(launcher(collector), folder, 1, 1, new ByteSize(64 << 20));
-            try (RunningCluster cluster = RunningCluster.start(plan, "", "")) {
+            try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, "", "")) {
                 cluster.publishGenesis();
                 run(
                         collector,
@@ -88,6 +88,7 @@ class TracesIT {
                                 .toString())
                 .replace("node-a", name)
                 .replace("http://collector:4318", collector.url())
-                .concat(" -Dotel.bsp.schedule.delay=200 -Dotel.metrics.exporter=none -Dotel.logs.exporter=none");
+                .concat(" -Dotel.bsp.schedule.delay=200 -Dotel.metrics.exporter=none -Dotel.logs.exporter=none")
+                .concat(" -XX:TieredStopAtLevel=1");
     }
 }

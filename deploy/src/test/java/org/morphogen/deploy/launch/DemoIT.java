@@ -76,7 +76,6 @@ class DemoIT {
     /** Runs only with {@code -Plong -Danvil.path=FILE}. */
     @Test
     @Tag("long")
-    @Tag("long")
     @EnabledIfSystemProperty(named = "anvil.path", matches = ".+", disabledReason = "needs -Danvil.path=FILE")
     void aLiveNodeIsFollowedAndEnded() throws Exception {
         String anvil = "--anvil=" + System.getProperty("anvil.path");

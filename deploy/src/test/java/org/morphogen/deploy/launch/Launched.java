@@ -1,6 +1,8 @@
 package org.morphogen.deploy.launch;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,17 @@ public record Launched(int code, String out, String err) {
             throw new AssertionError("morphogen " + String.join(" ", arguments) + " did not end");
         }
         return new Launched(process.exitValue(), read(out), read(err));
+    }
+
+    /** Runs a command that starts no server inside this JVM, which saves the seconds that another one needs to start. */
+    public static Launched inJvm(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int code = Main.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(arguments);
+        return new Launched(code, out.toString(), err.toString());
     }
 
     /** Starts {@code morphogen ARGUMENTS}. */

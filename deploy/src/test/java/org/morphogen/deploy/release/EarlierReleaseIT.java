@@ -50,6 +50,7 @@ import org.morphogen.deploy.cluster.Kill;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
+import org.morphogen.deploy.cluster.PartyParts;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.QueryRequest;
@@ -106,14 +107,15 @@ class EarlierReleaseIT {
                 RecordedRounds.requireReadable(client);
             }
 
-            loseNodeAndRecords(cluster.party(0));
-            loseNodeAndRecords(cluster.party(1));
-            cluster.awaitNodes();
-            admin(cluster.party(0), "publish", "saved");
-            admin(cluster.party(1), "restore", BACKUP);
-            awaitHead(cluster.party(0), BLOCKS);
-            awaitHead(cluster.party(1), BLOCKS);
-            requireNewestState(cluster);
+            try (PartyParts _ = withoutNodeDataAndRecords(cluster.party(0));
+                    PartyParts _ = withoutNodeDataAndRecords(cluster.party(1))) {
+                cluster.awaitNodes();
+                admin(cluster.party(0), "publish", "saved");
+                admin(cluster.party(1), "restore", BACKUP);
+                awaitHead(cluster.party(0), BLOCKS);
+                awaitHead(cluster.party(1), BLOCKS);
+                requireNewestState(cluster);
+            }
         }
     }
 
@@ -171,11 +173,11 @@ class EarlierReleaseIT {
         }
     }
 
-    private static void loseNodeAndRecords(LocalParty party) throws IOException {
+    private static PartyParts withoutNodeDataAndRecords(LocalParty party) throws IOException {
         party.processes().forEach(ChildProcess::kill);
         WorkFolder.remove(party.nodeData(0));
         WorkFolder.remove(party.zooKeeperData());
-        party.start();
+        return PartyParts.start(party, 1);
     }
 
     private static void admin(LocalParty party, String... command) {

@@ -1,4 +1,4 @@
-package org.morphogen.deploy.chain;
+package org.morphogen.deploy.cluster;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,14 +7,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.node.ShardNode;
 import org.morphogen.settings.SettingsFile;
 
 /** The processes of one party, run inside this JVM. They communicate over sockets like separate processes. */
-final class PartyParts implements AutoCloseable {
+public final class PartyParts implements AutoCloseable {
     /** ZooKeeper grants sessions of 2 to 20 ticks. */
     private static final int TICK_MILLIS = 3000;
 
@@ -22,36 +21,62 @@ final class PartyParts implements AutoCloseable {
     private final Deque<Runnable> running = new ArrayDeque<>();
 
     /** Starts nothing yet. Makes the coordinator follow the chain of this Ethereum node. */
-    PartyParts(LocalParty party, String ethereumNode) throws IOException {
+    public PartyParts(LocalParty party, String ethereumNode) throws IOException {
         this.party = party;
         Files.writeString(
                 party.coordinatorSettings(), "ethereumNode: " + ethereumNode + "\n", StandardOpenOption.APPEND);
     }
 
-    LocalParty party() {
+    private PartyParts(LocalParty party) {
+        this.party = party;
+    }
+
+    /** Starts a whole party, which costs a fraction of what its processes would. */
+    public static PartyParts start(LocalParty party, int nodes) {
+        PartyParts parts = new PartyParts(party);
+        try {
+            parts.startZooKeeper();
+            for (int node = 0; node < nodes; node++) {
+                parts.startNode(node);
+            }
+            parts.startCoordinator();
+            return parts;
+        } catch (RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    /** Lets the coordinator of a whole party read its settings again. */
+    public void restartCoordinator() {
+        stopLast();
+        startCoordinator();
+    }
+
+    public LocalParty party() {
         return party;
     }
 
-    void startZooKeeper() {
+    public void startZooKeeper() {
         StandaloneZooKeeper zooKeeper =
                 StandaloneZooKeeper.start(party.zooKeeperData(), party.zooKeeper(), TICK_MILLIS);
         running.push(zooKeeper::close);
     }
 
-    void startCoordinator() {
+    public void startCoordinator() {
         Coordinator coordinator =
                 Coordinator.start(SettingsFile.load(party.coordinatorSettings(), CoordinatorSettings.class));
         running.push(coordinator::close);
     }
 
-    ShardNode startNode(int index) {
+    public ShardNode startNode(int index) {
         ShardNode node = ShardNode.start(SettingsFile.load(party.nodeSettings(index), NodeSettings.class));
         running.push(node::close);
         return node;
     }
 
     /** Stops the process that was started last. */
-    void stopLast() {
+    public void stopLast() {
         running.pop().run();
     }
 
