@@ -77,7 +77,7 @@ public final class Coordinator implements AutoCloseable {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration NEWEST_BLOCK_INTERVAL = Duration.ofSeconds(5);
     /** New blocks are kept some seconds after they come, so that the party's followers are first. */
-    private static final int BLOCK_KEEPING_POLLS = 5;
+    private static final int ARCHIVING_POLLS = 5;
 
     private final CoordinatorSettings settings;
     private final LeaderTimings timings;
@@ -278,7 +278,7 @@ public final class Coordinator implements AutoCloseable {
         parts.add(cluster.view(), ServedView::close).start();
         cluster.mirror().start();
         registration.start();
-        archiving.start(interval.multipliedBy(BLOCK_KEEPING_POLLS));
+        archiving.start(interval.multipliedBy(ARCHIVING_POLLS));
         leader.start(context, roundContext());
         parts.add(maintenance).start();
     }

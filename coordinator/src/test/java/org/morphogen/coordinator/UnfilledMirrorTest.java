@@ -51,7 +51,7 @@ class UnfilledMirrorTest {
                         .commands()
                         .publish(
                                 new SnapshotLibrary(party.snapshots()).named("first"),
-                                new PublishOptions(false, false, PublishStrategy.NOTHING, ""));
+                                new PublishOptions(false, false, PublishStrategy.SIDE_BY_SIDE, ""));
             }
 
             assertThat(client.getData().forPath(PATHS.view())).isEqualTo(before);

@@ -124,15 +124,15 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase {
                 .publish(
                         library.named(request.getSnapshot()),
                         new PublishOptions(
-                                request.getAgain(), request.getOlder(), givenUp(request), request.getAttempt()))
+                                request.getAgain(), request.getOlder(), strategy(request), request.getAttempt()))
                 .subscribe(reply);
     }
 
-    private static PublishStrategy givenUp(PublishRequest request) {
+    private static PublishStrategy strategy(PublishRequest request) {
         if (request.getPause()) {
-            return PublishStrategy.EVERYTHING;
+            return PublishStrategy.PAUSE;
         }
-        return request.getRolling() ? PublishStrategy.A_REPLICA : PublishStrategy.NOTHING;
+        return request.getRolling() ? PublishStrategy.ROLLING : PublishStrategy.SIDE_BY_SIDE;
     }
 
     @Override

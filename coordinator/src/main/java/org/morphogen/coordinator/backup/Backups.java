@@ -219,9 +219,9 @@ public final class Backups implements AutoCloseable {
         for (Stored old : whole().stream().skip(settings.keep()).toList()) {
             delete(old, "there are " + settings.keep() + " newer ones");
         }
-        Instant givenUp = clock.instant().minus(GIVEN_UP);
+        Instant strategy = clock.instant().minus(GIVEN_UP);
         for (Stored begun : own()) {
-            if (!begun.whole() && begun.changed().isBefore(givenUp)) {
+            if (!begun.whole() && begun.changed().isBefore(strategy)) {
                 delete(begun, "it was never finished");
             }
         }

@@ -25,7 +25,7 @@ import org.morphogen.protocol.v1.EpochBinding;
  * @param newestBlock number of the newest block of the party's Ethereum node; empty if the party follows none, or the
  *     node does not answer this coordinator
  * @param records ZooKeeper's records as this coordinator read them last; empty before the party's first leader
- * @param upkeep how far that coordinator is with what it does beside blocks
+ * @param maintenance how far that coordinator is with what it does beside blocks
  * @param lastView last view written by a leader of this party, as far as this coordinator knows
  * @param nodes latest observation of each registered node, by id
  * @param admission which nodes may get something
@@ -39,7 +39,7 @@ public record ObservedParty(
         String stalled,
         OptionalLong newestBlock,
         Optional<PartyRecords> records,
-        MaintenanceState upkeep,
+        MaintenanceState maintenance,
         Optional<ClusterView> lastView,
         Map<String, NodeObservation> nodes,
         NodeAdmission admission) {

@@ -104,7 +104,7 @@ final class ProblemChecks {
     }
 
     private static Stream<Problem> differences(ObservedParty party) {
-        return party.upkeep().differences().stream()
+        return party.maintenance().differences().stream()
                 .map(found -> problem(Kind.ROWS_DIFFER, found.subject(), found.description(), found.advice()));
     }
 
@@ -160,7 +160,7 @@ final class ProblemChecks {
     }
 
     private static Stream<Problem> renewal(ObservedParty party) {
-        RenewalStatus renewal = party.upkeep().renewal();
+        RenewalStatus renewal = party.maintenance().renewal();
         if (renewal.getProblem().isEmpty()) {
             return Stream.empty();
         }
@@ -178,7 +178,7 @@ final class ProblemChecks {
     }
 
     private static Stream<Problem> backups(ObservedParty party) {
-        String problem = party.upkeep().backupProblem();
+        String problem = party.maintenance().backupProblem();
         return problem.isEmpty()
                 ? Stream.empty()
                 : Stream.of(problem(

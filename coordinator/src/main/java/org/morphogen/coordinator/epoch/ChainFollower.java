@@ -46,7 +46,7 @@ final class ChainFollower implements AutoCloseable {
      */
     private final SharedBlockFeed replayFeed;
 
-    private final EpochRecordStore ledger;
+    private final EpochRecordStore store;
     private final NodesAtHead nodes;
     private final GenerationDeltas deltas;
     private final int windowEpochs;
@@ -72,7 +72,7 @@ final class ChainFollower implements AutoCloseable {
     ChainFollower(
             long generation,
             Supplier<BlockFeed> feeds,
-            EpochRecordStore ledger,
+            EpochRecordStore store,
             NodeCalls calls,
             SnapshotLibrary library,
             int windowEpochs,
@@ -81,7 +81,7 @@ final class ChainFollower implements AutoCloseable {
         this.term = calls.term();
         this.feed = new SharedBlockFeed(feeds);
         this.replayFeed = new SharedBlockFeed(feeds);
-        this.ledger = ledger;
+        this.store = store;
         this.nodes = new NodesAtHead(calls, timings.stragglerTimeout());
         this.deltas = new GenerationDeltas(library, calls, nodes);
         this.windowEpochs = windowEpochs;
@@ -164,7 +164,7 @@ final class ChainFollower implements AutoCloseable {
     }
 
     private boolean step() throws InterruptedException {
-        Optional<FollowedGeneration> now = ledger.followed(generation);
+        Optional<FollowedGeneration> now = store.followed(generation);
         if (now.isEmpty()) {
             return false;
         }
@@ -278,7 +278,7 @@ final class ChainFollower implements AutoCloseable {
         List<Epoch> window = new ArrayList<>(followed.window());
         window.add(delta.header().epoch());
         List<Epoch> kept = window.subList(Math.max(0, window.size() - windowEpochs), window.size());
-        ledger.publish(generation, kept, nodes.atHead());
+        store.publish(generation, kept, nodes.atHead());
         steps.reached(ChainStepListener.Step.HEAD_PUBLISHED);
         steps.taken(generation, delta.header().block(), Duration.ofNanos(System.nanoTime() - blockSince));
         deltas.keepOnly(kept);
@@ -312,7 +312,7 @@ final class ChainFollower implements AutoCloseable {
                 .filter(epoch -> epoch.block().number() <= to.number())
                 .toList();
         LOG.info("The chain goes back to block {} ({})", to.number(), to.hash());
-        ledger.publish(generation, kept, nodes.atHead());
+        store.publish(generation, kept, nodes.atHead());
         steps.reached(ChainStepListener.Step.WINDOW_SHORTENED);
         nodes.rewind(followed, kept.getLast());
         steps.reached(ChainStepListener.Step.NODES_REWOUND);
@@ -349,7 +349,7 @@ final class ChainFollower implements AutoCloseable {
     private void report(Set<String> atHead) {
         ChainFollowerStatus now = new ChainFollowerStatus(atHead, stall, position);
         if (reported.filter(now::equals).isEmpty()) {
-            ledger.report(generation, now);
+            store.report(generation, now);
             reported = Optional.of(now);
         }
     }

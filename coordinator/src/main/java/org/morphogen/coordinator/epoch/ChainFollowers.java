@@ -17,7 +17,7 @@ import org.morphogen.coordinator.transfer.SnapshotLibrary;
  */
 public final class ChainFollowers implements AutoCloseable {
     private final Supplier<BlockFeed> feeds;
-    private final EpochRecordStore ledger;
+    private final EpochRecordStore store;
     private final NodeCalls calls;
     private final SnapshotLibrary library;
     private final int windowEpochs;
@@ -34,7 +34,7 @@ public final class ChainFollowers implements AutoCloseable {
      */
     public ChainFollowers(
             Supplier<BlockFeed> feeds,
-            EpochRecordStore ledger,
+            EpochRecordStore store,
             KnownNodes nodes,
             SnapshotLibrary library,
             int party,
@@ -43,7 +43,7 @@ public final class ChainFollowers implements AutoCloseable {
             Duration deadline,
             ChainStepListener steps) {
         this.feeds = feeds;
-        this.ledger = ledger;
+        this.store = store;
         this.calls = new NodeCalls(nodes, party, term, deadline, steps);
         this.library = library;
         this.windowEpochs = windowEpochs;
@@ -79,7 +79,7 @@ public final class ChainFollowers implements AutoCloseable {
 
     private ChainFollower begin(long generation) {
         ChainFollower follower = new ChainFollower(
-                generation, feeds, ledger, calls, library, windowEpochs, ChainFollowerTimings.DEFAULT);
+                generation, feeds, store, calls, library, windowEpochs, ChainFollowerTimings.DEFAULT);
         follower.start();
         return follower;
     }

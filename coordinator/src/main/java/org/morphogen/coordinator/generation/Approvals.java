@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 final class Approvals {
     private static final Logger LOG = LoggerFactory.getLogger(Approvals.class);
 
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final Admission rule;
 
-    Approvals(GenerationStore ledger, Admission rule) {
-        this.ledger = ledger;
+    Approvals(GenerationStore store, Admission rule) {
+        this.store = store;
         this.rule = rule;
     }
 
@@ -28,9 +28,9 @@ final class Approvals {
     NodeAdmission admission() {
         return new NodeAdmission(
                 rule,
-                ledger.goal().approved(),
-                ledger.wanted().stream()
-                        .flatMap(record -> ledger.assignment(record.generation()).stream())
+                store.goal().approved(),
+                store.wanted().stream()
+                        .flatMap(record -> store.assignment(record.generation()).stream())
                         .flatMap(AssignmentRecord::holders)
                         .map(ReplicaRecord::nodeId)
                         .collect(Collectors.toSet()));
@@ -44,7 +44,7 @@ final class Approvals {
         if (rule == Admission.ANY) {
             return;
         }
-        Set<String> known = new TreeSet<>(ledger.goal().approved());
+        Set<String> known = new TreeSet<>(store.goal().approved());
         boolean changed = known.addAll(now.nodes().values().stream()
                 .filter(node -> node.status().isPresent()
                         && now.admission().obstacle(node).isEmpty())
@@ -62,7 +62,7 @@ final class Approvals {
                     "admission: the leader's settings have 'any', so every node belongs to the party. Set 'approved' at all coordinators"
                             + " first.");
         }
-        Set<String> approved = new TreeSet<>(ledger.goal().approved());
+        Set<String> approved = new TreeSet<>(store.goal().approved());
         if (!approved.contains(node)) {
             now.requireNode(node);
         }
@@ -73,13 +73,13 @@ final class Approvals {
             requireOwnName(now, node);
             approved.add(node);
         }
-        if (!approved.equals(ledger.goal().approved())) {
+        if (!approved.equals(store.goal().approved())) {
             put(approved);
         }
     }
 
     private void put(Set<String> approved) {
-        ledger.putGoal(ledger.goal().withApproved(approved));
+        store.putGoal(store.goal().withApproved(approved));
         LOG.info("Approved nodes: {}", approved);
     }
 

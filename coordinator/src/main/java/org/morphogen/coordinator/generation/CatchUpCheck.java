@@ -17,15 +17,15 @@ import org.morphogen.coordinator.placement.ShardRecord;
  */
 final class CatchUpCheck {
     private final long generation;
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final ChainFollowerStatuses statuses;
     private final NearHeadDetector nearHead = new NearHeadDetector();
     /** Since when each node has failed to apply blocks without a break, by node id. */
     private final Map<String, Long> failingSinceNanos = new HashMap<>();
 
-    CatchUpCheck(long generation, GenerationStore ledger, ChainFollowerStatuses statuses) {
+    CatchUpCheck(long generation, GenerationStore store, ChainFollowerStatuses statuses) {
         this.generation = generation;
-        this.ledger = ledger;
+        this.store = store;
         this.statuses = statuses;
     }
 
@@ -36,7 +36,7 @@ final class CatchUpCheck {
 
     /** Returns the number of the block that the new generation has to reach; its own block if nothing is served. */
     long target() {
-        return ledger.serving()
+        return store.serving()
                 .map(served -> served.window().getLast().block().number())
                 .orElse(block());
     }
@@ -75,20 +75,20 @@ final class CatchUpCheck {
     /** Whether each shard has a node that can answer the new generation's head. */
     boolean isAnswerable(PartyObservation now) {
         return statuses.of(generation)
-                .filter(status -> ledger.assignment(generation).orElseThrow().shards().stream()
+                .filter(status -> store.assignment(generation).orElseThrow().shards().stream()
                         .allMatch(shard -> hasReplicaAtHead(shard, status, now)))
                 .isPresent();
     }
 
     private boolean servedIsStalled() {
-        return ledger.serving()
+        return store.serving()
                 .flatMap(served -> statuses.of(served.generation()))
                 .filter(served -> !served.stalled().isEmpty())
                 .isPresent();
     }
 
     private boolean allNodesAreAtHead(ChainFollowerStatus status) {
-        return ledger.assignment(generation)
+        return store.assignment(generation)
                 .orElseThrow()
                 .replicas()
                 .map(ReplicaRecord::nodeId)
@@ -102,6 +102,6 @@ final class CatchUpCheck {
     }
 
     private EpochRecord head() {
-        return ledger.windowRecord(generation).orElseThrow().head();
+        return store.windowRecord(generation).orElseThrow().head();
     }
 }

@@ -21,7 +21,7 @@ final class ChunkLoadingWatch {
     private final LeaderTimings timings;
     private final BiFunction<String, Long, Optional<String>> refusal;
     private final Map<String, NodeProblem> problems = new HashMap<>();
-    private final ProgressTimeout standstill = new ProgressTimeout();
+    private final ProgressTimeout progressTimeout = new ProgressTimeout();
 
     /** @param refusal returns why a node refused to load a generation; empty if it did not */
     ChunkLoadingWatch(long generation, LeaderTimings timings, BiFunction<String, Long, Optional<String>> refusal) {
@@ -47,7 +47,7 @@ final class ChunkLoadingWatch {
             bytesLeft += held.map(MissingChunks::bytes).orElse(0L);
             if (nodeReady < entry.getValue().chunks().size()) {
                 lastingProblem(now, entry.getKey())
-                        .or(() -> standstill(now, entry.getKey(), held))
+                        .or(() -> progressTimeout(now, entry.getKey(), held))
                         .ifPresent(text -> unable.put(entry.getKey(), text));
             } else {
                 problems.remove(entry.getKey());
@@ -76,10 +76,10 @@ final class ChunkLoadingWatch {
                 : Optional.empty();
     }
 
-    private Optional<String> standstill(PartyObservation now, String nodeId, Optional<GenerationStatus> held) {
+    private Optional<String> progressTimeout(PartyObservation now, String nodeId, Optional<GenerationStatus> held) {
         long bytes = held.map(status -> status.getBytesReady() + status.getBytesArrived())
                 .orElse(0L);
-        return standstill.of(nodeId, bytes, now.nanos()).compareTo(timings.loadTimeout()) > 0
+        return progressTimeout.of(nodeId, bytes, now.nanos()).compareTo(timings.loadTimeout()) > 0
                 ? Optional.of("has got nothing more for %d s, and has %s"
                         .formatted(timings.loadTimeout().toSeconds(), new ByteSize(bytes).display()))
                 : Optional.empty();

@@ -29,9 +29,9 @@ public record CommonSnapshots(int party, List<AnsweredGeneration> own, OtherPart
     }
 
     /** Compares the generations in the leader's records with the other party's cluster view. */
-    static CommonSnapshots of(int party, GenerationStore ledger, OtherPartyView other) {
-        List<AnsweredGeneration> own = Stream.concat(ledger.served().stream(), ledger.superseded().stream())
-                .map(record -> new AnsweredGeneration(record, ledger.window(record.generation())))
+    static CommonSnapshots of(int party, GenerationStore store, OtherPartyView other) {
+        List<AnsweredGeneration> own = Stream.concat(store.served().stream(), store.superseded().stream())
+                .map(record -> new AnsweredGeneration(record, store.window(record.generation())))
                 .toList();
         return new CommonSnapshots(party, own, other);
     }

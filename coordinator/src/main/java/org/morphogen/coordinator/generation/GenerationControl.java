@@ -22,7 +22,7 @@ public final class GenerationControl implements AutoCloseable {
 
     private final LeaderContext context;
     private final LeaderTerm term;
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final NodeInstructions instructions;
     private final ViewPublisher views;
     private final Retirement retirement;
@@ -46,24 +46,24 @@ public final class GenerationControl implements AutoCloseable {
     public GenerationControl(LeaderContext context, LeaderTerm term, Consumer<MorphogenException> onLost) {
         this.context = context;
         this.term = term;
-        this.ledger = GenerationStore.open(
+        this.store = GenerationStore.open(
                 context.client(), context.paths(), new FencedWriter(context.client(), context.paths(), term));
-        this.views = new ViewPublisher(ledger, context.view(), context.timings().placementTimeout());
-        this.retirement = new Retirement(ledger, context.timings().retiredGrace());
+        this.views = new ViewPublisher(store, context.view(), context.timings().placementTimeout());
+        this.retirement = new Retirement(store, context.timings().retiredGrace());
         this.loop = new LeaderLoop(term.number(), onLost);
         this.followers = context.chain().isFollowed() ? Optional.of(openFollowers()) : Optional.empty();
         this.instructions = new NodeInstructions(
                 context.paths().party(), term.number(), context.watch(), context.timings(), loop, loop::endTerm);
-        NodeHealthTracker standings = new NodeHealthTracker(context.timings(), instructions::refusal, statuses);
-        this.placement = new PlacementKeeper(ledger, context, statuses, standings);
-        this.approvals = new Approvals(ledger, context.admission());
-        this.party = new PartyObserver(context, ledger, approvals);
-        this.publications = new Publications(context, ledger, party, instructions, statuses, standings);
+        NodeHealthTracker nodeHealth = new NodeHealthTracker(context.timings(), instructions::refusal, statuses);
+        this.placement = new PlacementKeeper(store, context, statuses, nodeHealth);
+        this.approvals = new Approvals(store, context.admission());
+        this.party = new PartyObserver(context, store, approvals);
+        this.publications = new Publications(context, store, party, instructions, statuses, nodeHealth);
         this.commands = new LeaderCommands(
                 context,
                 term,
                 loop,
-                ledger,
+                store,
                 party,
                 publications,
                 retirement,
@@ -81,7 +81,7 @@ public final class GenerationControl implements AutoCloseable {
     private ChainFollowers openFollowers() {
         return new ChainFollowers(
                 () -> context.chain().open(context.blocks()).orElseThrow(),
-                new LeaderEpochRecordStore(loop, ledger, statuses, this::windowChanged),
+                new LeaderEpochRecordStore(loop, store, statuses, this::windowChanged),
                 context.watch(),
                 context.library(),
                 context.paths().party(),
@@ -111,7 +111,7 @@ public final class GenerationControl implements AutoCloseable {
                 followers.ifPresent(all -> all.follow(List.of()));
                 return;
             }
-            ledger.staging().ifPresent(publications::step);
+            store.staging().ifPresent(publications::step);
             retirement.step(context.timings().clock().nanos(), party.common());
             approvals.approveHolders(party.observe());
             placement.step(party.observe());
@@ -146,14 +146,14 @@ public final class GenerationControl implements AutoCloseable {
     }
 
     private void follow() {
-        statuses.keepOnly(ledger.followed());
-        followers.ifPresent(all -> all.follow(ledger.followed()));
+        statuses.keepOnly(store.followed());
+        followers.ifPresent(all -> all.follow(store.followed()));
     }
 
     /** Continues the publication and updates the cluster view at once when the window of a generation has changed. */
     private void windowChanged() {
-        ledger.staging()
-                .filter(staging -> ledger.windowRecord(staging.generation()).isPresent())
+        store.staging()
+                .filter(staging -> store.windowRecord(staging.generation()).isPresent())
                 .ifPresent(publications::step);
         views.update(party.observe(), statuses());
     }

@@ -24,7 +24,7 @@ public final class LeaderCommands {
     private final LeaderContext context;
     private final LeaderTerm term;
     private final LeaderLoop loop;
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final PartyObserver party;
     private final Publications publications;
     private final Retirement retirement;
@@ -37,7 +37,7 @@ public final class LeaderCommands {
             LeaderContext context,
             LeaderTerm term,
             LeaderLoop loop,
-            GenerationStore ledger,
+            GenerationStore store,
             PartyObserver party,
             Publications publications,
             Retirement retirement,
@@ -48,7 +48,7 @@ public final class LeaderCommands {
         this.context = context;
         this.term = term;
         this.loop = loop;
-        this.ledger = ledger;
+        this.store = store;
         this.party = party;
         this.publications = publications;
         this.retirement = retirement;
@@ -71,8 +71,8 @@ public final class LeaderCommands {
      *     generation that the attempt started has failed; REQUEST_INVALID when the snapshot's block is older than the
      *     served one
      */
-    public Broadcast<PublishProgress> publish(SnapshotDirectory snapshot, PublishOptions wish) {
-        return change(() -> publications.startOrJoin(snapshot, wish));
+    public Broadcast<PublishProgress> publish(SnapshotDirectory snapshot, PublishOptions options) {
+        return change(() -> publications.startOrJoin(snapshot, options));
     }
 
     /**
@@ -84,19 +84,19 @@ public final class LeaderCommands {
      */
     public GenerationRecord serve(long generation) {
         return change(() -> {
-            Optional<GenerationRecord> served = ledger.served().filter(record -> record.generation() == generation);
+            Optional<GenerationRecord> served = store.served().filter(record -> record.generation() == generation);
             return served.isPresent() ? served.get() : serveAsItIs(generation);
         });
     }
 
     private GenerationRecord serveAsItIs(long generation) {
-        GenerationRecord staging = ledger.staging()
+        GenerationRecord staging = store.staging()
                 .filter(record -> record.generation() == generation)
                 .orElseThrow(() -> invalidGeneration(generation, "is not being published"));
         LOG.info("Generation {} is served before it has caught up, as an administrator requested", generation);
         publications.serveAsItIs(staging);
         windowChanged.run();
-        return ledger.record(generation).orElseThrow();
+        return store.record(generation).orElseThrow();
     }
 
     /**
@@ -110,13 +110,13 @@ public final class LeaderCommands {
      */
     public GenerationRecord abandon(long generation, boolean force) {
         return change(() -> {
-            GenerationRecord record = ledger.record(generation)
+            GenerationRecord record = store.record(generation)
                     .or(() -> giveUpUnrecorded(generation))
                     .orElseThrow(() -> invalidGeneration(generation, "is not known"));
             switch (record.state()) {
                 case STAGING -> publications.abandon(record);
                 case SERVING -> {
-                    if (!ledger.superseded().contains(record)) {
+                    if (!store.superseded().contains(record)) {
                         throw invalidGeneration(generation, "is the one that is served; publish another one first");
                     }
                     if (!force) {
@@ -126,7 +126,7 @@ public final class LeaderCommands {
                 }
                 case RETIRED, FAILED -> giveUpUnrecorded(generation);
             }
-            return ledger.record(generation).orElseThrow();
+            return store.record(generation).orElseThrow();
         });
     }
 
@@ -135,7 +135,7 @@ public final class LeaderCommands {
      * empty if no node holds one. The number may be on record nevertheless, for another snapshot.
      */
     private Optional<GenerationRecord> giveUpUnrecorded(long generation) {
-        return unrecorded.snapshot(generation, party.observe()).map(snapshot -> ledger.giveUp(generation, snapshot));
+        return unrecorded.snapshot(generation, party.observe()).map(snapshot -> store.giveUp(generation, snapshot));
     }
 
     /**
@@ -149,14 +149,14 @@ public final class LeaderCommands {
     public Set<String> drain(String nodeId, boolean undo) {
         return change(() -> {
             placement.drain(party.observe(), nodeId, undo);
-            return ledger.goal().drained();
+            return store.goal().drained();
         });
     }
 
     /** Records the block from whose state the next generation is to be built; 0 takes back what was named before. */
     public void renewAt(long block) {
         change(() -> {
-            ledger.putGoal(ledger.goal().renewingAt(block));
+            store.putGoal(store.goal().renewingAt(block));
             return block;
         });
     }
@@ -172,7 +172,7 @@ public final class LeaderCommands {
     public Set<String> approve(String nodeId, boolean undo) {
         return change(() -> {
             approvals.approve(party.observe(), nodeId, undo);
-            return ledger.goal().approved();
+            return store.goal().approved();
         });
     }
 
@@ -203,7 +203,7 @@ public final class LeaderCommands {
                 NodeHoldings.ask(context.watch(), context.timings().callDeadline()),
                 context.view().known());
         return loop.ask(() -> {
-            ledger.replace(found, replaceable);
+            store.replace(found, replaceable);
             LOG.warn("The records were rebuilt from nodes {} of cluster {}", found.nodes(), found.cluster());
             loop.endTerm(
                     FailureReason.UNAVAILABLE.because("The records were rebuilt; the next term starts with them."));

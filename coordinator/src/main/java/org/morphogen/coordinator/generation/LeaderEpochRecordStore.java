@@ -17,31 +17,31 @@ import org.morphogen.epoch.Epoch;
  */
 final class LeaderEpochRecordStore implements EpochRecordStore {
     private final LeaderLoop loop;
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final ChainFollowerStatuses statuses;
     private final Runnable windowChanged;
 
     /** @param windowChanged runs on the leader's thread when the window of a generation has changed */
     LeaderEpochRecordStore(
-            LeaderLoop loop, GenerationStore ledger, ChainFollowerStatuses statuses, Runnable windowChanged) {
+            LeaderLoop loop, GenerationStore store, ChainFollowerStatuses statuses, Runnable windowChanged) {
         this.loop = loop;
-        this.ledger = ledger;
+        this.store = store;
         this.statuses = statuses;
         this.windowChanged = windowChanged;
     }
 
     @Override
     public Optional<FollowedGeneration> followed(long generation) {
-        return loop.ask(() -> ledger.record(generation)
+        return loop.ask(() -> store.record(generation)
                 .filter(_ -> isFollowed(generation))
-                .flatMap(record -> ledger.assignment(generation).map(placed -> followed(record, placed))));
+                .flatMap(record -> store.assignment(generation).map(placed -> followed(record, placed))));
     }
 
     private FollowedGeneration followed(GenerationRecord record, AssignmentRecord placed) {
         return new FollowedGeneration(
                 record.generation(),
                 record.digest(),
-                ledger.window(record.generation()).stream()
+                store.window(record.generation()).stream()
                         .map(EpochRecord::toEpoch)
                         .toList(),
                 placed,
@@ -53,7 +53,7 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
         var _ = loop.ask(() -> {
             if (isFollowed(generation)) {
                 statuses.put(generation, new ChainFollowerStatus(atHead, Stall.NONE, HeadPosition.ON_CHAIN));
-                ledger.advance(generation, window.stream().map(EpochRecord::of).toList());
+                store.advance(generation, window.stream().map(EpochRecord::of).toList());
                 windowChanged.run();
             }
             return true;
@@ -65,13 +65,13 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
         var _ = loop.ask(() -> {
             if (isFollowed(generation)) {
                 statuses.put(generation, status);
-                ledger.stall(generation, status.stalled());
+                store.stall(generation, status.stalled());
             }
             return true;
         });
     }
 
     private boolean isFollowed(long generation) {
-        return !ledger.window(generation).isEmpty();
+        return !store.window(generation).isEmpty();
     }
 }

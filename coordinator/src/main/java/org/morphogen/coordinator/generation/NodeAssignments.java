@@ -24,10 +24,10 @@ final class NodeAssignments {
     }
 
     /** Takes from the leader's records which chunks each node has to hold. */
-    static NodeAssignments of(GenerationStore ledger) {
+    static NodeAssignments of(GenerationStore store) {
         Map<String, List<NodeAssignment>> byNode = new HashMap<>();
-        for (GenerationRecord record : ledger.wanted()) {
-            AssignmentRecord assignment = ledger.assignment(record.generation()).orElseThrow();
+        for (GenerationRecord record : store.wanted()) {
+            AssignmentRecord assignment = store.assignment(record.generation()).orElseThrow();
             assignment
                     .holders()
                     .map(ReplicaRecord::nodeId)
@@ -37,13 +37,13 @@ final class NodeAssignments {
                                     record,
                                     assignment.version(),
                                     assignment.chunksOf(nodeId),
-                                    ledger.earlierAssignment(record.generation())
+                                    store.earlierAssignment(record.generation())
                                             .map(before -> before.chunksOf(nodeId))
                                             .orElse(List.of()),
                                     assignment.shardsOf(nodeId))));
         }
         Map<Long, Recorded> recorded = new HashMap<>();
-        ledger.all().forEach(record -> recorded.put(record.generation(), Recorded.of(record, ledger)));
+        store.all().forEach(record -> recorded.put(record.generation(), Recorded.of(record, store)));
         return new NodeAssignments(byNode, recorded);
     }
 
@@ -117,10 +117,10 @@ final class NodeAssignments {
      * @param failed whether its publication has failed
      */
     private record Recorded(ByteString snapshot, long assignmentVersion, boolean failed) {
-        static Recorded of(GenerationRecord record, GenerationStore ledger) {
+        static Recorded of(GenerationRecord record, GenerationStore store) {
             long version = record.state().isFinal()
                     ? Long.MAX_VALUE
-                    : ledger.assignment(record.generation())
+                    : store.assignment(record.generation())
                             .map(AssignmentRecord::version)
                             .orElse(0L);
             return new Recorded(DeltaCodec.bytes(record.digest()), version, record.state() == GenerationState.FAILED);

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class PlacementKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementKeeper.class);
 
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final SnapshotLibrary library;
     private final LeaderTimings timings;
     private final ReplicaGoal goal;
@@ -36,7 +36,7 @@ final class PlacementKeeper {
     private final BooleanSupplier copying;
     private final boolean followsChain;
     private final ChainFollowerStatuses statuses;
-    private final NodeHealthTracker standings;
+    private final NodeHealthTracker nodeHealth;
     private Optional<SizedSnapshot> snapshot = Optional.empty();
     private final Map<Long, Handover> handovers = new HashMap<>();
     private String problem = "";
@@ -48,19 +48,19 @@ final class PlacementKeeper {
     private record Handover(long version, long sinceNanos) {}
 
     PlacementKeeper(
-            GenerationStore ledger,
+            GenerationStore store,
             LeaderContext context,
             ChainFollowerStatuses statuses,
-            NodeHealthTracker standings) {
-        this.ledger = ledger;
+            NodeHealthTracker nodeHealth) {
+        this.store = store;
         this.library = context.library();
         this.timings = context.timings();
-        this.goal = new ReplicaGoal(ledger, context.replicas());
+        this.goal = new ReplicaGoal(store, context.replicas());
         this.quiet = context.quiet();
         this.copying = context.copying();
         this.followsChain = context.chain().isFollowed();
         this.statuses = statuses;
-        this.standings = standings;
+        this.nodeHealth = nodeHealth;
     }
 
     /** Writes the next assignment of a generation if one is due. Earlier ones only end what has begun. */
@@ -68,24 +68,24 @@ final class PlacementKeeper {
         if (!now.complete()) {
             return;
         }
-        handovers.keySet().retainAll(ledger.followed());
-        ledger.wanted().stream()
-                .map(record -> ledger.assignment(record.generation()).orElseThrow())
+        handovers.keySet().retainAll(store.followed());
+        store.wanted().stream()
+                .map(record -> store.assignment(record.generation()).orElseThrow())
                 .filter(AssignmentRecord::hasFormer)
                 .forEach(present -> endHandover(present, now));
-        ledger.served()
-                .flatMap(served -> ledger.assignment(served.generation()))
+        store.served()
+                .flatMap(served -> store.assignment(served.generation()))
                 .ifPresent(present -> step(present, now));
     }
 
     /** Has a node emptied, or taken back into use; fails with REQUEST_INVALID if there is no such node. */
     void drain(PartyObservation now, String node, boolean undo) {
-        if (!ledger.goal().drained().contains(node)) {
+        if (!store.goal().drained().contains(node)) {
             now.requireNode(node);
         }
-        GoalRecord goal = ledger.goal().withDrained(node, !undo);
-        if (!goal.equals(ledger.goal())) {
-            ledger.putGoal(goal);
+        GoalRecord goal = store.goal().withDrained(node, !undo);
+        if (!goal.equals(store.goal())) {
+            store.putGoal(goal);
             LOG.info("Drained nodes: {}", goal.drained());
         }
     }
@@ -97,31 +97,31 @@ final class PlacementKeeper {
     Forecast forecast(PartyObservation now, Set<String> drain, Set<String> lose) {
         drain.forEach(now::requireNode);
         lose.forEach(now::requireNode);
-        return ledger.served()
-                .flatMap(served -> ledger.assignment(served.generation()))
+        return store.served()
+                .flatMap(served -> store.assignment(served.generation()))
                 .flatMap(present -> chunks(present.generation()).map(chunks -> {
-                    standings.update(present, now);
+                    nodeHealth.update(present, now);
                     return Forecast.of(
                             new RebalancePlanner(
-                                    chunks, standings.nodes(present, now, drain, lose), goal.of(present.generation())),
+                                    chunks, nodeHealth.nodes(present, now, drain, lose), goal.of(present.generation())),
                             present);
                 }))
                 .orElse(Forecast.NOTHING);
     }
 
     private void step(AssignmentRecord present, PartyObservation now) {
-        standings.update(present, now);
+        nodeHealth.update(present, now);
         // Where one generation took the place of another, nodes have room for more once the other is gone.
-        boolean roomComes = ledger.goal().rolling() == present.generation() && now.hasSurplus();
+        boolean roomComes = store.goal().rolling() == present.generation() && now.hasSurplus();
         if (present.hasFormer() || roomComes) {
             return;
         }
         boolean mayShare =
-                ledger.staging().isEmpty() && !goal.isRolling() && !standings.isAnyAway() && quiet.getAsBoolean();
+                store.staging().isEmpty() && !goal.isRolling() && !nodeHealth.isAnyAway() && quiet.getAsBoolean();
         chunks(present.generation())
                 .flatMap(chunks -> new RebalancePlanner(
                                 chunks,
-                                standings.nodes(present, now, Set.of(), Set.of()),
+                                nodeHealth.nodes(present, now, Set.of(), Set.of()),
                                 goal.of(present.generation()),
                                 goal.makesRoom(present.generation()))
                         .after(present, ready(now, present.generation()), mayShare))
@@ -131,7 +131,7 @@ final class PlacementKeeper {
                             next.generation(),
                             next.version(),
                             summary(next));
-                    ledger.assign(next);
+                    store.assign(next);
                 });
     }
 
@@ -160,9 +160,9 @@ final class PlacementKeeper {
                                     .count()
                             >= goal.of(present.generation()));
             if (!replaced) {
-                ledger.assign(present.withFormerBack());
-            } else if (!copying.getAsBoolean() || standings.isAnyAway()) {
-                ledger.assign(present.withoutFormer());
+                store.assign(present.withFormerBack());
+            } else if (!copying.getAsBoolean() || nodeHealth.isAnyAway()) {
+                store.assign(present.withoutFormer());
             }
         }
     }
@@ -170,7 +170,7 @@ final class PlacementKeeper {
     private BiPredicate<String, ShardRecord> ready(PartyObservation now, long generation) {
         Optional<ChainFollowerStatus> status = statuses.of(generation);
         // Before its first block, every node that holds the generation is at the head.
-        boolean isFresh = ledger.window(generation).size() <= 1;
+        boolean isFresh = store.window(generation).size() <= 1;
         return (node, shard) -> now.isLoaded(generation, shard, node)
                 && status.map(known -> known.atHead().contains(node)).orElse(!followsChain || isFresh);
     }
@@ -188,7 +188,7 @@ final class PlacementKeeper {
             return Optional.of(new SizedSnapshot(
                     generation,
                     SizedChunk.of(
-                            library.find(ledger.record(generation).orElseThrow().digest())
+                            library.find(store.record(generation).orElseThrow().digest())
                                     .manifest())));
         } catch (MorphogenException e) {
             if (!problem.equals(e.getMessage())) {

@@ -28,7 +28,7 @@ final class Publication {
     private static final int MAX_READERS = 64;
 
     private final GenerationRecord record;
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final SnapshotLibrary library;
     private final int party;
     private final OtherPartyWatch otherParty;
@@ -53,11 +53,11 @@ final class Publication {
     Publication(
             GenerationRecord record,
             LeaderContext context,
-            GenerationStore ledger,
+            GenerationStore store,
             NodeInstructions instructions,
             ChainFollowerStatuses statuses) {
         this.record = record;
-        this.ledger = ledger;
+        this.store = store;
         this.library = context.library();
         this.party = context.paths().party();
         this.otherParty = context.otherParty();
@@ -65,19 +65,19 @@ final class Publication {
         this.timings = context.timings();
         this.allThereNanos = timings.clock().nanos();
         this.nodes = new NodeChoice(
-                record.generation(), new ReplicaGoal(ledger, context.replicas()).of(record.generation()));
-        this.replicas = new ReplicaGoal(ledger, context.replicas());
+                record.generation(), new ReplicaGoal(store, context.replicas()).of(record.generation()));
+        this.replicas = new ReplicaGoal(store, context.replicas());
         this.followsChain = context.chain().isFollowed();
-        this.catchUp = new CatchUpCheck(record.generation(), ledger, statuses);
-        this.phase = phase(record.generation(), ledger);
+        this.catchUp = new CatchUpCheck(record.generation(), store, statuses);
+        this.phase = phase(record.generation(), store);
         reportProgress(0, 0, "");
     }
 
-    private static Phase phase(long generation, GenerationStore ledger) {
-        if (ledger.windowRecord(generation).isPresent()) {
+    private static Phase phase(long generation, GenerationStore store) {
+        if (store.windowRecord(generation).isPresent()) {
             return Phase.CATCHING_UP;
         }
-        return ledger.assignment(generation).isPresent() ? Phase.LOADING : Phase.VERIFYING;
+        return store.assignment(generation).isPresent() ? Phase.LOADING : Phase.VERIFYING;
     }
 
     GenerationRecord record() {
@@ -147,11 +147,11 @@ final class Publication {
         }
         try {
             List<SizedChunk> chunks = verification.chunks();
-            if (new ServicePause(ledger, record.generation(), nodes).makesRoom(now, chunks)) {
+            if (new ServicePause(store, record.generation(), nodes).makesRoom(now, chunks)) {
                 placingSinceNanos = now.nanos();
                 return;
             }
-            ledger.assign(nodes.first(now, chunks));
+            store.assign(nodes.first(now, chunks));
             phase = Phase.LOADING;
         } catch (MorphogenException e) {
             // A lack of room is a failure only after a while: a node that has just been started may still add the
@@ -168,18 +168,18 @@ final class Publication {
         if (lacking.reason() != FailureReason.CAPACITY_LACKING) {
             return lacking;
         }
-        if (ledger.goal().pausing() == record.generation() && ledger.served().isPresent()) {
+        if (store.goal().pausing() == record.generation() && store.served().isPresent()) {
             return lacking.reason()
                     .because(lacking.getMessage()
                             + " That is so even if they drop all that they hold, so the served generation stays.")
                     .with(lacking.facts())
                     .causedBy(lacking);
         }
-        String advice = CommonSnapshots.of(party, ledger, otherParty.view()).adviceOnRoom()
+        String advice = CommonSnapshots.of(party, store, otherParty.view()).adviceOnRoom()
                 + (replicas.canRoll()
                         ? " With 'publish --rolling', the new generation takes the place of the served one replica by"
                                 + " replica."
-                        : ledger.served().isPresent()
+                        : store.served().isPresent()
                                 ? " With 'publish --pause', the party stops to answer until the new generation has taken"
                                         + " the place of the served one."
                                 : "");
@@ -190,12 +190,12 @@ final class Publication {
     }
 
     private void replaceNodes(Map<String, String> unable, PartyObservation now) {
-        AssignmentRecord before = ledger.assignment(record.generation()).orElseThrow();
+        AssignmentRecord before = store.assignment(record.generation()).orElseThrow();
         goOnWith(nodes.without(unable, before, now, this::chunksToMove));
     }
 
     private void goOnWith(AssignmentRecord next) {
-        ledger.assign(next);
+        store.assign(next);
         loading = null;
         LOG.warn("Generation {} {}", record.generation(), nodes.note());
     }
@@ -209,7 +209,7 @@ final class Publication {
      * generation would; once it is served itself, it gets new replicas.
      */
     private void leaveOut(Map<String, String> away, PartyObservation now) {
-        AssignmentRecord before = ledger.assignment(record.generation()).orElseThrow();
+        AssignmentRecord before = store.assignment(record.generation()).orElseThrow();
         if (nodes.canSpare(away.keySet(), before)) {
             replaceNodes(away, now);
         } else if (now.nanos() - allThereNanos >= timings.healAfter().toNanos()) {
@@ -227,8 +227,8 @@ final class Publication {
         if (!load.unable().isEmpty()) {
             replaceNodes(load.unable(), now);
         } else if (load.complete()) {
-            if (followsChain && ledger.serving().isPresent()) {
-                ledger.catchUp(record);
+            if (followsChain && store.serving().isPresent()) {
+                store.catchUp(record);
                 phase = Phase.CATCHING_UP;
             } else {
                 // Serves the generation at once: without a chain there is nothing to catch up with, and while nothing
@@ -255,7 +255,7 @@ final class Publication {
             leaveOut(load.unable(), now);
         } else if (!failing.isEmpty()
                 && nodes.canSpare(
-                        failing.keySet(), ledger.assignment(record.generation()).orElseThrow())) {
+                        failing.keySet(), store.assignment(record.generation()).orElseThrow())) {
             replaceNodes(failing, now);
         } else if (load.complete() && (!followsChain || catchUp.isDone())) {
             serve();
@@ -276,7 +276,7 @@ final class Publication {
     }
 
     private void serve() {
-        ledger.serve(record);
+        store.serve(record);
         phase = Phase.SERVING;
         minutesLeft = 0;
         reportProgress(0, 0, "");

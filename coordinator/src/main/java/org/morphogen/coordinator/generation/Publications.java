@@ -20,34 +20,34 @@ final class Publications {
     private static final Logger LOG = LoggerFactory.getLogger(Publications.class);
 
     private final LeaderContext context;
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final PartyObserver party;
     private final NodeInstructions instructions;
     private final ChainFollowerStatuses statuses;
-    private final NodeHealthTracker standings;
+    private final NodeHealthTracker nodeHealth;
     private Optional<Publication> publication = Optional.empty();
 
     Publications(
             LeaderContext context,
-            GenerationStore ledger,
+            GenerationStore store,
             PartyObserver party,
             NodeInstructions instructions,
             ChainFollowerStatuses statuses,
-            NodeHealthTracker standings) {
+            NodeHealthTracker nodeHealth) {
         this.context = context;
-        this.ledger = ledger;
+        this.store = store;
         this.party = party;
         this.instructions = instructions;
         this.statuses = statuses;
-        this.standings = standings;
+        this.nodeHealth = nodeHealth;
     }
 
-    Broadcast<PublishProgress> startOrJoin(SnapshotDirectory snapshot, PublishOptions wish) {
-        Optional<GenerationRecord> begun = ledger.begunBy(wish.attempt());
+    Broadcast<PublishProgress> startOrJoin(SnapshotDirectory snapshot, PublishOptions options) {
+        Optional<GenerationRecord> begun = store.begunBy(options.attempt());
         if (begun.isPresent()) {
             return rejoin(begun.get());
         }
-        Optional<GenerationRecord> staging = ledger.staging();
+        Optional<GenerationRecord> staging = store.staging();
         if (staging.isPresent()) {
             if (staging.get().digest().equals(snapshot.digest())) {
                 return publicationOf(staging.get()).progress();
@@ -60,8 +60,8 @@ final class Publications {
                                             staging.get().snapshot()))
                     .with("generation", Long.toString(staging.get().generation()));
         }
-        Optional<GenerationRecord> served = ledger.served();
-        if (!wish.again() && served.isPresent() && served.get().digest().equals(snapshot.digest())) {
+        Optional<GenerationRecord> served = store.served();
+        if (!options.again() && served.isPresent() && served.get().digest().equals(snapshot.digest())) {
             return ended(served.get(), "served already; nothing to do");
         }
         PartyObservation now = party.observe();
@@ -70,26 +70,26 @@ final class Publications {
                     "This coordinator has just become the leader and has not polled all nodes yet.");
         }
         Manifest manifest = snapshot.manifest();
-        if (!wish.older()) {
+        if (!options.older()) {
             requireNotOlder(manifest.block().number());
         }
         GenerationRecord record =
-                ledger.stage(nameOf(snapshot), snapshot, wish.attempt(), UnrecordedGenerations.newest(now));
-        if (wish.givenUp() != PublishStrategy.NOTHING
+                store.stage(nameOf(snapshot), snapshot, options.attempt(), UnrecordedGenerations.newest(now));
+        if (options.strategy() != PublishStrategy.SIDE_BY_SIDE
                 && !new NodeChoice(record.generation(), context.replicas()).haveRoom(now, SizedChunk.of(manifest))) {
-            makeRoom(wish.givenUp(), record.generation());
+            makeRoom(options.strategy(), record.generation());
         }
         LOG.info("Publishing snapshot {} as generation {}", record.snapshot(), record.generation());
         return publicationOf(record).progress();
     }
 
-    private void makeRoom(PublishStrategy givenUp, long next) {
-        if (givenUp == PublishStrategy.EVERYTHING) {
-            ledger.putGoal(ledger.goal().pausingFor(next));
-        } else if (new ReplicaGoal(ledger, context.replicas()).canRoll()) {
+    private void makeRoom(PublishStrategy strategy, long next) {
+        if (strategy == PublishStrategy.PAUSE) {
+            store.putGoal(store.goal().pausingFor(next));
+        } else if (new ReplicaGoal(store, context.replicas()).canRoll()) {
             LOG.info(
                     "There is no room for two generations: the next one takes the place of this one replica by replica");
-            ledger.putGoal(ledger.goal().rollingTo(next));
+            store.putGoal(store.goal().rollingTo(next));
         }
     }
 
@@ -98,7 +98,7 @@ final class Publications {
      * new generation reaches the newest block before it is served.
      */
     private void requireNotOlder(long block) {
-        long served = ledger.serving()
+        long served = store.serving()
                 .map(now -> now.window().getLast().block().number())
                 .orElse(0L);
         if (block < served && !context.chain().isFollowed()) {
@@ -144,7 +144,7 @@ final class Publications {
             running.step(party.observe());
             if (running.served()) {
                 LOG.info("Generation {} is served", staging.generation());
-                standings.avoid(running.unableNodes(), party.observe());
+                nodeHealth.avoid(running.unableNodes(), party.observe());
                 publication = Optional.empty();
             }
         } catch (LeadershipLostException e) {
@@ -159,7 +159,7 @@ final class Publications {
 
     private void fail(Publication running, MorphogenException problem) {
         LOG.warn("Generation {} failed. {}", running.record().generation(), problem.explain());
-        ledger.fail(running.record(), problem.explain());
+        store.fail(running.record(), problem.explain());
         Map<String, String> facts = new HashMap<>(problem.facts());
         facts.put(FactNames.FAILED_GENERATION, Long.toString(running.record().generation()));
         running.stop(problem.reason()
@@ -171,7 +171,7 @@ final class Publications {
 
     private Publication publicationOf(GenerationRecord staging) {
         Publication running =
-                publication.orElseGet(() -> new Publication(staging, context, ledger, instructions, statuses));
+                publication.orElseGet(() -> new Publication(staging, context, store, instructions, statuses));
         publication = Optional.of(running);
         return running;
     }

@@ -6,18 +6,18 @@ package org.morphogen.coordinator.generation;
  *
  * @param usual number of replicas that the settings ask for
  */
-record ReplicaGoal(GenerationStore ledger, int usual) {
+record ReplicaGoal(GenerationStore store, int usual) {
     /** Whether a generation takes the place of another one replica by replica now. */
     boolean isRolling() {
-        long rolling = ledger.goal().rolling();
-        return ledger.staging().filter(next -> next.generation() == rolling).isPresent()
-                || (ledger.served().filter(now -> now.generation() == rolling).isPresent()
-                        && !ledger.superseded().isEmpty());
+        long rolling = store.goal().rolling();
+        return store.staging().filter(next -> next.generation() == rolling).isPresent()
+                || (store.served().filter(now -> now.generation() == rolling).isPresent()
+                        && !store.superseded().isEmpty());
     }
 
     /** Whether the served generation could give up a replica for the next one, and does not yet. */
     boolean canRoll() {
-        return usual > 1 && ledger.served().isPresent() && !isRolling();
+        return usual > 1 && store.served().isPresent() && !isRolling();
     }
 
     /** Returns how many replicas a generation should have now. */
@@ -25,19 +25,19 @@ record ReplicaGoal(GenerationStore ledger, int usual) {
         if (!isRolling()) {
             return usual;
         }
-        return generation == ledger.goal().rolling() ? 1 : Math.max(1, usual - 1);
+        return generation == store.goal().rolling() ? 1 : Math.max(1, usual - 1);
     }
 
     /** Whether a generation must let go of replicas that are more than it should have, to make room for the next one. */
     boolean makesRoom(long generation) {
-        return isRolling() && generation != ledger.goal().rolling();
+        return isRolling() && generation != store.goal().rolling();
     }
 
     /** Whether the served generation has made room for the next one, as far as it can. */
     boolean roomIsMade() {
-        return ledger
+        return store
                 .served()
-                .flatMap(served -> ledger.assignment(served.generation()))
+                .flatMap(served -> store.assignment(served.generation()))
                 .filter(present -> makesRoom(present.generation()))
                 .stream()
                 .flatMap(present -> present.shards().stream())

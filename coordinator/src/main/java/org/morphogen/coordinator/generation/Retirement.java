@@ -17,20 +17,20 @@ final class Retirement {
     /** Longest time that clients get to move to a newer generation once both parties answer it. */
     private static final Duration LONGEST_MOVE = Duration.ofMinutes(1);
 
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final Duration grace;
     private final Map<Long, Long> supersededSinceNanos = new HashMap<>();
     private final Map<Long, Long> neededNanos = new HashMap<>();
     private final Map<Long, GenerationNeed.Kind> kept = new HashMap<>();
 
-    Retirement(GenerationStore ledger, Duration grace) {
-        this.ledger = ledger;
+    Retirement(GenerationStore store, Duration grace) {
+        this.store = store;
         this.grace = grace;
     }
 
     /** Retires the earlier generations whose grace period is over and that clients do not need. */
     void step(long nowNanos, CommonSnapshots common) {
-        for (GenerationRecord record : ledger.superseded()) {
+        for (GenerationRecord record : store.superseded()) {
             long generation = record.generation();
             long since = supersededSinceNanos.computeIfAbsent(generation, _ -> nowNanos);
             boolean isGraceOver = nowNanos - since >= grace.toNanos();
@@ -52,7 +52,7 @@ final class Retirement {
 
     /** Retires an earlier generation now, whether its grace period is over or not. */
     void retire(GenerationRecord superseded) {
-        ledger.retire(superseded);
+        store.retire(superseded);
         supersededSinceNanos.remove(superseded.generation());
         neededNanos.remove(superseded.generation());
         kept.remove(superseded.generation());

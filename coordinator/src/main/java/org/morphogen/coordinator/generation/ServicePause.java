@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param generation number of the next generation
  */
-record ServicePause(GenerationStore ledger, long generation, NodeChoice nodes) {
+record ServicePause(GenerationStore store, long generation, NodeChoice nodes) {
     private static final Logger LOG = LoggerFactory.getLogger(ServicePause.class);
 
     /**
@@ -22,16 +22,16 @@ record ServicePause(GenerationStore ledger, long generation, NodeChoice nodes) {
      *     nothing is given up then
      */
     boolean makesRoom(PartyObservation now, List<SizedChunk> chunks) {
-        if (ledger.goal().pausing() != generation || ledger.served().isEmpty() || nodes.haveRoom(now, chunks)) {
+        if (store.goal().pausing() != generation || store.served().isEmpty() || nodes.haveRoom(now, chunks)) {
             return false;
         }
         nodes.requireRoomAlone(now, chunks);
-        List<GenerationRecord> earlier = ledger.superseded();
+        List<GenerationRecord> earlier = store.superseded();
         if (earlier.isEmpty()) {
             LOG.warn("The party answers nothing from now on, until generation {} is loaded", generation);
-            ledger.endService();
+            store.endService();
         }
-        earlier.forEach(ledger::retire);
+        earlier.forEach(store::retire);
         return true;
     }
 }

@@ -18,7 +18,7 @@ final class SnapshotVerification {
     private final AtomicInteger filesChecked = new AtomicInteger();
     private final CompletableFuture<List<SizedChunk>> chunks = new CompletableFuture<>();
     private volatile int files;
-    private volatile boolean givenUp;
+    private volatile boolean strategy;
 
     private SnapshotVerification() {}
 
@@ -60,7 +60,7 @@ final class SnapshotVerification {
     }
 
     void giveUp() {
-        givenUp = true;
+        strategy = true;
     }
 
     private void run(SnapshotLibrary library, GenerationRecord record) {
@@ -73,7 +73,7 @@ final class SnapshotVerification {
             files = snapshot.manifest().files().size();
             snapshot.verify((file, bytes) -> {
                 filesChecked.incrementAndGet();
-                if (givenUp) {
+                if (strategy) {
                     throw FailureReason.UNAVAILABLE.because("Verification was given up.");
                 }
             });

@@ -40,7 +40,7 @@ final class ViewPublisher {
     private static final String REPLACING = "its nodes replace all of their data";
     private static final String LOST = "it has nothing to answer from until its operator publishes a snapshot";
 
-    private final GenerationStore ledger;
+    private final GenerationStore store;
     private final ServedView served;
     private final Duration registrationTimeout;
     private boolean begun;
@@ -51,9 +51,9 @@ final class ViewPublisher {
     /**
      * @param registrationTimeout how long a new leader waits for nodes to register before it writes the cluster view
      */
-    ViewPublisher(GenerationStore ledger, ServedView served, Duration registrationTimeout) {
+    ViewPublisher(GenerationStore store, ServedView served, Duration registrationTimeout) {
         this.registrationTimeout = registrationTimeout;
-        this.ledger = ledger;
+        this.store = store;
         this.served = served;
     }
 
@@ -71,10 +71,10 @@ final class ViewPublisher {
             return;
         }
         Optional<ClusterView> next = build(now, statuses);
-        if (next.filter(view -> !written || !sameContent(view, ledger.view())).isPresent()) {
+        if (next.filter(view -> !written || !sameContent(view, store.view())).isPresent()) {
             long last = served.known().map(ClusterView::getVersion).orElse(0L);
-            ledger.putView(next.get().toBuilder()
-                    .setVersion(ViewVersion.next(Math.max(ledger.view().getVersion(), last), ledger.term()))
+            store.putView(next.get().toBuilder()
+                    .setVersion(ViewVersion.next(Math.max(store.view().getVersion(), last), store.term()))
                     .build());
             written = true;
         }
@@ -86,7 +86,7 @@ final class ViewPublisher {
         if (!hasEveryShard(now) && now.nanos() - beganNanos < registrationTimeout.toNanos()) {
             return false;
         }
-        if (!now.complete() || !ledger.served().stream().allMatch(record -> isStatusKnown(record, statuses))) {
+        if (!now.complete() || !store.served().stream().allMatch(record -> isStatusKnown(record, statuses))) {
             return false;
         }
         long since = servedKnownNanos.orElse(now.nanos());
@@ -100,8 +100,8 @@ final class ViewPublisher {
      * have to register again; they answer lookups meanwhile.
      */
     private boolean hasEveryShard(PartyObservation now) {
-        return ledger.served().stream()
-                .flatMap(record -> ledger.assignment(record.generation()).stream())
+        return store.served().stream()
+                .flatMap(record -> store.assignment(record.generation()).stream())
                 .flatMap(assignment -> assignment.shards().stream())
                 .allMatch(shard -> shard.replicas().stream()
                         .anyMatch(replica -> now.nodes().containsKey(replica.nodeId())));
@@ -112,8 +112,8 @@ final class ViewPublisher {
      * does not answer the served one.
      */
     private List<GenerationRecord> earlier() {
-        return ledger.superseded().stream()
-                .filter(record -> ledger.windowRecord(record.generation()).isPresent())
+        return store.superseded().stream()
+                .filter(record -> store.windowRecord(record.generation()).isPresent())
                 .sorted(Comparator.comparingLong(GenerationRecord::generation).reversed())
                 .limit(MAX_EARLIER)
                 .toList();
@@ -121,13 +121,13 @@ final class ViewPublisher {
 
     private Optional<ClusterView> build(PartyObservation now, Optional<ChainFollowerStatuses> statuses) {
         ClusterView.Builder view = ClusterView.newBuilder()
-                .setParty(ledger.view().getParty())
-                .setClusterId(ledger.cluster().hex());
-        if (ledger.served().isEmpty() && hasServed()) {
-            return Optional.of(view.setPaused(ledger.staging().isPresent() ? REPLACING : LOST)
+                .setParty(store.view().getParty())
+                .setClusterId(store.cluster().hex());
+        if (store.served().isEmpty() && hasServed()) {
+            return Optional.of(view.setPaused(store.staging().isPresent() ? REPLACING : LOST)
                     .build());
         }
-        return ledger.served().map(record -> {
+        return store.served().map(record -> {
             view.setServing(build(record, now, statuses));
             earlier().forEach(old -> view.addEarlier(build(old, now, statuses)));
             ClusterView whole = view.build();
@@ -146,7 +146,7 @@ final class ViewPublisher {
                 .forEach(node -> addresses.put(
                         node.registration().nodeId(),
                         new NodeAddress(node.registration().endpoint(), "")));
-        ledger.view().getServing().getShardsList().stream()
+        store.view().getServing().getShardsList().stream()
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .forEach(replica -> addresses.put(
                         replica.getNodeId(), new NodeAddress(replica.getEndpoint(), replica.getWebEndpoint())));
@@ -177,10 +177,10 @@ final class ViewPublisher {
                         .served(
                                 record.first().digest(),
                                 record.first().binding(),
-                                ledger.window(record.generation()).stream()
+                                store.window(record.generation()).stream()
                                         .map(EpochRecord::binding)
                                         .toList(),
-                                ledger.assignment(record.generation()).orElseThrow())
+                                store.assignment(record.generation()).orElseThrow())
                         .toBuilder()
                         .setStalled(status.map(known -> known.stall().reason().sentence())
                                 .orElse(""));
@@ -188,7 +188,7 @@ final class ViewPublisher {
     }
 
     private boolean hasServed() {
-        return ledger.all().stream().anyMatch(record -> record.state() == GenerationState.RETIRED);
+        return store.all().stream().anyMatch(record -> record.state() == GenerationState.RETIRED);
     }
 
     /**
@@ -196,7 +196,7 @@ final class ViewPublisher {
      * the head is unchanged, even if another leader wrote it; otherwise the current time.
      */
     private long headSince(ServedGeneration.Builder next) {
-        return Stream.concat(Stream.of(ledger.view().getServing()), ledger.view().getEarlierList().stream())
+        return Stream.concat(Stream.of(store.view().getServing()), store.view().getEarlierList().stream())
                 .filter(before -> before.getGeneration() == next.getGeneration()
                         && before.getHead().equals(next.getHead())
                         && before.getHeadSince() > 0)
@@ -210,7 +210,7 @@ final class ViewPublisher {
      * holds the generation is.
      */
     private boolean isStatusKnown(GenerationRecord record, Optional<ChainFollowerStatuses> statuses) {
-        return ledger.window(record.generation()).size() == 1
+        return store.window(record.generation()).size() == 1
                 || statuses.map(all -> all.of(record.generation()).isPresent()).orElse(true);
     }
 

@@ -326,7 +326,7 @@ public final class Renewal implements AutoCloseable {
         context.control()
                 .get()
                 .ifPresent((LeaderCommands leading) ->
-                        leading.publish(next, new PublishOptions(false, false, PublishStrategy.A_REPLICA, attempt)));
+                        leading.publish(next, new PublishOptions(false, false, PublishStrategy.ROLLING, attempt)));
     }
 
     private void report(long block, Phase phase, String step, long done, long total) {

@@ -30,7 +30,7 @@ public final class RoundControl implements AutoCloseable {
 
     private final RoundContext context;
     private final Consumer<MorphogenException> onLost;
-    private final RoundStore ledger;
+    private final RoundStore store;
     private final RoundReplicaClient homes;
     private final Map<RoundId, RoundKeeper> keepers = new ConcurrentHashMap<>();
 
@@ -42,21 +42,21 @@ public final class RoundControl implements AutoCloseable {
     public RoundControl(RoundContext context, LeaderTerm term, Consumer<MorphogenException> onLost) {
         this.context = context;
         this.onLost = onLost;
-        this.ledger = RoundStore.open(
+        this.store = RoundStore.open(
                 context.client(), context.paths(), new FencedWriter(context.client(), context.paths(), term));
         this.homes = new RoundReplicaClient(context.nodes(), term.number(), context.folder());
-        ledger.all().forEach(round -> keeper(round.roundId()));
+        store.all().forEach(round -> keeper(round.roundId()));
     }
 
     /** Starts a round, or returns what stands under its name or id. */
     RoundRecord start(String name, RoundId id, RoundPlan plan) {
         RoundPlan.requireName("name", name);
-        if (ledger.named(name).isEmpty() && ledger.all().size() >= MAX_ROUNDS) {
+        if (store.named(name).isEmpty() && store.all().size() >= MAX_ROUNDS) {
             throw FailureReason.BUSY.because(
                     "This party has " + MAX_ROUNDS + " rounds already, its limit. Delete those that are over.");
         }
         long now = context.clock().instant().getEpochSecond();
-        RoundRecord round = changing(() -> ledger.start(RoundRecord.start(id, name, plan, now, chooseHomes())));
+        RoundRecord round = changing(() -> store.start(RoundRecord.start(id, name, plan, now, chooseHomes())));
         keeper(round.roundId());
         return round;
     }
@@ -98,7 +98,7 @@ public final class RoundControl implements AutoCloseable {
             throw FailureReason.UNAVAILABLE.because("No node that holds this round could take the publication.");
         }
         RoundRecord.Publication publication = new RoundRecord.Publication(publisher, sha256.hex(), records);
-        Optional<RoundRecord> after = changing(() -> ledger.change(id, now -> {
+        Optional<RoundRecord> after = changing(() -> store.change(id, now -> {
             if (!now.missing().contains(publisher)) {
                 return now;
             }
@@ -144,7 +144,7 @@ public final class RoundControl implements AutoCloseable {
         if (table > RoundPlan.MAX_TABLE_BYTES) {
             throw tooLarge("bytes of the table", RoundPlan.MAX_TABLE_BYTES);
         }
-        long others = ledger.all().stream()
+        long others = store.all().stream()
                 .filter(other -> !other.id().equals(round.id()))
                 .filter(other -> other.homes().stream().anyMatch(round.homes()::contains))
                 .mapToLong(other -> other.tableBytes(0))
@@ -184,7 +184,7 @@ public final class RoundControl implements AutoCloseable {
 
     /** Goes on without publishers who are missing; without names, all of them. */
     RoundRecord finish(RoundId id, List<String> without) {
-        RoundRecord after = changing(() -> ledger.change(
+        RoundRecord after = changing(() -> store.change(
                         id,
                         now -> now.without(now.missing().stream()
                                 .filter(missing -> without.isEmpty() || without.contains(missing))
@@ -196,23 +196,23 @@ public final class RoundControl implements AutoCloseable {
 
     /** Ends a round; does nothing if it is not there. Returns soon, also if a node is away that holds it. */
     void delete(RoundId id) {
-        if (changing(() -> ledger.change(id, RoundRecord::delete)).isEmpty()) {
+        if (changing(() -> store.change(id, RoundRecord::delete)).isEmpty()) {
             return;
         }
         wake(id);
         try {
-            ledger.awaitRemoved(id, REMOVING_MILLIS);
+            store.awaitRemoved(id, REMOVING_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     Optional<RoundRecord> find(RoundId id) {
-        return ledger.find(id);
+        return store.find(id);
     }
 
     Optional<RoundRecord> named(String name) {
-        return ledger.named(name);
+        return store.named(name);
     }
 
     /** Returns how many bytes of records a publisher may send; fails if the round does not wait for it. */
@@ -232,7 +232,7 @@ public final class RoundControl implements AutoCloseable {
     }
 
     private RoundRecord require(RoundId id) {
-        return ledger.find(id).orElseThrow(RoundControl::unknown);
+        return store.find(id).orElseThrow(RoundControl::unknown);
     }
 
     static MorphogenException unknown() {
@@ -252,7 +252,7 @@ public final class RoundControl implements AutoCloseable {
 
     private void keeper(RoundId id) {
         keepers.computeIfAbsent(id, round -> {
-            RoundKeeper keeper = new RoundKeeper(round, ledger, homes, context, onLost);
+            RoundKeeper keeper = new RoundKeeper(round, store, homes, context, onLost);
             Thread.ofVirtual().name("round-" + round).start(() -> {
                 // The round may have been started again, with the same id, while the keeper was about to end.
                 do {

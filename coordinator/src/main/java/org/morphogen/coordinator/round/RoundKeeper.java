@@ -28,7 +28,7 @@ final class RoundKeeper implements Runnable {
     private static final long PAUSE_MILLIS = 1_000;
 
     private final RoundId id;
-    private final RoundStore ledger;
+    private final RoundStore store;
     private final RoundReplicaClient homes;
     private final RoundContext context;
     private final Consumer<MorphogenException> onLost;
@@ -42,12 +42,12 @@ final class RoundKeeper implements Runnable {
 
     RoundKeeper(
             RoundId id,
-            RoundStore ledger,
+            RoundStore store,
             RoundReplicaClient homes,
             RoundContext context,
             Consumer<MorphogenException> onLost) {
         this.id = id;
-        this.ledger = ledger;
+        this.store = store;
         this.homes = homes;
         this.context = context;
         this.onLost = onLost;
@@ -65,14 +65,14 @@ final class RoundKeeper implements Runnable {
 
     /** Returns whether there is a round to look after, and a term to do it in. */
     boolean isNeeded() {
-        return !closed && ledger.record(id).isPresent();
+        return !closed && store.record(id).isPresent();
     }
 
     @Override
     public void run() {
         try {
             while (isNeeded()) {
-                trying(() -> ledger.record(id).ifPresent(this::lookAfter));
+                trying(() -> store.record(id).ifPresent(this::lookAfter));
                 if (changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     changes.drainPermits();
                 }
@@ -111,7 +111,7 @@ final class RoundKeeper implements Runnable {
         }
         // Nodes that are away remove the round by themselves once its time is over.
         if (isOver || dropped.containsAll(round.homes())) {
-            ledger.remove(id);
+            store.remove(id);
         }
     }
 
@@ -125,7 +125,7 @@ final class RoundKeeper implements Runnable {
                         (response, failed) -> {
                             trying(() -> visited(round, home, response, failed));
                             underWay.remove(home);
-                            if (!ledger.record(id).equals(Optional.of(round))) {
+                            if (!store.record(id).equals(Optional.of(round))) {
                                 wake();
                             }
                             return home;
@@ -155,7 +155,7 @@ final class RoundKeeper implements Runnable {
 
     /** Notes whether a node answers for the round. */
     private void answers(String home, boolean does) {
-        ledger.change(
+        store.change(
                 id,
                 round -> round.answering(round.homes().stream()
                         .filter(other ->
@@ -172,7 +172,7 @@ final class RoundKeeper implements Runnable {
     }
 
     private void hasTable(String home, RoundRecord.Table made) {
-        Optional<RoundRecord> now = ledger.change(id, round -> round.table().isPresent() ? round : round.made(made));
+        Optional<RoundRecord> now = store.change(id, round -> round.table().isPresent() ? round : round.made(made));
         if (now.isEmpty()) {
             return;
         }

@@ -27,14 +27,14 @@ final class RoundStore {
 
     /** Reads all records; fails with UNAVAILABLE if ZooKeeper does not answer. */
     static RoundStore open(CuratorFramework client, ClusterPaths paths, FencedWriter writer) {
-        RoundStore ledger = new RoundStore(paths, writer);
+        RoundStore store = new RoundStore(paths, writer);
         try {
             for (String id : children(client, paths.rounds())) {
                 String path = paths.round(id);
-                ledger.records.put(
+                store.records.put(
                         id, RoundRecord.CODEC.decode(path, client.getData().forPath(path)));
             }
-            return ledger;
+            return store;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE.because("Reading the records of rounds was interrupted.");

@@ -46,11 +46,11 @@ class ChainFollowerTest {
         party.awaitHead(0, 1, 2, 3);
 
         party.assertMatchesChain(0, 1, 2, 3);
-        assertThat(party.ledger().published()).as("a window a block").hasSize(9);
+        assertThat(party.store().published()).as("a window a block").hasSize(9);
         assertThat(party.node(0).epochs(FollowedParty.GENERATION).appliedDeltas())
                 .isEqualTo(9);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().position()).isEqualTo(HeadPosition.NEWEST));
+                        () -> assertThat(party.store().status().position()).isEqualTo(HeadPosition.NEWEST));
     }
 
     @Test
@@ -60,7 +60,7 @@ class ChainFollowerTest {
             other.startLeader();
             other.awaitHead(0, 1);
 
-            assertThat(other.ledger().window().stream().map(Epoch::number)).containsExactly(7L, 8L, 9L, 10L);
+            assertThat(other.store().window().stream().map(Epoch::number)).containsExactly(7L, 8L, 9L, 10L);
             other.assertMatchesChain(0, 1);
         }
     }
@@ -72,11 +72,11 @@ class ChainFollowerTest {
         party.awaitHead(0, 1, 2, 3);
 
         party.chain().fail("The node at 127.0.0.1 is away.");
-        await().untilAsserted(() -> assertThat(party.ledger().status().stalled())
+        await().untilAsserted(() -> assertThat(party.store().status().stalled())
                 .contains("No blocks come")
                 .contains("The node at 127.0.0.1 is away."));
-        assertThat(party.ledger().status().position()).isEqualTo(HeadPosition.UNKNOWN);
-        assertThat(party.ledger().status().atHead())
+        assertThat(party.store().status().position()).isEqualTo(HeadPosition.UNKNOWN);
+        assertThat(party.store().status().atHead())
                 .as("what is there is still served")
                 .hasSize(4);
         party.chain().grow(2);
@@ -84,7 +84,7 @@ class ChainFollowerTest {
 
         party.awaitHead(0, 1, 2, 3);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().stalled()).isEmpty());
+                        () -> assertThat(party.store().status().stalled()).isEmpty());
         party.assertMatchesChain(0, 1, 2, 3);
     }
 
@@ -95,15 +95,15 @@ class ChainFollowerTest {
         party.chain().newestMade(now - 3600);
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
-        await().untilAsserted(() -> assertThat(party.ledger().status().stalled())
+        await().untilAsserted(() -> assertThat(party.store().status().stalled())
                 .contains("newest block was produced more than 5 minutes ago"));
-        assertThat(party.ledger().status().position()).isEqualTo(HeadPosition.NEWEST);
-        assertThat(party.ledger().status().stall().reason()).isEqualTo(StallReason.NO_BLOCKS);
+        assertThat(party.store().status().position()).isEqualTo(HeadPosition.NEWEST);
+        assertThat(party.store().status().stall().reason()).isEqualTo(StallReason.NO_BLOCKS);
         party.chain().grow(1);
         party.chain().newestMade(now);
         party.awaitHead(0, 1, 2, 3);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().stalled()).isEmpty());
+                        () -> assertThat(party.store().status().stalled()).isEmpty());
     }
 
     @Test
@@ -112,7 +112,7 @@ class ChainFollowerTest {
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
         int[] left = {2};
-        party.ledger().beforePublish(window -> {
+        party.store().beforePublish(window -> {
             if (left[0]-- > 0) {
                 FakeEpochRecordStore.failure().of(window);
             }
@@ -133,7 +133,7 @@ class ChainFollowerTest {
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
         int[] left = {1};
-        party.ledger().afterPublish(window -> {
+        party.store().afterPublish(window -> {
             if (left[0]-- > 0) {
                 FakeEpochRecordStore.failure().of(window);
             }
@@ -151,11 +151,11 @@ class ChainFollowerTest {
         party.chain().grow(1);
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
-        assertThat(party.ledger().head().overflow()).isEqualTo(Bytes32.ZERO);
+        assertThat(party.store().head().overflow()).isEqualTo(Bytes32.ZERO);
 
         party.chain().flood(600);
         party.awaitHead(0, 1, 2, 3);
-        assertThat(party.ledger().head().overflow()).isNotEqualTo(Bytes32.ZERO);
+        assertThat(party.store().head().overflow()).isNotEqualTo(Bytes32.ZERO);
         party.stopLeader();
         party.chain().grow(2);
         party.startLeader();
@@ -166,7 +166,7 @@ class ChainFollowerTest {
         party.awaitHead(0, 1, 2, 3);
 
         party.assertMatchesChain(0, 1, 2, 3);
-        assertThat(party.ledger().head().overflow()).isEqualTo(Bytes32.ZERO);
+        assertThat(party.store().head().overflow()).isEqualTo(Bytes32.ZERO);
     }
 
     @Test
@@ -174,15 +174,15 @@ class ChainFollowerTest {
         party.chain().grow(1);
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
-        Epoch before = party.ledger().head();
+        Epoch before = party.store().head();
 
         party.chain().flood(24_000);
 
-        await().untilAsserted(() -> assertThat(party.ledger().status().stalled())
+        await().untilAsserted(() -> assertThat(party.store().status().stalled())
                 .contains("more than the overflow holds")
                 .contains("Build a newer snapshot"));
-        assertThat(party.ledger().head()).isEqualTo(before);
-        assertThat(party.ledger().status().atHead()).hasSize(4);
+        assertThat(party.store().head()).isEqualTo(before);
+        assertThat(party.store().status().atHead()).hasSize(4);
     }
 
     @Test
@@ -191,13 +191,13 @@ class ChainFollowerTest {
             other.chain().grow(10);
             other.startLeader();
             other.awaitHead(0, 1);
-            Epoch before = other.ledger().head();
+            Epoch before = other.store().head();
 
             other.chain().reorganise(6, 7);
 
-            await().untilAsserted(() -> assertThat(other.ledger().status().stalled())
+            await().untilAsserted(() -> assertThat(other.store().status().stalled())
                     .contains("none of the applied blocks is on the chain"));
-            assertThat(other.ledger().head()).isEqualTo(before);
+            assertThat(other.store().head()).isEqualTo(before);
         }
     }
 
@@ -207,12 +207,12 @@ class ChainFollowerTest {
         party.startLeader();
 
         await().untilAsserted(() -> {
-            assertThat(party.ledger().status().stalled())
+            assertThat(party.store().status().stalled())
                     .contains("The snapshot's block 100 0xabab")
                     .contains("is not on the chain");
-            assertThat(party.ledger().status().atHead()).hasSize(4);
+            assertThat(party.store().status().atHead()).hasSize(4);
         });
-        assertThat(party.ledger().status().position()).isEqualTo(HeadPosition.UNKNOWN);
+        assertThat(party.store().status().position()).isEqualTo(HeadPosition.UNKNOWN);
     }
 
     @Test
@@ -227,8 +227,8 @@ class ChainFollowerTest {
         party.startLeader();
 
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().stalled()).contains("no snapshot"));
-        assertThat(party.ledger().status().atHead()).hasSize(4);
+                        () -> assertThat(party.store().status().stalled()).contains("no snapshot"));
+        assertThat(party.store().status().atHead()).hasSize(4);
     }
 
     @Test
@@ -239,8 +239,8 @@ class ChainFollowerTest {
 
         party.startLeader();
 
-        await().untilAsserted(() -> assertThat(party.ledger().reports()).isPositive());
-        assertThat(party.ledger().status().atHead()).isEmpty();
+        await().untilAsserted(() -> assertThat(party.store().reports()).isPositive());
+        assertThat(party.store().status().atHead()).isEmpty();
     }
 
     @Test
@@ -249,7 +249,7 @@ class ChainFollowerTest {
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
 
-        party.ledger().drop();
+        party.store().drop();
 
         party.awaitEndOfLeader();
     }
@@ -257,25 +257,25 @@ class ChainFollowerTest {
     @Test
     @Tag("slow")
     void aStagedGenerationMovesOnWithAllOfItsNodesOnly() {
-        party.ledger().stage(true);
+        party.store().stage(true);
         party.chain().grow(3);
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
         FakeNode away = party.node(1);
         away.kill();
-        Epoch before = party.ledger().head();
+        Epoch before = party.store().head();
         party.chain().grow(100);
 
-        await().untilAsserted(() -> assertThat(party.ledger().status().stalled())
+        await().untilAsserted(() -> assertThat(party.store().status().stalled())
                 .contains("Node n1 is not at block")
                 .contains("does not answer"));
-        assertThat(party.ledger().head()).isEqualTo(before);
+        assertThat(party.store().head()).isEqualTo(before);
         party.restart(1);
 
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().stalled()).isEmpty());
+                        () -> assertThat(party.store().status().stalled()).isEmpty());
     }
 
     private Path sub(String name) {

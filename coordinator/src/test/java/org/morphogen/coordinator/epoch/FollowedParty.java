@@ -73,7 +73,7 @@ final class FollowedParty implements AutoCloseable {
     private SnapshotLibrary library;
     private final SnapshotDirectory snapshot;
     private final FakeChain chain;
-    private final FakeEpochRecordStore ledger;
+    private final FakeEpochRecordStore store;
     private final SortedMap<String, FakeNode> nodes = new TreeMap<>();
     private final Map<String, NodeLink> links = new ConcurrentSkipListMap<>();
     private final AssignmentRecord assignment;
@@ -121,7 +121,7 @@ final class FollowedParty implements AutoCloseable {
             capacities.add(new NodeCapacity(node.nodeId(), node.registration().endpoint(), roomBytes));
         }
         this.assignment = new AssignmentRecord(GENERATION, 1, Placement.place(capacities, chunks, 2));
-        this.ledger = new FakeEpochRecordStore(snapshot.digest(), Epoch.base(0, snapshot.digest(), base), assignment);
+        this.store = new FakeEpochRecordStore(snapshot.digest(), Epoch.base(0, snapshot.digest(), base), assignment);
         nodes.values().forEach(this::load);
     }
 
@@ -138,8 +138,8 @@ final class FollowedParty implements AutoCloseable {
         return chain;
     }
 
-    FakeEpochRecordStore ledger() {
-        return ledger;
+    FakeEpochRecordStore store() {
+        return store;
     }
 
     FakeNode node(int number) {
@@ -175,7 +175,7 @@ final class FollowedParty implements AutoCloseable {
     void startLeader(Supplier<BlockFeed> feeds) {
         term++;
         NodeCalls calls = new NodeCalls(new Polled(), PARTY, term, deadline, ChainStepListener.NONE);
-        ChainFollower next = new ChainFollower(GENERATION, feeds, ledger, calls, library, windowEpochs, QUICK);
+        ChainFollower next = new ChainFollower(GENERATION, feeds, store, calls, library, windowEpochs, QUICK);
         leader = next;
         next.start();
     }
@@ -250,8 +250,8 @@ final class FollowedParty implements AutoCloseable {
         List<String> ids =
                 Arrays.stream(atHead).mapToObj(number -> "n" + number).toList();
         await().untilAsserted(() -> {
-            assertThat(ledger.head().block()).isEqualTo(chain.head());
-            assertThat(ledger.status().atHead()).containsAll(ids);
+            assertThat(store.head().block()).isEqualTo(chain.head());
+            assertThat(store.status().atHead()).containsAll(ids);
         });
     }
 
@@ -261,8 +261,8 @@ final class FollowedParty implements AutoCloseable {
      */
     void assertMatchesChain(int... whole) {
         HeldEpochs reference = reference();
-        assertThat(ledger.head()).isEqualTo(reference.head());
-        List<Epoch> window = ledger.window();
+        assertThat(store.head()).isEqualTo(reference.head());
+        List<Epoch> window = store.window();
         for (int i = 1; i < window.size(); i++) {
             assertThat(window.get(i).number()).isEqualTo(window.get(i - 1).number() + 1);
             assertThat(window.get(i).block().number())

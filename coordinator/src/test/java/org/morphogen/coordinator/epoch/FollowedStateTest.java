@@ -161,7 +161,7 @@ class FollowedStateTest {
         try (FollowedParty party = FollowedParty.of(folder, snapshot, base)) {
             party.startLeader(() -> new CatchUpFeed(archives, node));
 
-            FollowedParty.await().until(() -> party.ledger().head().block().equals(right.block()));
+            FollowedParty.await().until(() -> party.store().head().block().equals(right.block()));
         }
     }
 }

@@ -40,19 +40,19 @@ class LeaderFailoverTest {
 
     @Test
     void aBlockThatEveryNodeTookAndNobodyPublishedIsMadeAgain() throws InterruptedException {
-        party.ledger().beforePublish(FakeEpochRecordStore.stuck(reached));
+        party.store().beforePublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         Epoch unpublished = party.node(0).epochs(GENERATION).head();
         assertThat(unpublished.block()).isEqualTo(party.chain().head());
         party.stopLeader();
-        party.ledger().beforePublish(window -> {});
-        assertThat(party.ledger().head()).isNotEqualTo(unpublished);
+        party.store().beforePublish(window -> {});
+        assertThat(party.store().head()).isNotEqualTo(unpublished);
 
         party.startLeader();
 
         party.awaitHead(0, 1, 2, 3);
-        assertThat(party.ledger().head()).as("the same bytes again").isEqualTo(unpublished);
+        assertThat(party.store().head()).as("the same bytes again").isEqualTo(unpublished);
         party.assertMatchesChain(0, 1, 2, 3);
     }
 
@@ -60,11 +60,11 @@ class LeaderFailoverTest {
     void aBlockThatSomeNodesTookIsMadeAgain() throws InterruptedException {
         party.node(1).epochControl().beforeApply(FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
         party.node(3).epochControl().beforeApply(FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
-        party.ledger().beforePublish(FakeEpochRecordStore.stuck(reached));
+        party.store().beforePublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         party.stopLeader();
-        party.ledger().beforePublish(window -> {});
+        party.store().beforePublish(window -> {});
         party.node(1).epochControl().beforeApply(() -> {});
         party.node(3).epochControl().beforeApply(() -> {});
 
@@ -76,11 +76,11 @@ class LeaderFailoverTest {
 
     @Test
     void aBlockThatIsReplacedBeforeTheNextLeaderIsForgotten() throws InterruptedException {
-        party.ledger().beforePublish(FakeEpochRecordStore.stuck(reached));
+        party.store().beforePublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         party.stopLeader();
-        party.ledger().beforePublish(window -> {});
+        party.store().beforePublish(window -> {});
         party.chain().reorganise(1, 2);
 
         party.startLeader();
@@ -91,11 +91,11 @@ class LeaderFailoverTest {
 
     @Test
     void aPublishedBlockWhoseLeaderNeverKnewGoesOn() throws InterruptedException {
-        party.ledger().afterPublish(FakeEpochRecordStore.stuck(reached));
+        party.store().afterPublish(FakeEpochRecordStore.stuck(reached));
         party.chain().grow(1);
         reached.await();
         party.stopLeader();
-        party.ledger().afterPublish(window -> {});
+        party.store().afterPublish(window -> {});
         party.chain().grow(1);
 
         party.startLeader();
@@ -127,7 +127,7 @@ class LeaderFailoverTest {
         party.awaitHead(0, 1, 2, 3);
 
         party.assertMatchesChain(0, 1, 2, 3);
-        assertThat(party.ledger().published())
+        assertThat(party.store().published())
                 .as("first the shorter window, then block after block")
                 .hasSize(4 + 1 + 5);
     }
@@ -146,13 +146,13 @@ class LeaderFailoverTest {
 
     @Test
     void aLeaderThatGoesBetweenTheShorterWindowAndTheNodesLeavesTheNextOneToUndo() throws InterruptedException {
-        party.ledger().afterPublish(FakeEpochRecordStore.stuck(reached));
+        party.store().afterPublish(FakeEpochRecordStore.stuck(reached));
         party.chain().reorganise(2, 3);
         reached.await();
-        assertThat(party.ledger().head().number()).isEqualTo(2);
+        assertThat(party.store().head().number()).isEqualTo(2);
         assertThat(party.node(0).epochs(GENERATION).head().number()).isEqualTo(4);
         party.stopLeader();
-        party.ledger().afterPublish(window -> {});
+        party.store().afterPublish(window -> {});
 
         party.startLeader();
 
@@ -165,20 +165,20 @@ class LeaderFailoverTest {
         CountDownLatch never = new CountDownLatch(1);
         party.node(1).epochControl().beforeRewind(never::await);
         party.node(3).epochControl().beforeRewind(never::await);
-        party.ledger().beforePublish(window -> {
+        party.store().beforePublish(window -> {
             if (window.size() == 5) {
                 FakeEpochRecordStore.stuck(reached).of(window);
             }
         });
         party.chain().reorganise(1, 2);
         await().untilAsserted(() -> {
-            assertThat(party.ledger().head().number()).isEqualTo(3);
+            assertThat(party.store().head().number()).isEqualTo(3);
             assertThat(party.node(0).epochs(GENERATION).head().number()).isLessThanOrEqualTo(4);
             assertThat(party.node(1).epochs(GENERATION).head().block())
                     .isNotEqualTo(party.chain().blocks().get(3).block());
         });
         party.stopLeader();
-        party.ledger().beforePublish(window -> {});
+        party.store().beforePublish(window -> {});
         party.node(1).epochControl().beforeRewind(() -> {});
         party.node(3).epochControl().beforeRewind(() -> {});
 
@@ -191,7 +191,7 @@ class LeaderFailoverTest {
     @Test
     void aShorterWindowThatCouldNotBeWrittenIsWrittenAgain() {
         int[] left = {1};
-        party.ledger().beforePublish(window -> {
+        party.store().beforePublish(window -> {
             if (left[0]-- > 0) {
                 FakeEpochRecordStore.failure().of(window);
             }

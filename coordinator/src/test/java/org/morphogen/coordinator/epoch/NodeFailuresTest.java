@@ -59,7 +59,7 @@ class NodeFailuresTest {
         party.chain().grow(3);
 
         party.awaitHead(0, 2, 3);
-        assertThat(party.ledger().status().atHead()).doesNotContain("n1");
+        assertThat(party.store().status().atHead()).doesNotContain("n1");
         gate.countDown();
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);
@@ -102,7 +102,7 @@ class NodeFailuresTest {
 
         party.awaitHead(0, 1, 3);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().atHead()).containsExactlyInAnyOrder("n0", "n1", "n3"));
+                        () -> assertThat(party.store().status().atHead()).containsExactlyInAnyOrder("n0", "n1", "n3"));
         party.node(2).epochControl().beforeApply(() -> {});
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);
@@ -110,7 +110,7 @@ class NodeFailuresTest {
 
     @Test
     void aBlockThatAWholeShardRefusesIsNoHead() {
-        Epoch before = party.ledger().head();
+        Epoch before = party.store().head();
         for (int node = 0; node < 4; node++) {
             if (party.sameShard(node, 0)) {
                 party.node(node).epochControl().beforeApply(FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
@@ -122,7 +122,7 @@ class NodeFailuresTest {
         await().untilAsserted(() -> assertThat(party.takenByOthersThan(0))
                 .as("deltas that the other shard took")
                 .isEqualTo(3));
-        assertThat(party.ledger().head()).isEqualTo(before);
+        assertThat(party.store().head()).isEqualTo(before);
         for (int node = 0; node < 4; node++) {
             party.node(node).epochControl().beforeApply(() -> {});
         }
@@ -155,12 +155,12 @@ class NodeFailuresTest {
         party.chain().grow(1);
 
         assertThat(returnedByThen.join()).as("blocks asked for").isEqualTo(1);
-        assertThat(party.ledger().status().stalled())
+        assertThat(party.store().status().stalled())
                 .contains("Block 103 ")
                 .contains("n0")
                 .contains("This node refuses.")
                 .contains("tried again");
-        await().untilAsserted(() -> assertThat(party.ledger().status().atHead())
+        await().untilAsserted(() -> assertThat(party.store().status().atHead())
                 .as("they still answer for the block before")
                 .hasSize(4));
         logger.setLevel(null);
@@ -175,7 +175,7 @@ class NodeFailuresTest {
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().stalled()).isEmpty());
+                        () -> assertThat(party.store().status().stalled()).isEmpty());
     }
 
     @Test
@@ -187,7 +187,7 @@ class NodeFailuresTest {
         }
         party.chain().grow(1);
         await().untilAsserted(
-                        () -> assertThat(party.ledger().status().stalled()).contains("Block 103 "));
+                        () -> assertThat(party.store().status().stalled()).contains("Block 103 "));
 
         int before = party.chain().returnedBlocks();
         party.chain().reorganise(1, 2);
@@ -203,14 +203,14 @@ class NodeFailuresTest {
     @Test
     void aNodeOfAStagedGenerationThatRefusesIsNamed() {
         party.stopLeader();
-        party.ledger().stage(true);
+        party.store().stage(true);
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
         party.node(3).epochControl().beforeApply(FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));
 
         party.chain().grow(2);
 
-        await().untilAsserted(() -> assertThat(party.ledger().status().stalled())
+        await().untilAsserted(() -> assertThat(party.store().status().stalled())
                 .contains("Block 103 ")
                 .contains("n3")
                 .contains("This node refuses."));
@@ -223,7 +223,7 @@ class NodeFailuresTest {
     void aFollowerThatDoesNotEndIsNotWaitedForForever() throws InterruptedException {
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);
-        party.ledger().beforePublish(window -> {
+        party.store().beforePublish(window -> {
             stuck.countDown();
             awaitDeaf(gate);
             ended.countDown();
@@ -272,8 +272,8 @@ class NodeFailuresTest {
     @Test
     void aNodeThatDiesBetweenItsAnswerAndTheHeadIsMissedAtTheNextBlock() {
         FakeNode dying = party.node(0);
-        party.ledger().beforePublish(window -> {
-            party.ledger().beforePublish(later -> {});
+        party.store().beforePublish(window -> {
+            party.store().beforePublish(later -> {});
             dying.kill();
         });
 
@@ -281,7 +281,7 @@ class NodeFailuresTest {
         party.awaitHead(1, 2, 3);
         party.chain().grow(1);
         party.awaitHead(1, 2, 3);
-        await().untilAsserted(() -> assertThat(party.ledger().status().atHead()).doesNotContain("n0"));
+        await().untilAsserted(() -> assertThat(party.store().status().atHead()).doesNotContain("n0"));
         party.restart(0);
 
         party.awaitHead(0, 1, 2, 3);
@@ -298,7 +298,7 @@ class NodeFailuresTest {
         party.restart(1);
 
         // No new block makes the loss visible; the leader has to find it by polling.
-        await().untilAsserted(() -> assertThat(party.ledger().status().atHead()).doesNotContain("n1"));
+        await().untilAsserted(() -> assertThat(party.store().status().atHead()).doesNotContain("n1"));
         gate.countDown();
 
         party.awaitHead(0, 1, 2, 3);
@@ -320,7 +320,7 @@ class NodeFailuresTest {
 
             other.awaitHead(0);
             await().untilAsserted(
-                            () -> assertThat(other.ledger().status().atHead()).containsExactly("n0"));
+                            () -> assertThat(other.store().status().atHead()).containsExactly("n0"));
             other.assertMatchesChain(0);
         }
     }
@@ -387,7 +387,7 @@ class NodeFailuresTest {
         party.chain().grow(3);
 
         party.awaitHead(0, 1, 2);
-        await().untilAsserted(() -> assertThat(party.ledger().status().atHead()).doesNotContain("n3"));
+        await().untilAsserted(() -> assertThat(party.store().status().atHead()).doesNotContain("n3"));
         party.node(3).epochControl().omitEpochs(false);
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);

@@ -48,7 +48,7 @@ class RandomFaultsTest {
         Path own = folder.resolve("seed-" + seed);
         assertThat(own.toFile().mkdirs()).isTrue();
         try (FollowedParty party = FollowedParty.of(own, NODES, seed)) {
-            party.ledger().stage(random.nextInt(4) == 0);
+            party.store().stage(random.nextInt(4) == 0);
             party.chain().grow(3);
             party.startLeader();
             for (int step = 0; step < steps; step++) {
@@ -93,9 +93,9 @@ class RandomFaultsTest {
                 }
             }
             case 10 ->
-                party.ledger().beforePublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
+                party.store().beforePublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
             case 11 ->
-                party.ledger().afterPublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
+                party.store().afterPublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
             default -> throw new AssertionError();
         }
     }
@@ -119,8 +119,8 @@ class RandomFaultsTest {
                 party.restart(number);
             }
         }
-        party.ledger().beforePublish(window -> {});
-        party.ledger().afterPublish(window -> {});
+        party.store().beforePublish(window -> {});
+        party.store().afterPublish(window -> {});
         party.chain().recover();
     }
 }

@@ -9,30 +9,30 @@ class ProgressTimeoutTest {
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
     private static final long BEGAN = Long.MAX_VALUE - MINUTE;
 
-    private final ProgressTimeout standstill = new ProgressTimeout();
+    private final ProgressTimeout progressTimeout = new ProgressTimeout();
 
     @Test
     void aSlowNodeNeverStandsStill() {
         for (int minute = 0; minute < 10_000; minute++) {
-            assertThat(standstill.of("slow", minute, BEGAN + minute * MINUTE)).isZero();
+            assertThat(progressTimeout.of("slow", minute, BEGAN + minute * MINUTE)).isZero();
         }
     }
 
     @Test
     void timeCountsFromTheLastByteForEachNode() {
-        standstill.of("a", 5, BEGAN);
-        standstill.of("b", 5, BEGAN);
-        standstill.of("a", 6, BEGAN + MINUTE);
+        progressTimeout.of("a", 5, BEGAN);
+        progressTimeout.of("b", 5, BEGAN);
+        progressTimeout.of("a", 6, BEGAN + MINUTE);
 
-        assertThat(standstill.of("a", 6, BEGAN + 3 * MINUTE)).isEqualTo(Duration.ofMinutes(2));
-        assertThat(standstill.of("b", 5, BEGAN + 3 * MINUTE)).isEqualTo(Duration.ofMinutes(3));
+        assertThat(progressTimeout.of("a", 6, BEGAN + 3 * MINUTE)).isEqualTo(Duration.ofMinutes(2));
+        assertThat(progressTimeout.of("b", 5, BEGAN + 3 * MINUTE)).isEqualTo(Duration.ofMinutes(3));
     }
 
     @Test
     void aRestartedNodeGetsOnAgainWithTheFirstByteThatItReads() {
-        standstill.of("a", 100, BEGAN);
+        progressTimeout.of("a", 100, BEGAN);
 
-        assertThat(standstill.of("a", 0, BEGAN + MINUTE)).isEqualTo(Duration.ofMinutes(1));
-        assertThat(standstill.of("a", 1, BEGAN + 2 * MINUTE)).isZero();
+        assertThat(progressTimeout.of("a", 0, BEGAN + MINUTE)).isEqualTo(Duration.ofMinutes(1));
+        assertThat(progressTimeout.of("a", 1, BEGAN + 2 * MINUTE)).isZero();
     }
 }

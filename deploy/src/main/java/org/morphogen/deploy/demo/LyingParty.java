@@ -102,14 +102,14 @@ final class LyingParty implements AutoCloseable {
                             List.of(),
                             executor)
                     .start());
-            WebSocketServer door = WebSocketServer.open(
+            WebSocketServer port = WebSocketServer.open(
                     new WebSocketSettings(freeEndpoint.get(), Optional.empty(), List.of()),
                     Optional.empty(),
                     party,
                     services,
                     executor);
-            doors.add(door);
-            return new Doors(endpoint, door.endpoint());
+            doors.add(port);
+            return new Doors(endpoint, port.endpoint());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -156,7 +156,7 @@ final class LyingParty implements AutoCloseable {
     @Override
     public synchronized void close() {
         servers.forEach(Server::shutdownNow);
-        doors.forEach(door -> door.close(Duration.ZERO));
+        doors.forEach(port -> port.close(Duration.ZERO));
         channels.forEach(ManagedChannel::shutdownNow);
         executor.shutdownNow();
     }

@@ -45,9 +45,9 @@ public final class ClientListener {
      * Returns the services for the other port. If clients have this one, the other answers members of the party alone, but for
      * questions about its health.
      */
-    public static List<BindableService> inside(Optional<ClientListenerSettings> door, List<BindableService> services) {
+    public static List<BindableService> inside(Optional<ClientListenerSettings> port, List<BindableService> services) {
         return services.stream()
-                .map(service -> door.isEmpty() || isHealth(service)
+                .map(service -> port.isEmpty() || isHealth(service)
                         ? service
                         : (BindableService) () -> ServerInterceptors.intercept(service, new MembersOnly()))
                 .toList();

@@ -61,12 +61,12 @@ public final class GrpcServers {
     }
 
     /** Returns a server for clients alone, with what admits their calls. */
-    static Server clientServer(ClientListenerSettings door, List<? extends BindableService> open, Executor executor) {
+    static Server clientServer(ClientListenerSettings port, List<? extends BindableService> open, Executor executor) {
         List<ServerInterceptor> admission =
-                door.tokens().<ServerInterceptor>map(Tokens::new).stream().toList();
+                port.tokens().<ServerInterceptor>map(Tokens::new).stream().toList();
         // Behind a proxy that speaks TLS, plain text comes from everywhere.
         return server(
-                door.listen(), door.tls(), open, List.of(), executor, OpenCalls.OF_PROCESS, admission, Caller.STRANGER);
+                port.listen(), port.tls(), open, List.of(), executor, OpenCalls.OF_PROCESS, admission, Caller.STRANGER);
     }
 
     public static Server server(
@@ -124,10 +124,10 @@ public final class GrpcServers {
         requireMembers(tls);
         tls.certificate().ifPresent(certificate -> requireRole(own, certificate, tls));
         GrpcChannels.checkClient(tls);
-        clients.ifPresent(door -> {
-            PemFiles.requireReadable("clients.", door.tls());
-            checkServer(door.listen(), door.tls());
-            door.tokens().ifPresent(Tokens::new);
+        clients.ifPresent(port -> {
+            PemFiles.requireReadable("clients.", port.tls());
+            checkServer(port.listen(), port.tls());
+            port.tokens().ifPresent(Tokens::new);
         });
     }
 

@@ -144,7 +144,7 @@ public final class WebSocketServer {
 
     /** Returns the certificate of the port for clients, for a server to which browsers speak TLS; empty if there is none. */
     private static Optional<SslContext> webContext(Endpoint listen, Optional<ClientListenerSettings> clients) {
-        Optional<Identity> identity = clients.flatMap(door -> TlsContexts.identity(door.tls(), () -> {}));
+        Optional<Identity> identity = clients.flatMap(port -> TlsContexts.identity(port.tls(), () -> {}));
         if (identity.isEmpty() && !listen.isLoopback()) {
             throw FailureReason.SETTINGS_INVALID
                     .because(
