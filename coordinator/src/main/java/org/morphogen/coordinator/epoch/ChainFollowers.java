@@ -78,8 +78,8 @@ public final class ChainFollowers implements AutoCloseable {
     }
 
     private ChainFollower begin(long generation) {
-        ChainFollower follower = new ChainFollower(
-                generation, feeds, store, calls, library, windowEpochs, ChainFollowerTimings.DEFAULT);
+        ChainFollower follower =
+                new ChainFollower(generation, feeds, store, calls, library, windowEpochs, ChainFollowerTimings.DEFAULT);
         follower.start();
         return follower;
     }

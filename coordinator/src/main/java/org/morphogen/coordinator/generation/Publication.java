@@ -64,8 +64,8 @@ final class Publication {
         this.instructions = instructions;
         this.timings = context.timings();
         this.allThereNanos = timings.clock().nanos();
-        this.nodes = new NodeChoice(
-                record.generation(), new ReplicaGoal(store, context.replicas()).of(record.generation()));
+        this.nodes =
+                new NodeChoice(record.generation(), new ReplicaGoal(store, context.replicas()).of(record.generation()));
         this.replicas = new ReplicaGoal(store, context.replicas());
         this.followsChain = context.chain().isFollowed();
         this.catchUp = new CatchUpCheck(record.generation(), store, statuses);

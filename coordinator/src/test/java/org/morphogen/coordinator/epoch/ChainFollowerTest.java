@@ -83,8 +83,7 @@ class ChainFollowerTest {
         party.chain().recover();
 
         party.awaitHead(0, 1, 2, 3);
-        await().untilAsserted(
-                        () -> assertThat(party.store().status().stalled()).isEmpty());
+        await().untilAsserted(() -> assertThat(party.store().status().stalled()).isEmpty());
         party.assertMatchesChain(0, 1, 2, 3);
     }
 
@@ -102,8 +101,7 @@ class ChainFollowerTest {
         party.chain().grow(1);
         party.chain().newestMade(now);
         party.awaitHead(0, 1, 2, 3);
-        await().untilAsserted(
-                        () -> assertThat(party.store().status().stalled()).isEmpty());
+        await().untilAsserted(() -> assertThat(party.store().status().stalled()).isEmpty());
     }
 
     @Test
@@ -226,8 +224,7 @@ class ChainFollowerTest {
         party.chain().grow(1);
         party.startLeader();
 
-        await().untilAsserted(
-                        () -> assertThat(party.store().status().stalled()).contains("no snapshot"));
+        await().untilAsserted(() -> assertThat(party.store().status().stalled()).contains("no snapshot"));
         assertThat(party.store().status().atHead()).hasSize(4);
     }
 
@@ -274,8 +271,7 @@ class ChainFollowerTest {
 
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);
-        await().untilAsserted(
-                        () -> assertThat(party.store().status().stalled()).isEmpty());
+        await().untilAsserted(() -> assertThat(party.store().status().stalled()).isEmpty());
     }
 
     private Path sub(String name) {

@@ -174,8 +174,7 @@ class NodeFailuresTest {
         }
         party.awaitHead(0, 1, 2, 3);
         party.assertMatchesChain(0, 1, 2, 3);
-        await().untilAsserted(
-                        () -> assertThat(party.store().status().stalled()).isEmpty());
+        await().untilAsserted(() -> assertThat(party.store().status().stalled()).isEmpty());
     }
 
     @Test
@@ -186,8 +185,7 @@ class NodeFailuresTest {
             }
         }
         party.chain().grow(1);
-        await().untilAsserted(
-                        () -> assertThat(party.store().status().stalled()).contains("Block 103 "));
+        await().untilAsserted(() -> assertThat(party.store().status().stalled()).contains("Block 103 "));
 
         int before = party.chain().returnedBlocks();
         party.chain().reorganise(1, 2);

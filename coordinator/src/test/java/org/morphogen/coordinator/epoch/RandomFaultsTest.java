@@ -94,8 +94,7 @@ class RandomFaultsTest {
             }
             case 10 ->
                 party.store().beforePublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
-            case 11 ->
-                party.store().afterPublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
+            case 11 -> party.store().afterPublish(random.nextBoolean() ? FakeEpochRecordStore.failure() : window -> {});
             default -> throw new AssertionError();
         }
     }

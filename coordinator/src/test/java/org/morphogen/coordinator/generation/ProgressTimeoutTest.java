@@ -14,7 +14,8 @@ class ProgressTimeoutTest {
     @Test
     void aSlowNodeNeverStandsStill() {
         for (int minute = 0; minute < 10_000; minute++) {
-            assertThat(progressTimeout.of("slow", minute, BEGAN + minute * MINUTE)).isZero();
+            assertThat(progressTimeout.of("slow", minute, BEGAN + minute * MINUTE))
+                    .isZero();
         }
     }
 

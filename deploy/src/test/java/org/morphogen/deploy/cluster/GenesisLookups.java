@@ -53,6 +53,7 @@ final class GenesisLookups {
         do {
             once();
             rounds++;
+            Pace.pause();
         } while (!enough.get());
         return rounds;
     }

@@ -139,9 +139,11 @@ class GuardedPartyIT {
     }
 
     private void approveOnceItShowsItsOwn(LocalParty party, String node) throws Exception {
-        await().untilAsserted(
-                        () -> assertThat(admin(party, "o", "approve", node).err())
-                                .contains("its certificate does not name it: it is that of OU=node,CN=other"));
+        String misnamed = "its certificate does not name it: it is that of OU=node,CN=other";
+        // Until it has polled the node, the leader does not know its certificate, and would accept the approval.
+        await().untilAsserted(() -> assertThat(admin(party, "v", "nodes").out()).contains(misnamed));
+        await().untilAsserted(() ->
+                assertThat(admin(party, "o", "approve", node).err()).contains(misnamed));
         run("certificates", "make", "--folder=" + folder.resolve("own-0"), "node:" + node + "@127.0.0.1");
         await().untilAsserted(() -> assertThat(admin(party, "v", "nodes").out())
                 .contains("WAITING")
@@ -232,7 +234,7 @@ class GuardedPartyIT {
         }
     }
 
-    /** All servers' certificates are renewed while a client asks without a pause; no lookup fails. */
+    /** All servers' certificates are renewed while a client keeps asking; no lookup fails. */
     private void certificatesChange(MorphogenClient client, ClientSettings settings) throws Exception {
         List<X509Certificate> before = new ArrayList<>();
         for (Endpoint server : servers) {
@@ -246,6 +248,7 @@ class GuardedPartyIT {
                     return;
                 }
                 asked.incrementAndGet();
+                Pace.pause();
             }
         });
         for (int party = 0; party < 2; party++) {

@@ -48,7 +48,7 @@ class HealingIT {
         }
     }
 
-    /** Asks without a pause, and returns how often. All answers must come and be right. */
+    /** Asks again and again, and returns how often. All answers must come and be right. */
     private static int askUntil(AtomicBoolean enough, MorphogenClient client) {
         int rounds = 0;
         while (!enough.get()) {
@@ -58,6 +58,7 @@ class HealingIT {
                 throw new UncheckedIOException(e);
             }
             rounds++;
+            Pace.pause();
         }
         return rounds;
     }

@@ -120,7 +120,7 @@ class RenewalIT {
                 .until(() -> !client.newest().snapshot().equals(before));
     }
 
-    /** Asks without a pause, and returns how often. All answers must come, with their proofs, and be right. */
+    /** Asks again and again, and returns how often. All answers must come, with their proofs, and be right. */
     private static int askUntil(AtomicBoolean enough, MorphogenClient client, Anvil chain, String rich) {
         int rounds = 0;
         while (!enough.get()) {
@@ -128,6 +128,7 @@ class RenewalIT {
             assertThat(account.balance())
                     .isEqualTo(chain.balance(rich, account.asOf().block().number()));
             rounds++;
+            Pace.pause();
         }
         return rounds;
     }

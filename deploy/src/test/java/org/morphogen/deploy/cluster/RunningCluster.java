@@ -43,6 +43,9 @@ final class RunningCluster implements AutoCloseable {
     /** Placeholder in the coordinators' settings for the endpoint of the other party's coordinator. */
     static final String OTHER_COORDINATOR = "OTHER_COORDINATOR";
 
+    /** At its usual rate the scrubber would read these small tables every second. */
+    private static final String SLOW_SCRUBBER = "checkRate: 256KiB\n";
+
     private final LocalCluster cluster;
     private final int nodes;
     private Optional<PartyParts> inJvm = Optional.empty();
@@ -92,7 +95,7 @@ final class RunningCluster implements AutoCloseable {
                 String other = cluster.party(1 - party).coordinator().toString();
                 append(cluster.party(party).coordinatorSettings(), forCoordinators.replace(OTHER_COORDINATOR, other));
                 for (int node = 0; node < nodes; node++) {
-                    append(cluster.party(party).nodeSettings(node), forNodes);
+                    append(cluster.party(party).nodeSettings(node), SLOW_SCRUBBER + forNodes);
                 }
             }
             cluster.party(0).start();
