@@ -75,6 +75,7 @@
       rows does with the quick one.
     -->
     <test.jvm.compilers>-XX:+TieredCompilation --add-modules jdk.incubator.vector</test.jvm.compilers>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.plugin>
     <!-- The quick tier. The profiles "all" and "long" are the others. -->
     <test.groups.excluded>slow,long</test.groups.excluded>
     <it.groups>quick</it.groups>
@@ -465,7 +466,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+            <arg>${errorprone.plugin}</arg>
             <!-- Each compilation is a short run of the JVM: what its second compiler would win costs as much again. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
@@ -590,6 +591,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- For ./morphogen test: Error Prone takes three times as long as the compiler itself. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <errorprone.plugin>-proc:none</errorprone.plugin>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
     </profile>
     <profile>
       <id>all</id>

@@ -9,7 +9,6 @@ case ${1:-} in
     --all | --long)
         tier=${1#--}
         shift
-        set -- "-P$tier" "$@"
         ;;
     --help | -h)
         cat <<'TEXT'
@@ -25,12 +24,18 @@ esac
 log=target/test.log
 mkdir -p target
 rm -rf ./*/target/*-reports ./*/*/target/*-reports
+# Classes that the quick tier has compiled have not met Error Prone.
+if [ "$tier" = quick ]; then
+    touch target/unchecked
+elif [ -f target/unchecked ]; then
+    rm -rf target/unchecked ./*/target/classes ./*/target/test-classes ./*/*/target/classes ./*/*/target/test-classes
+fi
 echo "Building, and running the tests of the tier '$tier'. Maven's output is in $log."
 start=$(date +%s)
 # Failures do not stop the build, so that one run shows them all.
 {
     status=0
-    ./mvnw -B -Dmaven.test.failure.ignore -Dmaven.test.redirectTestOutputToFile verify "$@" </dev/null 2>&1 || status=$?
+    ./mvnw -B "-P$tier" -Dmaven.test.failure.ignore -Dmaven.test.redirectTestOutputToFile verify "$@" </dev/null 2>&1 || status=$?
     echo "exit code $status"
 } | tee "$log" | grep --line-buffered -o 'Building Morphogen [A-Za-z ]*[a-z]' || true
 
@@ -43,7 +48,7 @@ fi
 seconds=$(($(date +%s) - start))
 echo "Took $((seconds / 60)) min $((seconds % 60)) s. Each test's output is in its module's target/*-reports."
 if [ "$tier" = quick ]; then
-    echo "Left out for their time: slow tests and the other tests with real processes. Add --all for them."
+    echo "Left out for their time: slow tests, the other tests with real processes, Error Prone and Spotless. Add --all for them."
 fi
 "$JAVA_HOME/bin/java" deploy/src/test/java/org/morphogen/deploy/summary/TestSummary.java . "$tier" || failed=1
 exit "$failed"

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.lookup.Absent;
 import org.morphogen.client.lookup.BlockChoice;
@@ -213,6 +214,7 @@ final class BlockLookupsTest {
     }
 
     @Test
+    @Tag("slow")
     void everyAnswerIsRightForItsBlockWhilePartiesMoveOnAndReorganise() {
         long seed = Seeds.seed();
         Random random = new Random(seed);

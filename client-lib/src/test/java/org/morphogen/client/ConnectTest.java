@@ -269,6 +269,7 @@ final class ConnectTest {
     }
 
     @Test
+    @Tag("slow")
     void fetchesFilesOnFromWhereTheyBrokeOff() {
         parties.party0().coordinators().forEach(coordinator -> coordinator.sendFiles(700, 2));
 
@@ -288,6 +289,7 @@ final class ConnectTest {
     }
 
     @Test
+    @Tag("slow")
     void fetchesFilesFromTheOtherPartyWhenOneCannotSendThem() {
         parties.party0().coordinators().forEach(coordinator -> coordinator.sendFiles(700, 0));
 
@@ -318,6 +320,7 @@ final class ConnectTest {
     }
 
     @Test
+    @Tag("slow")
     void failsWhenNoCoordinatorOfAPartyCanBeReached() {
         parties.party1().coordinators().forEach(FakeCoordinator::close);
 
@@ -326,6 +329,7 @@ final class ConnectTest {
     }
 
     @Test
+    @Tag("slow")
     void failsWhenAPartyIsSilent() {
         parties.party1().coordinators().forEach(FakeCoordinator::fallSilent);
 

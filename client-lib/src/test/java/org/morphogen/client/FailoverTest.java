@@ -261,6 +261,7 @@ final class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void ignoresAnswersThatComeLate() throws Exception {
         CompletableFuture<Runnable> late = new CompletableFuture<>();
         FakeNode slow = parties.party0().nodes().get(0);

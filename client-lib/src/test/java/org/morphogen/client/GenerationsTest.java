@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.lookup.Absent;
 import org.morphogen.client.lookup.Found;
@@ -124,6 +125,7 @@ final class GenerationsTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameSnapshotAsANewGenerationIsTheSameToClients() {
         parties.party0().change(view -> {
             ServedGeneration again =

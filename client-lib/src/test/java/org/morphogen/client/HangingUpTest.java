@@ -3,6 +3,7 @@ package org.morphogen.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.party.FakeState;
 import org.morphogen.client.party.Layout;
@@ -14,6 +15,7 @@ final class HangingUpTest {
 
     /** A pause follows each of the two rounds, and one more precedes closing. A busy machine only adds to that. */
     @Test
+    @Tag("slow")
     void aFurtherPauseHidesHowLongTheCallerTook() {
         FakeState state = FakeState.of(51);
         try (TwoParties parties = TwoParties.start(state.snapshot(), new Layout(1, 1, 1))) {

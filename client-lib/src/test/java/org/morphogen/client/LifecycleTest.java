@@ -209,6 +209,7 @@ final class LifecycleTest {
     }
 
     @Test
+    @Tag("slow")
     void doesNotHurryToACoordinatorThatEndsEveryWatch() {
         List<FakeCoordinator> coordinators = parties.party0().coordinators();
         await().until(() -> watchers(parties.party0()) == 1);

@@ -125,6 +125,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void whileItCannotFollowTheOldOneIsServedAndEveryCoordinatorSaysWhy() {
         party.startCoordinator("c2");
         ethereum.refuseTraces(number -> number < 30);
@@ -206,6 +207,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotOfABlockThatIsNotOnTheChainIsNotServed() {
         party.writeSnapshot("stray", Chains.info('b', 30));
         CompletableFuture<PublishProgress> publication = party.publishInBackground("stray");
@@ -219,6 +221,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotOfABlockThatTheNodeDoesNotHaveYetWaitsForIt() {
         party.writeSnapshot("future", Chains.info('a', 43));
         CompletableFuture<PublishProgress> publication = party.publishInBackground("future");
@@ -268,6 +271,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void anotherLeaderGoesOnWhereTheOneBeforeWas() {
         haltAt(30);
         CompletableFuture<PublishProgress> publication = party.publishInBackground("new");
@@ -290,6 +294,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewLeaderShowsTheServedOneWhileAnEarlierOneIsFarBehind() {
         party.publish("new");
         ServedGeneration before = awaitServed("c1", 2, 40).getEarlier(0);
@@ -311,6 +316,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatIsAwayForAWhileIsWaitedFor() {
         haltAt(30);
         CompletableFuture<PublishProgress> publication = party.publishInBackground("new");
@@ -373,6 +379,7 @@ class CatchingUpTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatRefusesBlocksIsLeftOutWhereEachChunkHasItsReplicasElsewhere() {
         FakeNode refusing = party.startNode("n3");
         refusing.epochControl().beforeApplyTo(2, FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));

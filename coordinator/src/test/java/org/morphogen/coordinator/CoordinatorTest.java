@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
@@ -71,6 +72,7 @@ class CoordinatorTest {
     }
 
     @Test
+    @Tag("slow")
     void aSecondGenerationReplacesTheFirstWhichIsDroppedAfterItsGrace() {
         party.writeSnapshot("first", 1);
         party.writeSnapshot("second", 2);

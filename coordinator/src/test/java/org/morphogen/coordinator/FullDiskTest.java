@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.feed.Chains;
@@ -42,6 +43,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void othersGetWhatANodeHoldsThatTakesNoBlocks() {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3", "n4");
         party.publish("first");

@@ -183,6 +183,7 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatKnowsANewerTermMakesTheLeaderTakeOneAboveIt() {
         Coordinator leader = party.startCoordinator("c1");
         List<FakeNode> nodes = party.startNodes("n1", "n2");
@@ -221,6 +222,7 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void aCoordinatorEndsWhileItsZooKeeperIsAway() {
         party.startCoordinator("c1");
         party.awaitLeader();

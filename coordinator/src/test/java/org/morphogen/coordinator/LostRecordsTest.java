@@ -142,6 +142,7 @@ class LostRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void recordsOfAnotherClusterAreReplacedOnlyWhenTheyAreNamed() {
         ClusterView before = party.view("c1");
         ClusterId own = new ClusterId(before.getClusterId());

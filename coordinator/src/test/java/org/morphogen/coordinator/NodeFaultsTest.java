@@ -47,6 +47,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatDiesWhileLoadingAndComesBackHoldsUpButDoesNotFailThePublication() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         nodes.get(1).setLoading(false);
@@ -66,6 +67,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatStaysDeadFailsThePublicationAndTheOldGenerationIsServedOn() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
@@ -93,6 +95,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aHangingNodeFailsThePublicationThatNeedsIt() {
         restartToNoticeHangingNodes();
         List<FakeNode> nodes = party.startNodes("n1", "n2");
@@ -111,6 +114,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatHangsFromTheStartDelaysNothingElse() {
         restartToNoticeHangingNodes();
         FakeNode hanging = party.startNode("n3");
@@ -166,6 +170,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void otherNodesStandInForOneThatCannotLoad() {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3", "n4");
         nodes.getFirst().setProblem("The disk /data is full; free 3 GiB.");
@@ -215,6 +220,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void memoryThatAServedGenerationIsStillBeingLoadedIntoIsNotGivenAway() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
@@ -262,6 +268,7 @@ class NodeFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aGenerationWithoutARecordStaysUntilAnAdministratorGivesItUp() {
         party.writeSnapshot("second", 2);
         List<FakeNode> nodes = party.startNodes("n1", "n2");

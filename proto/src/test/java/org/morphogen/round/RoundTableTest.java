@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ class RoundTableTest {
     /** The last numbers lie on both sides of where a further leaf begins. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 240, 241, 242, 5_000, 100_000})
+    @Tag("slow")
     void eachRecordComesOutOfItsBand(int count) {
         long seed = Seeds.seed();
         List<long[]> records = records(seed, count);
@@ -133,6 +135,7 @@ class RoundTableTest {
 
     /** At this size, more than 19 of 20 tables exist at once. */
     @Test
+    @Tag("slow")
     void aSecondAttemptIsRare() {
         long seed = Seeds.seed();
         int again = 0;

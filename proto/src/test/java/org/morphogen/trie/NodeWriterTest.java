@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
@@ -18,6 +19,7 @@ class NodeWriterTest {
     private final long seed = Seeds.seed();
 
     @Test
+    @Tag("slow")
     void severalHashesAtATimeAreTheSame() {
         assertThat(ModuleLayer.boot().findModule("jdk.incubator.vector"))
                 .as("the JVM's vectors")

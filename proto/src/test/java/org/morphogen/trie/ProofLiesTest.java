@@ -24,6 +24,7 @@ class ProofLiesTest {
     private static final int LIES_A_TRIE = 1000;
 
     @Test
+    @Tag("slow")
     void noLieIsBelieved() {
         tell(50_000);
     }

@@ -30,6 +30,7 @@ class TrieEditorTest {
     private static final int LEVELS = 20;
 
     @Test
+    @Tag("slow")
     void changedTriesHaveThePiecesOfTriesBuiltAnew() {
         changeManyTries(25);
     }

@@ -58,6 +58,7 @@ class OtherClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void itsRowsStayWhenAnotherClusterTellsItToDropThem() throws IOException {
         try (ShardNode node = ShardNode.start(settings());
                 NodeClient leader = new NodeClient(node.endpoint())) {
@@ -103,6 +104,7 @@ class OtherClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void noCallRaisesTheTermBeyondWhatALeaderCanHave() {
         try (ShardNode node = ShardNode.start(settings());
                 NodeClient leader = new NodeClient(node.endpoint())) {
@@ -118,6 +120,7 @@ class OtherClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void theInventoryTellsAllThatRecordsNeed() {
         try (ShardNode node = ShardNode.start(settings());
                 NodeClient leader = new NodeClient(node.endpoint())) {

@@ -103,6 +103,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void servesFromDiskThoughNobodyElseIsThere() {
         try (ShardNode node = ShardNode.start(settings("n1"));
                 NodeClient coordinator = new NodeClient(node.endpoint())) {
@@ -134,6 +135,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void registersAgainAfterItsSessionWasLost() throws Exception {
         try (ShardNode node = ShardNode.start(settings("n1"))) {
             awaitRegistered("n1", node.endpoint());
@@ -147,6 +149,7 @@ class ShardNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void registersOnceZooKeeperIsThere() {
         int port = zooKeeper.port();
         zooKeeper.close();

@@ -70,6 +70,7 @@ class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void dpfPrintsItsGoal() {
         int code = run("dpf", "--no-share", "--rounds=1");
 

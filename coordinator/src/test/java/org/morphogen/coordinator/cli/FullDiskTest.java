@@ -33,6 +33,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void failsClearlyWhileWritingTheMatrix() throws Exception {
         // One record of 4 KiB fits, chunks of 128 rows do not.
         failsWithin("bytes-4096", "key,value\n01,02\n");

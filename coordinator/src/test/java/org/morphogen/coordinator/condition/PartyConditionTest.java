@@ -9,6 +9,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeNode;
@@ -47,6 +48,7 @@ class PartyConditionTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutZooKeeperNoLeaderIsNamed() {
         party.zooKeeper().stop();
 
@@ -65,6 +67,7 @@ class PartyConditionTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsThatAreGoneAreSeenThoughTheViewCannotBeRenewed() {
         party.zooKeeper().stop();
         awaitProblem("c1", Kind.ZOOKEEPER_AWAY);
@@ -116,6 +119,7 @@ class PartyConditionTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatHangsOrHasFailedIsNamed() {
         party.noticeHangingNodes();
         party.killCoordinator("c1");
@@ -140,6 +144,7 @@ class PartyConditionTest {
     }
 
     @Test
+    @Tag("slow")
     void blocksThatStandStillAreSeen() throws Exception {
         party.close();
         try (FakeEthereumNode ethereum = new FakeEthereumNode()) {

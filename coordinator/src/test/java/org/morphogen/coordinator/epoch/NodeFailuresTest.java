@@ -218,6 +218,7 @@ class NodeFailuresTest {
     }
 
     @Test
+    @Tag("slow")
     void aFollowerThatDoesNotEndIsNotWaitedForForever() throws InterruptedException {
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);

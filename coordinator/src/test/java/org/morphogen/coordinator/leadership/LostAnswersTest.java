@@ -88,6 +88,7 @@ class LostAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void aCoordinatorIsPresentThatRegisteredUnheard() throws Exception {
         client.checkExists().creatingParentsIfNeeded().forPath(PATHS.coordinator("c1"));
         proxy.loseNextAnswer(OpCode.create2);

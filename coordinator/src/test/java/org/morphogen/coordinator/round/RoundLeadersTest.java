@@ -190,6 +190,7 @@ class RoundLeadersTest {
     }
 
     @Test
+    @Tag("slow")
     void tooManyPairsAndPublishersAreRefused() throws Exception {
         List<String> crowd = IntStream.rangeClosed(0, RoundPlan.MAX_PUBLISHERS)
                 .mapToObj(i -> "p" + i)

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestScript;
@@ -19,6 +20,7 @@ class FirstBuildTest {
     private Path folder = Path.of("");
 
     @Test
+    @Tag("slow")
     void buildsWhenSourcesHaveChangedAndNotWhenOnlyTheirTimesHave() throws Exception {
         Path source = folder.resolve("module/src/main/source.txt");
         Files.createDirectories(source.getParent());

@@ -103,6 +103,7 @@ class CudaNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void followsTheChainAndAnswersEveryEpochOfItsWindow() {
         SyntheticSnapshot snapshot = snapshot();
         Chain chain = new Chain(snapshot, random);

@@ -144,6 +144,7 @@ class GpuMemoryTest {
         "cuMemcpyDtoHAsync, 1",
         "cuStreamSynchronize, 1"
     })
+    @Tag("slow")
     void whatAScanFailsWithLeavesNothing(String call, int nth) {
         Random random = new Random(1);
         try (ComparedChunk subject = new ComparedChunk(gpus, DOMAIN, ROW_BYTES, ROWS, 0, random)) {
@@ -163,6 +164,7 @@ class GpuMemoryTest {
     /** The sums of many keys with wide rows need more room than a scan has at first. */
     @ParameterizedTest
     @ValueSource(strings = {"cuMemHostAlloc", "cuMemAlloc", "cuMemFree", "cuMemFreeHost"})
+    @Tag("slow")
     void whatRoomForSumsFailsWithLeavesNothing(String call) {
         Random random = new Random(1);
         DpfDomain domain = new DpfDomain(128);

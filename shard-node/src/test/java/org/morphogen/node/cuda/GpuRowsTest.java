@@ -131,6 +131,7 @@ class GpuRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void whatIsWrittenIsRead() {
         for (int rowBytes : new int[] {16, 48, 272}) {
             for (int rows : new int[] {128, 256, 384, 1024 + 128}) {
@@ -286,6 +287,7 @@ class GpuRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void manyAreLoadedAtOnce() throws InterruptedException, ExecutionException {
         List<Future<Chunk>> loading = new ArrayList<>();
         List<byte[]> plains = new ArrayList<>();
@@ -309,6 +311,7 @@ class GpuRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void whatIsNotWrittenToTheEndCanBeFreed() {
         for (int pieces : new int[] {0, 1, 3}) {
             ChunkMemory memory = ChunkMemory.allocate(1024, 4096, gpus.memory());

@@ -111,6 +111,7 @@ class LostGpuTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 7})
+    @Tag("slow")
     void failsWhileItScans(int nth) {
         load();
         apply();
@@ -192,6 +193,7 @@ class LostGpuTest {
 
     @ParameterizedTest
     @CsvSource({"cuLaunchKernel, 1", "cuLaunchKernel, 2", "cuMemcpyHtoDAsync, 1", "cuStreamSynchronize, 1"})
+    @Tag("slow")
     void aCallThatFailsOnceEndsThatQueryAlone(String call, int result) {
         load();
         gpus.host().fail(call, 1, result);
@@ -208,6 +210,7 @@ class LostGpuTest {
 
     @ParameterizedTest
     @CsvSource({"cuLaunchKernel", "cuMemcpyHtoDAsync", "cuEventSynchronize"})
+    @Tag("slow")
     void aMergeThatFailsOnceIsMadeUpForLater(String call) {
         load();
         gpus.host().fail(call, 1, INVALID_VALUE);
@@ -225,6 +228,7 @@ class LostGpuTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cuLaunchKernel", "cuMemAlloc", "cuMemcpyHtoDAsync", "cuMemsetD8Async", "cuEventRecord"})
+    @Tag("slow")
     void aChunkThatFailsOnceToLoadIsLoadedAgain(String call) {
         gpus.host().fail(call, 2, call.endsWith("Alloc") ? OUT_OF_MEMORY : INVALID_VALUE);
         hold();

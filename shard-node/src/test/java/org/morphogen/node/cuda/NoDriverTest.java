@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class NoDriverTest {
     Path temporary;
 
     @Test
+    @Tag("slow")
     void saysInOneSentenceThatThereIsNone() throws IOException, InterruptedException {
         List<String> output = child(List.of("--enable-native-access=ALL-UNNAMED"), "");
         Assumptions.assumeFalse(output.getFirst().startsWith("runs"), "this machine has a GPU");
@@ -36,6 +38,7 @@ class NoDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void saysWhichFlagIsMissing() throws IOException, InterruptedException {
         Assumptions.assumeTrue(isForJCuda());
 
@@ -62,6 +65,7 @@ class NoDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void saysThatTheDriverFindsNoGpu() throws IOException, InterruptedException {
         Assumptions.assumeTrue(isForJCuda());
 

@@ -13,6 +13,7 @@ import org.morphogen.node.fixture.OwnJvm;
 /** Tests the vector engine in JVMs with other flags than the node's. */
 class VectorEngineJvmTest {
     @Test
+    @Tag("slow")
     void isRefusedWithoutItsModule() throws IOException, InterruptedException {
         assertThat(child(EngineChoice.VECTOR, List.of()))
                 .contains("--add-modules jdk.incubator.vector")

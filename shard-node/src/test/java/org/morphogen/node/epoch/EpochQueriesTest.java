@@ -89,6 +89,7 @@ class EpochQueriesTest {
     }
 
     @Test
+    @Tag("slow")
     void anEpochOutsideTheWindowIsRefusedWithTheWindow() {
         for (int block = 0; block < WINDOW + 2; block++) {
             applyToBoth(chain.next(4));

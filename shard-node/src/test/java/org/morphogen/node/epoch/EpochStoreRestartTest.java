@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Delta;
@@ -106,6 +107,7 @@ class EpochStoreRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void checkpointsKeepTheLogShort() throws IOException {
         settings = new EpochSettings(WINDOW, 64 << 20, 200 << 10, CrashPointListener.NONE);
         restart();
@@ -131,6 +133,7 @@ class EpochStoreRestartTest {
 
     /** The deltas of the window alone are longer than the limit of the log. */
     @Test
+    @Tag("slow")
     void aLongWindowDoesNotMakeEveryBlockWriteAllChunks() throws InterruptedException {
         AtomicInteger written = new AtomicInteger();
         settings = new EpochSettings(20, 64 << 20, 2 << 20, step -> {

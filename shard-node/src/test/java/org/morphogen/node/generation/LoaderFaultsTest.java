@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ class LoaderFaultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"null", "\"chunks\" : [ null ]", "\"sources\" : [ null ]", "\"table\" : \"../../x\""})
+    @Tag("slow")
     void aDamagedAssignmentStopsNeitherTheNodeNorOtherGenerations(String damage) throws IOException {
         try (Holder node = new Holder(0, folder.resolve("node"), MEMORY_BYTES)) {
             node.generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));

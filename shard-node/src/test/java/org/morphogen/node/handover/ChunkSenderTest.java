@@ -154,6 +154,7 @@ class ChunkSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void theOldestUsableEpochIsSent() throws InterruptedException {
         List<Epoch> all = pair.leader().chain().epochs();
         for (Epoch from : all) {

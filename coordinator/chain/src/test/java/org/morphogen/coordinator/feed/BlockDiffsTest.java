@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -314,6 +315,7 @@ class BlockDiffsTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesMoreThanItTakesOfOneBlock() {
         String[] many = new String[TransactionDiffReader.MAX_ENTRIES + 1];
         Arrays.fill(many, "{'pre':{},'post':{}}");

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -213,6 +214,7 @@ class SlotsFeedTest {
     }
 
     @Test
+    @Tag("slow")
     void aGarbledReplyIsNothingWorseThanUnavailable() throws IOException {
         long seed = Seeds.seed();
         Random random = new Random(seed);

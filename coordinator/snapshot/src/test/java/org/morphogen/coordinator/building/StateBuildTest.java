@@ -73,6 +73,7 @@ class StateBuildTest {
 
     /** Builds each trie with one builder from its first leaf to its last, and looks all pieces up as a client would. */
     @Test
+    @Tag("slow")
     void everyPieceIsFoundWhereAClientLooks() throws IOException {
         Path out = folder.resolve("snapshot");
         BuildReport report = StateSnapshots.build(STATE.export(), out);

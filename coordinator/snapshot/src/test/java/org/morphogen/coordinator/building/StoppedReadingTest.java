@@ -69,6 +69,7 @@ class StoppedReadingTest {
     }
 
     @Test
+    @Tag("slow")
     void pipeThatBreaksKeepsWhatWasRead() {
         int afterLastEntryOfAccounts = SyntheticState.export(STATE.accountEntries()).length;
         for (int bytes : new int[] {afterLastEntryOfAccounts, EXPORT.length - 10, 2 << 20, 1000, 0}) {
@@ -130,6 +131,7 @@ class StoppedReadingTest {
     }
 
     @Test
+    @Tag("slow")
     void lostFileMakesTheBuildReadFromTheStart() throws IOException {
         stop(pipe(EXPORT), 4);
         Files.delete(work().resolve("account-groups.records"));

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
@@ -56,6 +57,7 @@ class AdminClientTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentLeaderCountsAsPresent() {
         PublishProgress last = publish(LEADER_TIMEOUT.multipliedBy(2));
 

@@ -143,6 +143,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void digestsAreTheSameTextWhereReplicasHoldTheSame() throws Exception {
         party.startNodes("n1", "n2");
         assertThat(admin("digests")).isEqualTo(1);
@@ -184,6 +185,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void digestsShowWhichReplicasDifferOrDoNotAnswer() throws Exception {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         assertThat(admin("publish", "first")).isZero();
@@ -287,6 +289,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void anOlderBlockIsPublishedOnlyIfThatIsMeant() {
         party.startNodes("n1", "n2");
         party.publish("first");
@@ -303,6 +306,7 @@ class AdminCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutZooKeeperNoLeaderIsNamed() {
         party.startCoordinator("c2");
         party.awaitStatus("c2", status -> !status.getLeaderId().isEmpty());

@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
@@ -37,6 +38,7 @@ final class ServerNameTest {
     }
 
     @Test
+    @Tag("slow")
     void aServerIsHeardOnlyIfItsCertificateNamesIt() throws Exception {
         AtomicBoolean required = new AtomicBoolean();
         ServerName own = new ServerName("node-a", required::get);

@@ -80,11 +80,13 @@ final class ZooKeeperTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aProcessThatTheServerDoesNotTrustIsNot() throws Exception {
         assertNotServed(settings(untrusted.keyStore(), ensemble.certificate()));
     }
 
     @Test
+    @Tag("slow")
     void aServerThatTheProcessDoesNotTrustIsNotTalkedTo() throws Exception {
         assertNotServed(settings(process.keyStore(), untrusted.certificate()));
     }
@@ -108,6 +110,7 @@ final class ZooKeeperTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void plainTextIsNotServed() throws Exception {
         assertNotServed(new ZooKeeperSettings(
                 List.of(new Endpoint("localhost", server.getLocalPort())),
