@@ -1,5 +1,6 @@
 package org.morphogen.deploy.launch;
 
+import java.util.List;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.cli.FailureHandler;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -12,7 +13,7 @@ public final class Main {
     /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         bridgeLogs();
-        System.exit(commandLine().execute(arguments));
+        System.exit(commandLine(MorphogenCommand.subcommandsFor(arguments)).execute(arguments));
     }
 
     /**
@@ -36,8 +37,13 @@ public final class Main {
 
     /** Creates the parser for all {@code morphogen} commands, for the launcher and for tests. */
     static CommandLine commandLine() {
-        return new CommandLine(new MorphogenCommand())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        return commandLine(MorphogenCommand.SUBCOMMANDS);
+    }
+
+    private static CommandLine commandLine(List<Class<?>> subcommands) {
+        CommandLine all = new CommandLine(new MorphogenCommand());
+        subcommands.forEach(all::addSubcommand);
+        return all.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(new FailureHandler())
                 .setParameterExceptionHandler(Main::explainUsage);
     }

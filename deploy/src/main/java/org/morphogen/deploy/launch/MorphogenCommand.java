@@ -1,5 +1,6 @@
 package org.morphogen.deploy.launch;
 
+import java.util.List;
 import org.morphogen.coordinator.cli.RecordCommand;
 import org.morphogen.coordinator.cli.SnapshotCommand;
 import org.morphogen.coordinator.cli.admin.AdminCommand;
@@ -23,8 +24,9 @@ import picocli.CommandLine.HelpCommand;
             "2:wrong usage, or settings that cannot be used",
             "3:done, but the party is not fully serving"
         },
-        footer = {"", "'morphogen test' runs the tests. Start with 'morphogen demo'."},
-        subcommands = {
+        footer = {"", "'morphogen test' runs the tests. Start with 'morphogen demo'."})
+final class MorphogenCommand {
+    static final List<Class<?>> SUBCOMMANDS = List.of(
             DemoCommand.class,
             QueryCommand.class,
             GatewayCommand.class,
@@ -41,6 +43,17 @@ import picocli.CommandLine.HelpCommand;
             CertificatesCommand.class,
             WarmUpCommand.class,
             ManualCommand.class,
-            HelpCommand.class
-        })
-final class MorphogenCommand {}
+            HelpCommand.class);
+
+    /**
+     * Returns the subcommands that these arguments need. Picocli studies every command that it is given, which for all of
+     * them takes longer than the rest of a server's start.
+     */
+    static List<Class<?>> subcommandsFor(String[] arguments) {
+        List<Class<?>> named = SUBCOMMANDS.stream()
+                .filter(command -> arguments.length > 0 && command != HelpCommand.class)
+                .filter(command -> command.getAnnotation(Command.class).name().equals(arguments[0]))
+                .toList();
+        return named.isEmpty() ? SUBCOMMANDS : named;
+    }
+}
