@@ -27,8 +27,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Some benchmarks start parties. -->
+            <!-- Some benchmarks start parties. Their speed does not matter here. -->
             <MORPHOGEN_LAUNCHER>${project.basedir}/../morphogen</MORPHOGEN_LAUNCHER>
+            <MORPHOGEN_JAVA_OPTS>-XX:TieredStopAtLevel=1</MORPHOGEN_JAVA_OPTS>
           </environmentVariables>
         </configuration>
       </plugin>

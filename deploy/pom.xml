@@ -145,8 +145,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Of the many processes that they start, none lives long enough for the second compiler to pay. -->
-            <MORPHOGEN_JAVA_OPTS>${test.jvm.compilers}</MORPHOGEN_JAVA_OPTS>
+            <!-- Of the many processes that they start, none lives long enough for the second compiler or the cached profiles to pay. -->
+            <MORPHOGEN_JAVA_OPTS>${test.jvm.compilers} -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</MORPHOGEN_JAVA_OPTS>
           </environmentVariables>
         </configuration>
         <executions>

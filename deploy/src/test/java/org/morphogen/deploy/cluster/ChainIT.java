@@ -53,7 +53,8 @@ class ChainIT {
     void startCluster() throws IOException, InterruptedException {
         Path blocks = ContractBlocks.write(folder.resolve("blocks.jsonl"));
         replay(blocks);
-        cluster = RunningCluster.start(folder, 2, 1, "blockFile: " + blocks + "\n", "");
+        cluster = RunningCluster.startInJvmBut(
+                Set.of("coordinator-0", "node-0b", "node-1a"), folder, 2, 1, "blockFile: " + blocks + "\n", "");
         cluster.publish(plan());
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -29,7 +30,7 @@ class HealingIT {
         RecordedBlocks.write(blocks);
         String settings = "blockFile: %s\nhealAfter: 3s\nretiredGenerationGrace: 3s\n".formatted(blocks);
         try (RunningCluster cluster =
-                RunningCluster.startWithOneInJvm(folder, 4, 2, settings, "transferRate: 64MiB\n")) {
+                RunningCluster.startInJvmBut(Set.of("node-0a"), folder, 4, 2, settings, "transferRate: 64MiB\n")) {
             cluster.publish(MainnetGenesis.plan(RecordedBlocks.BASE, RunningCluster.CHUNK_ROWS));
             cluster.awaitHead(0, RecordedBlocks.LAST);
             cluster.awaitHead(1, RecordedBlocks.LAST);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,7 @@ class HeliosIT {
 
     @Test
     void readsBalancesCodeStorageAndCallsContracts(@TempDir Path folder) throws Exception {
-        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(folder, 1, 1, "", "");
+        try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, "", "");
                 Anvil chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             String rich = MainnetGenesis.balances().entrySet().stream()
                     .max(Map.Entry.comparingByValue())
@@ -120,8 +121,8 @@ class HeliosIT {
                 compare(chain, wallet, rich, proxy);
                 followReorganisation(chain, wallet, rich, proxy);
                 contractsSayWhyTheyRefuse(gateway.url(), chain, wallet, rich, proxy);
-                queryChecksBalances(folder, cluster, gateway.url(), chain, rich, proxy);
-                queryShowsWhatTheNodeHas(folder, cluster, chain, rich, proxy);
+                queryChecksBalances(cluster, gateway.url(), chain, rich, proxy);
+                queryShowsWhatTheNodeHas(cluster, chain, rich, proxy);
                 queryGoesToItsEndBesideALiar(folder, cluster, rich, proxy);
                 callsLookAlike(seen, gateway.url(), wallet, chain, rich, proxy);
                 theLibrarysExampleWorks(folder, cluster, chain, rich);
@@ -166,24 +167,23 @@ class HeliosIT {
     }
 
     /** What {@code query --token} reads from storage is compared with what the contract says. */
-    private static void queryChecksBalances(
-            Path folder, RunningCluster cluster, URI gateway, Anvil chain, String rich, String proxy) throws Exception {
+    private static void queryChecksBalances(RunningCluster cluster, URI gateway, Anvil chain, String rich, String proxy)
+            throws Exception {
         String tokens = number(chain.call("eth_call", balanceOf(proxy, PAYEE), "latest"))
                 .toString();
         String settings = "--config=" + cluster.clientSettings();
         String check = "--check=" + gateway;
-        Launched right =
-                Launched.run(folder, Map.of(), "query", settings, check, "--token=" + proxy + ":0", rich, PAYEE);
+        Launched right = Launched.inJvm("query", settings, check, "--token=" + proxy + ":0", rich, PAYEE);
         assertThat(right.code()).as(right.err()).isEqualTo(ExitCode.OK);
         assertThat(right.out()).contains(tokens);
-        Launched wrong = Launched.run(folder, Map.of(), "query", settings, check, "--token=" + proxy + ":5", rich);
+        Launched wrong = Launched.inJvm("query", settings, check, "--token=" + proxy + ":5", rich);
         assertThat(wrong.code()).isEqualTo(ExitCode.FAILED);
         assertThat(wrong.err()).contains("--check: a token's contract says other balances");
     }
 
     /** What {@code query} prints of slots, code and proofs is compared with the node's own answers. */
-    private static void queryShowsWhatTheNodeHas(
-            Path folder, RunningCluster cluster, Anvil chain, String rich, String proxy) throws Exception {
+    private static void queryShowsWhatTheNodeHas(RunningCluster cluster, Anvil chain, String rich, String proxy)
+            throws Exception {
         String slot = TokenContract.balanceSlot(rich).toString();
         JsonNode proof = chain.call("eth_getProof", proxy, List.of(slot), "latest");
         List<String> expected = new ArrayList<>();
@@ -195,8 +195,7 @@ class HeliosIT {
 
         String settings = "--config=" + cluster.clientSettings();
         String headers = "--headers=" + chain.url();
-        Launched query = Launched.run(
-                folder, Map.of(), "query", settings, headers, "--slot=" + slot, "--code", "--proof", proxy);
+        Launched query = Launched.inJvm("query", settings, headers, "--slot=" + slot, "--code", "--proof", proxy);
 
         assertThat(query.code()).as(query.err()).isEqualTo(ExitCode.OK);
         assertThat(query.out().lines()).containsSequence(expected);

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -100,7 +101,8 @@ class HostileCallersIT {
 
     @BeforeAll
     void startCluster() {
-        cluster = RunningCluster.start(folder, 1, 1, "", "httpListen: 127.0.0.1:0\n");
+        cluster = RunningCluster.startInJvmBut(
+                Set.of("zookeeper-0", "coordinator-0", "node-0a"), folder, 1, 1, "", "httpListen: 127.0.0.1:0\n");
         cluster.publish(new SnapshotPlan(
                 MainnetGenesis.BLOCK,
                 List.of(

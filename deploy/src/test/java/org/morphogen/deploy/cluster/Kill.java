@@ -17,21 +17,21 @@ public final class Kill {
     private Kill() {}
 
     public static void zooKeeper(LocalParty party) {
-        party.zooKeeperProcess().ifPresent(ChildProcess::kill);
+        party.zooKeeperProcess().orElseThrow().kill();
     }
 
     public static void coordinator(LocalParty party) {
-        party.coordinatorProcess().ifPresent(ChildProcess::kill);
+        party.coordinatorProcess().orElseThrow().kill();
         expireOwnerOf(party, new ClusterPaths(party.number()).coordinator("coordinator-" + party.number()));
     }
 
     public static void node(LocalParty party, int index) {
-        party.nodeProcess(index).ifPresent(ChildProcess::kill);
+        party.nodeProcess(index).orElseThrow().kill();
         expireOwnerOf(party, new ClusterPaths(party.number()).node(party.nodeId(index)));
     }
 
     private static void expireOwnerOf(LocalParty party, String registration) {
-        if (party.zooKeeperProcess().filter(ChildProcess::isAlive).isEmpty()) {
+        if (party.zooKeeperProcess().filter(process -> !process.isAlive()).isPresent()) {
             return;
         }
         try (CuratorFramework zooKeeper =

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +30,8 @@ class LostDiskIT {
         Path blocks = folder.resolve("blocks.jsonl");
         RecordedBlocks.write(blocks);
         String window = "windowEpochs: 6\n";
-        try (RunningCluster cluster =
-                RunningCluster.startWithOneInJvm(folder, 2, 2, window + "blockFile: " + blocks + "\n", window)) {
+        try (RunningCluster cluster = RunningCluster.startInJvmBut(
+                Set.of("node-0a", "node-0b"), folder, 2, 2, window + "blockFile: " + blocks + "\n", window)) {
             cluster.publish(MainnetGenesis.plan(RecordedBlocks.BASE, RunningCluster.CHUNK_ROWS));
             cluster.awaitHead(0, RecordedBlocks.LAST);
             cluster.awaitHead(1, RecordedBlocks.LAST);

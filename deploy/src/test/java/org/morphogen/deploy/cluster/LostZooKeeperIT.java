@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -31,7 +32,8 @@ class LostZooKeeperIT {
         // Processes find an empty ZooKeeper only once their sessions have expired.
         ClusterPlan plan =
                 new ClusterPlan(TestLauncher.path(), folder, 2, 2, new ByteSize(64 << 20), Duration.ofSeconds(10));
-        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, "", "")) {
+        try (RunningCluster cluster =
+                RunningCluster.startInJvmBut(Set.of("zookeeper-0", "coordinator-0"), plan, "", "")) {
             cluster.publishGenesis();
             LocalParty party = cluster.party(0);
             ServedGeneration before = served(party);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,7 +75,7 @@ class NewerSnapshotIT {
                 otherParty:
                   coordinators: ["%s"]
                 """.formatted(GRACE.toSeconds(), blocks, RunningCluster.OTHER_COORDINATOR);
-        cluster = RunningCluster.startWithOneInJvm(folder, 1, 1, settings, "");
+        cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, settings, "");
         cluster.publish(MainnetGenesis.plan(RecordedBlocks.BASE, RunningCluster.CHUNK_ROWS));
     }
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Predicate;
 import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.deploy.zookeeper.StandaloneZooKeeper;
@@ -33,13 +34,30 @@ public final class PartyParts implements AutoCloseable {
 
     /** Starts a whole party, which costs a fraction of what its processes would. */
     public static PartyParts start(LocalParty party, int nodes) {
+        return start(party, nodes, _ -> false);
+    }
+
+    /** Starts a whole party, of which the servers with certain names get a process. */
+    static PartyParts start(LocalParty party, int nodes, Predicate<String> isProcess) {
         PartyParts parts = new PartyParts(party);
         try {
-            parts.startZooKeeper();
-            for (int node = 0; node < nodes; node++) {
-                parts.startNode(node);
+            if (isProcess.test("zookeeper-" + party.number())) {
+                party.startZooKeeper();
+            } else {
+                parts.startZooKeeper();
             }
-            parts.startCoordinator();
+            for (int node = 0; node < nodes; node++) {
+                if (isProcess.test(party.nodeId(node))) {
+                    party.startNode(node);
+                } else {
+                    parts.startNode(node);
+                }
+            }
+            if (isProcess.test("coordinator-" + party.number())) {
+                party.startCoordinator();
+            } else {
+                parts.startCoordinator();
+            }
             return parts;
         } catch (RuntimeException e) {
             parts.close();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class RenewalIT {
     void bothPartiesRenewByThemselves() throws IOException {
         System.out.println("seed " + SEED);
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 2, 2, MEMORY);
-        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, SETTINGS, "");
+        try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of(), plan, SETTINGS, "");
                 Anvil chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             LiveTraffic traffic = new LiveTraffic(chain, new Random(SEED), MainnetGenesis.balances());
             String rich = MainnetGenesis.balances().entrySet().stream()

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,8 @@ import org.morphogen.row.BasicAccount;
 class ReplicatedClusterIT {
     @Test
     void losesNoLookupWithANodeAndRefusesPartiesThatDisagree(@TempDir Path folder) throws IOException {
-        try (RunningCluster cluster = RunningCluster.start(folder, 2, 2)) {
+        try (RunningCluster cluster =
+                RunningCluster.startInJvmBut(Set.of("node-0b", "node-1a"), folder, 2, 2, "", "")) {
             cluster.publishGenesis();
             cluster.awaitState(0, PartyCondition.State.SERVING);
             losesNoLookupWhenANodeIsKilled(cluster);

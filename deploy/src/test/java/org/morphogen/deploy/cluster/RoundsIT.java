@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,7 +60,13 @@ class RoundsIT {
                   token: %1$s/token
                   readerToken: %1$s/reader-token
                 """.formatted(folder);
-        try (RunningCluster cluster = RunningCluster.start(folder, 2, 2, settings, "")) {
+        try (RunningCluster cluster = RunningCluster.startInJvmBut(
+                Set.of("coordinator-0", "coordinator-1", "node-0a", "node-0b", "node-1a", "node-1b"),
+                folder,
+                2,
+                2,
+                settings,
+                "")) {
             cluster.publishGenesis();
             try (MorphogenClient client = connect(cluster, TOKEN)) {
                 Rounds rounds = client.rounds(SECRET);
@@ -233,7 +240,7 @@ class RoundsIT {
         List<String> all = new ArrayList<>(List.of("round"));
         all.addAll(List.of(arguments));
         all.addAll(common);
-        Launched run = Launched.run(folder, Map.of(), all.toArray(String[]::new));
+        Launched run = Launched.inJvm(all.toArray(String[]::new));
         assertThat(run.code()).as(run.err()).isZero();
         return run.out();
     }

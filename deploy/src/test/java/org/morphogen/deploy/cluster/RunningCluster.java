@@ -15,8 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.QueryObserver;
@@ -48,7 +49,7 @@ final class RunningCluster implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final int nodes;
-    private Optional<PartyParts> inJvm = Optional.empty();
+    private final List<PartyParts> inJvm = new ArrayList<>();
 
     private RunningCluster(LocalCluster cluster, int nodes) {
         this.cluster = cluster;
@@ -70,23 +71,31 @@ final class RunningCluster implements AutoCloseable {
 
     /** Starts both parties according to a plan, with additional lines in their settings. */
     static RunningCluster start(ClusterPlan plan, String forCoordinators, String forNodes) {
-        return start(plan, forCoordinators, forNodes, false);
+        return start(plan, forCoordinators, forNodes, _ -> true);
     }
 
-    /** Runs party 1 inside this JVM, for tests that hurt party 0 at most. */
-    static RunningCluster startWithOneInJvm(
-            Path folder, int nodes, int replicas, String forCoordinators, String forNodes) {
-        return startWithOneInJvm(
+    /**
+     * Runs the servers inside this JVM, where they cost a fraction, but for those that the test kills or watches from
+     * outside.
+     *
+     * @param processes names of the servers that get a process, such as "zookeeper-0", "coordinator-1" or "node-0a"
+     */
+    static RunningCluster startInJvmBut(
+            Set<String> processes, Path folder, int nodes, int replicas, String forCoordinators, String forNodes) {
+        return startInJvmBut(
+                processes,
                 new ClusterPlan(TestLauncher.path(), folder, nodes, replicas, new ByteSize(64 << 20)),
                 forCoordinators,
                 forNodes);
     }
 
-    static RunningCluster startWithOneInJvm(ClusterPlan plan, String forCoordinators, String forNodes) {
-        return start(plan, forCoordinators, forNodes, true);
+    static RunningCluster startInJvmBut(
+            Set<String> processes, ClusterPlan plan, String forCoordinators, String forNodes) {
+        return start(plan, forCoordinators, forNodes, processes::contains);
     }
 
-    private static RunningCluster start(ClusterPlan plan, String forCoordinators, String forNodes, boolean oneInJvm) {
+    private static RunningCluster start(
+            ClusterPlan plan, String forCoordinators, String forNodes, Predicate<String> isProcess) {
         LocalCluster cluster = new LocalCluster(plan);
         int nodes = plan.nodesPerParty();
         RunningCluster running = new RunningCluster(cluster, nodes);
@@ -98,11 +107,8 @@ final class RunningCluster implements AutoCloseable {
                     append(cluster.party(party).nodeSettings(node), SLOW_SCRUBBER + forNodes);
                 }
             }
-            cluster.party(0).start();
-            if (oneInJvm) {
-                running.inJvm = Optional.of(PartyParts.start(cluster.party(1), nodes));
-            } else {
-                cluster.party(1).start();
+            for (int party = 0; party < 2; party++) {
+                running.inJvm.add(PartyParts.start(cluster.party(party), nodes, isProcess));
             }
             cluster.awaitNodes();
             return running;
@@ -144,8 +150,8 @@ final class RunningCluster implements AutoCloseable {
         for (int party = 0; party < 2; party++) {
             Files.writeString(
                     party(party).coordinatorSettings(), setting + ": \"" + chain + "\"\n", StandardOpenOption.APPEND);
-            if (party == 1 && inJvm.isPresent()) {
-                inJvm.get().restartCoordinator();
+            if (party(party).coordinatorProcess().isEmpty()) {
+                inJvm.get(party).restartCoordinator();
             } else {
                 Kill.coordinator(party(party));
                 party(party).startCoordinator();
@@ -263,7 +269,7 @@ final class RunningCluster implements AutoCloseable {
     @Override
     public void close() {
         try (cluster) {
-            inJvm.ifPresent(PartyParts::close);
+            inJvm.forEach(PartyParts::close);
         }
     }
 }

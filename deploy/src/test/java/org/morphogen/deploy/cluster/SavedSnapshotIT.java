@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -35,7 +36,13 @@ class SavedSnapshotIT {
         long last = RecordedBlocks.BASE.number() + BEFORE;
         Path backups = Files.createDirectory(folder.resolve("backups"));
         String settings = "blockFile: %s\nbackups:\n  to: %s\n  every: 1s\n  keep: 1\n".formatted(blocks, backups);
-        try (RunningCluster cluster = RunningCluster.start(folder, 2, 1, settings, "")) {
+        try (RunningCluster cluster = RunningCluster.startInJvmBut(
+                Set.of("coordinator-0", "zookeeper-1", "coordinator-1", "node-1a", "node-1b"),
+                folder,
+                2,
+                1,
+                settings,
+                "")) {
             cluster.publish(MainnetGenesis.plan(RecordedBlocks.BASE, RunningCluster.CHUNK_ROWS));
             cluster.awaitHead(0, last);
             cluster.awaitHead(1, last);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,7 @@ class SharedShardsIT {
     void everyKeyIsFoundWithAllNodesAndWithoutOne() throws Exception {
         // The table has 2.7 MB. Each node has room for slightly more than two thirds of it.
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 3, 2, new ByteSize(2_200_000));
-        try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, "", "")) {
+        try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of("node-0b"), plan, "", "")) {
             cluster.publish(snapshot());
             assertThat(shards(cluster))
                     .hasSize(3)

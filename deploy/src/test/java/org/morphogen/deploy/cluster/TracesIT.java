@@ -31,7 +31,8 @@ class TracesIT {
         String account = Genesis.balances().keySet().iterator().next();
         try (TraceCollector collector = new TraceCollector()) {
             ClusterPlan plan = new ClusterPlan(launcher(collector), folder, 1, 1, new ByteSize(64 << 20));
-            try (RunningCluster cluster = RunningCluster.startWithOneInJvm(plan, "", "")) {
+            try (RunningCluster cluster =
+                    RunningCluster.startInJvmBut(Set.of("coordinator-0", "node-0a"), plan, "", "")) {
                 cluster.publishGenesis();
                 run(
                         collector,
