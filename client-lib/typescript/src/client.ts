@@ -26,6 +26,8 @@ export interface Settings {
   readonly webSocket?: WebSocketClass | undefined;
   /** Where to note corrupted answers; `localStorage` unless you say otherwise. Extensions have to bring their own. */
   readonly notes?: Notes | undefined;
+  /** Length of the longest code that the chain allows; 24576 unless you, or both parties, state a higher one. */
+  readonly maxCodeBytes?: number | undefined;
 }
 
 /** An account and those of its slots that are wanted. */
@@ -66,6 +68,7 @@ export class Client implements Reader {
   private readonly views: CommonViews;
   private readonly lookups: Lookups;
   private readonly corruption: CorruptionLimit;
+  private readonly maxCodeBytes: number;
   private readonly latest = this.atBlock('latest');
   /** Ends the rehearsal, with the first question or when the client is closed. */
   private readonly asked = new AbortController();
@@ -77,6 +80,10 @@ export class Client implements Reader {
       throw new MorphogenError('REQUEST_INVALID', 'parties: name a coordinator of each party.');
     }
     requireSeparate(coordinators);
+    this.maxCodeBytes = settings.maxCodeBytes ?? 24_576;
+    if (!Number.isInteger(this.maxCodeBytes) || this.maxCodeBytes < 1 || this.maxCodeBytes > 131_072) {
+      throw new MorphogenError('REQUEST_INVALID', 'maxCodeBytes: must be 1 to 131072.');
+    }
     const webSocket = settings.webSocket ?? globalThis.WebSocket;
     if (webSocket === undefined) {
       throw new MorphogenError(
@@ -185,7 +192,7 @@ export class Client implements Reader {
   private codeAt(block: BlockChoice, wanted: Wanted): Promise<Account & { readonly code: Hex }> {
     return this.ask(block, async (at) => {
       const [account] = (await askForAccounts(at, this.settings.headers, [wanted])) ?? [];
-      const code = await askForCode(at, account?.codeHash.slice(2) ?? '');
+      const code = await askForCode(at, account?.codeHash.slice(2) ?? '', this.maxCodeBytes);
       return account === undefined || code === undefined ? this.corrupted() : { ...account, code: `0x${code}` };
     });
   }

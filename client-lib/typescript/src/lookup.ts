@@ -18,6 +18,8 @@ import type { Epoch } from './view.js';
 /** Messages of lookups that are on their way at once. Nodes refuse more than 64 on a connection. */
 const MOST_MESSAGES = 32;
 const MOST_MESSAGES_OF_ONE_CALL = 4;
+/** The most that parties can make a client fetch for one code (EIP-7954). */
+const MOST_STATED_CODE_BYTES = 65_536;
 
 /** Keys to look up in one table. Secret. */
 export interface TableKeys {
@@ -131,6 +133,12 @@ export class EpochLookups {
 
   get manifest(): Manifest {
     return this.view.manifest;
+  }
+
+  /** The length of the longest code if both parties state the same, else 0. */
+  get maxCodeBytes(): number {
+    const [zero, one] = this.view.views.map(({ maxCodeBytes }) => maxCodeBytes);
+    return zero === one && zero <= MOST_STATED_CODE_BYTES ? zero : 0;
   }
 
   ask(tables: readonly TableKeys[]): Promise<TableAnswers[]> {

@@ -1,5 +1,6 @@
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import type { Account } from './account.js';
+import { MorphogenError } from './failure.js';
 import { type Headers, requireHeader } from './headers.js';
 import type { Hex } from './hex.js';
 import type { EpochLookups } from './lookup.js';
@@ -17,8 +18,8 @@ export interface Wanted {
   readonly slots: readonly string[];
 }
 
-/** The length of the longest code, in rows of the table of code. */
-const CODE_PAGES = Math.ceil(24_576 / 2028);
+/** Bytes of code in one row of the table of code. */
+const PAGE_BYTES = 2028;
 
 const hex = (digits: string): Hex => `0x${digits}`;
 
@@ -48,21 +49,29 @@ export async function askForAccounts(
  * longest code has: random keys take the places of pages that are not needed.
  *
  * @param hash empty if the account's proof has failed
+ * @param maxCodeBytes length of the longest code, unless both parties state a higher one
  */
-export async function askForCode(at: EpochLookups, hash: string): Promise<string | undefined> {
+export async function askForCode(at: EpochLookups, hash: string, maxCodeBytes: number): Promise<string | undefined> {
   const isWanted = hash !== '' && hash !== NO_CODE;
-  const keys = Array.from({ length: CODE_PAGES }, (_, page) =>
+  const pageCount = Math.ceil(Math.max(maxCodeBytes, at.maxCodeBytes) / PAGE_BYTES);
+  const keys = Array.from({ length: pageCount }, (_, page) =>
     isWanted ? Uint8Array.of(...hexToBytes(hash), page) : randomKey(),
   );
+  // No lie, and must not count as one: the silence after three would tell the parties that the code was long.
+  const tooLong = new MorphogenError(
+    'REQUEST_INVALID',
+    `maxCodeBytes: the code is longer than the ${pageCount * PAGE_BYTES} bytes that this client fetches, and the parties do not both state a higher limit. Raise the setting; Amsterdam allows 65536.`,
+  );
   const [{ found, answeredAt }] = await at.ask([{ table: 'code', keys }]);
-  const code = orNothing(() => {
-    const pages = isWanted ? found.flatMap(({ contents }) => contents.slice(0, 1)) : [];
-    const joined = bytesToHex(concatBytes(...pages));
-    require(found.every(({ isIntact }) => isIntact) && keccak(joined) === hash, 'the code has another hash');
-    return joined;
-  });
+  const isIntact = found.every((page) => page.isIntact);
+  const joined = concatBytes(...(isWanted ? found.flatMap(({ contents }) => contents.slice(0, 1)) : []));
+  const code = bytesToHex(joined);
+  const isWhole = keccak(code) === hash;
   await pauseAfter(answeredAt);
-  return code;
+  if (isIntact && !isWhole && joined.length === pageCount * PAGE_BYTES) {
+    throw tooLong;
+  }
+  return isIntact && isWhole ? code : undefined;
 }
 
 function prove(

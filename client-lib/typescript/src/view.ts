@@ -59,6 +59,8 @@ export interface PartyView {
   readonly cluster: string;
   /** Why it serves nothing; empty if it gives no reason. */
   readonly paused: string;
+  /** Length of the longest code on the chain, as the party states it; 0 if it does not. */
+  readonly maxCodeBytes: number;
   /** Newest first. */
   readonly generations: readonly Generation[];
 }
@@ -81,6 +83,7 @@ export function readView(party: number, encoded: Uint8Array): PartyView {
       version: view.version,
       cluster: view.clusterId,
       paused: view.paused.slice(0, 1000).replace(/[^ -~]/g, ' '),
+      maxCodeBytes: view.maxCodeBytes,
       generations: serving === undefined ? [] : [serving, ...earlier].map(readGeneration),
     };
   } catch (error) {

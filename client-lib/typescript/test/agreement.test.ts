@@ -24,6 +24,7 @@ function views(zero: Generation[], one: Generation[], paused = ''): [PartyView, 
     version: 1n,
     cluster: '',
     paused,
+    maxCodeBytes: 0,
     generations,
   });
   return [view(0, zero), view(1, one)];

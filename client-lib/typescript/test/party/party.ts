@@ -32,6 +32,8 @@ export interface Behaviour {
   stated?: number;
   /** Changes the cluster view before it is sent. */
   version?: number;
+  /** The length of the longest code, as the view states it. */
+  maxCodeBytes?: number;
 }
 
 /** A party: a coordinator, and two shards of two nodes each, all in this process. */
@@ -183,6 +185,7 @@ export class FakeParty {
         shards,
         window,
       },
+      maxCodeBytes: this.behaviour.maxCodeBytes ?? 0,
       clusterId: `${this.party}`.repeat(32),
     });
   }

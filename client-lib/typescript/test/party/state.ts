@@ -26,8 +26,11 @@ export class FakeState {
   readonly manifest: Uint8Array;
   private readonly pieces = { account: newPieces(), slot: newPieces() };
 
-  constructor(private readonly random: Random) {
-    const code = READ_SLOT_0 + random.hex(2 * 2028 + 77);
+  constructor(
+    private readonly random: Random,
+    paddingBytes = 2 * 2028 + 77,
+  ) {
+    const code = READ_SLOT_0 + random.hex(paddingBytes);
     for (let i = 0; i < 300; i++) {
       this.accounts.set(random.hex(20), {
         balance: BigInt(`0x${random.hex(9)}`),
@@ -106,7 +109,7 @@ export class FakeState {
     const table = new FakeTable('code', 'bytes', 2048, 128, this.random);
     for (let page = 0; page * PAGE_DIGITS < code.length; page++) {
       const content = code.slice(page * PAGE_DIGITS, (page + 1) * PAGE_DIGITS);
-      table.put(`${keccak(code)}0${page}`, hexToBytes(content), true);
+      table.put(`${keccak(code)}${page.toString(16).padStart(2, '0')}`, hexToBytes(content), true);
     }
     return table;
   }

@@ -45,7 +45,10 @@ public record ClientSettings(
                 byDefault = "20ms")
         Duration roundPause,
 
-        @Setting(value = "Length of the longest code that the chain allows, in bytes.", byDefault = "24576")
+        @Setting(
+                value =
+                        "Length of the longest code that the chain allows, in bytes; a higher one that both parties state, up to 65536, replaces it.",
+                byDefault = "24576")
         int maxCodeBytes) {
     public ClientSettings {
         if (connectTimeout.isNegative()

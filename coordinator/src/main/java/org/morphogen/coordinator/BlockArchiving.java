@@ -1,5 +1,6 @@
 package org.morphogen.coordinator;
 
+import com.google.common.collect.Comparators;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,6 +20,7 @@ import org.morphogen.coordinator.feed.BlockSources;
 import org.morphogen.coordinator.feed.RecordedFile;
 import org.morphogen.coordinator.membership.Membership;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
@@ -33,6 +35,9 @@ final class BlockArchiving implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockArchiving.class);
     /** Mainnet's blocks of so many hours take a gigabyte. */
     private static final int HOURS_OF_A_GIGABYTE = 40;
+
+    /** Headers and access lists stay while their blocks can be in the window: 512 blocks take less time than this. */
+    private static final Duration LONGEST_WINDOW = Duration.ofHours(2);
 
     private final CoordinatorSettings settings;
     private final Membership membership;
@@ -60,7 +65,10 @@ final class BlockArchiving implements AutoCloseable {
      */
     BlockSources sources() {
         List<BlockSource> near = new ArrayList<>();
-        settings.blockFile().map(RecordedFile::new).ifPresent(near::add);
+        settings.blockFile()
+                .map(RecordedFile::new)
+                .ifPresent(file -> near.add(parent -> file.after(parent)
+                        .map(found -> archive.map(own -> own.orRepaired(found)).orElse(found))));
         archive.ifPresent(near::add);
         List<Endpoint> others =
                 settings.otherParty().map(OtherPartySettings::blockArchives).orElse(List.of());
@@ -68,7 +76,20 @@ final class BlockArchiving implements AutoCloseable {
                 near,
                 List.of(this::fromParty),
                 otherParty.of(others),
-                block -> archive.ifPresent(own -> own.share(block)));
+                block -> archive.ifPresent(own -> own.share(block)),
+                block -> archive.ifPresent(own -> replace(own, block)));
+    }
+
+    /** The party has the block already, so a full disk must not stop it here. */
+    private static void replace(BlockArchive own, BlockChanges right) {
+        try {
+            own.replace(right);
+            LOG.info(
+                    "Block {} was kept incomplete, and is replaced",
+                    right.block().number());
+        } catch (MorphogenException e) {
+            LOG.warn("{}", e.explain());
+        }
     }
 
     /** Returns the block after this one from the first of the party's other coordinators that has it. */
@@ -117,7 +138,7 @@ final class BlockArchiving implements AutoCloseable {
         archiver = archive.flatMap(own -> settings.chain().openNodes().map(nodes -> {
             // The other coordinators are always asked, so that they do not all make the Ethereum node trace each block.
             BlockSources places = new BlockSources(List.of(own, this::fromParty), List.of(), List.of(), own::share);
-            return new BlockArchiver(own, places, nodes, settings.keepBlocks(), pause);
+            return new BlockArchiver(own, places, nodes, Comparators.max(settings.keepBlocks(), LONGEST_WINDOW), pause);
         }));
         archiver.ifPresent(BlockArchiver::start);
     }

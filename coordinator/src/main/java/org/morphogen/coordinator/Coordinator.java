@@ -47,6 +47,7 @@ import org.morphogen.coordinator.transfer.SnapshotEndpoint;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.coordinator.transfer.SnapshotParts;
 import org.morphogen.coordinator.view.ClusterViewEndpoint;
+import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -84,6 +85,7 @@ public final class Coordinator implements AutoCloseable {
     private final ClosingStack parts =
             new ClosingStack(e -> LOG.error("A part of the coordinator could not be stopped", e));
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final CodeLimit codeLimit = new CodeLimit();
     private final CuratorFramework client;
     private final LeaderWork leader;
     private final ClusterState cluster;
@@ -113,8 +115,8 @@ public final class Coordinator implements AutoCloseable {
             this.newestBlock = settings.chain().openNodes().map(feed -> parts.add(new NewestBlockWatch(feed)));
             this.state = partyState(admissions);
             this.metrics = new ProcessMetrics(settings.snapshots());
-            this.maintenance =
-                    new Maintenance(settings, state, library, leader::commands, timings.clock(), metrics.registry());
+            this.maintenance = new Maintenance(
+                    settings, state, library, leader::commands, codeLimit, timings.clock(), metrics.registry());
             this.report = report(state, maintenance);
             createSnapshotDirectory();
             this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
@@ -312,6 +314,7 @@ public final class Coordinator implements AutoCloseable {
                 settings.admission(),
                 settings.chain(),
                 archiving.sources(),
+                codeLimit,
                 settings::isQuiet,
                 maintenance.renewal()::isCopying,
                 timings,

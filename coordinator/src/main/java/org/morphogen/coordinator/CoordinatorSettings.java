@@ -43,6 +43,7 @@ import org.morphogen.transport.TlsSettings;
  * @param compareEvery pause between two comparisons of the replicas; zero for never
  * @param ethereumNode address of the Ethereum node that blocks come from; may contain a password
  * @param spareEthereumNodes addresses of others, for when that one fails
+ * @param accessLists whether blocks are read from their access lists, where they have one
  * @param blockFile recorded blocks to follow; with an Ethereum node too, for as long as the file has newer blocks
  * @param keepBlocks how long what blocks changed is kept, so that a party that was down can catch up; zero for never
  * @param backups where the party is backed up, if it is
@@ -116,9 +117,7 @@ public record CoordinatorSettings(
         @Setting(
                 secret = true,
                 value =
-                        "Address of the execution client that blocks come from. It must serve debug_traceBlockByHash or"
-                                + " debug_traceBlockByNumber, eth_getBalance, eth_getTransactionCount, eth_getCode, and, for"
-                                + " tries of storage slots, eth_getStorageAt. Without it and blockFile, the party stays at the snapshot's block.")
+                        "Address of the execution client that blocks come from; 'morphogen check' tries it. Without it and blockFile, the party stays at the snapshot's block.")
         Optional<String> ethereumNode,
 
         @Setting(
@@ -128,6 +127,12 @@ public record CoordinatorSettings(
         List<String> spareEthereumNodes,
 
         @Setting(
+                value =
+                        "Whether blocks that have an access list (EIP-7928) are read from it. If not, all are traced, and the last release can read this coordinator's archive.",
+                byDefault = "true")
+        boolean accessLists,
+
+        @Setting(
                 "File of recorded blocks, as 'morphogen record' writes it. With ethereumNode too, the party takes the blocks that the"
                         + " file has from there, and later ones from the execution client.")
         Optional<Path> blockFile,
@@ -135,7 +140,7 @@ public record CoordinatorSettings(
         @Setting(
                 value =
                         "How long this coordinator keeps what each block changed, beside the snapshots, so that a party can catch"
-                                + " up with more blocks than execution clients trace; 0 for never. Mainnet takes some 0.6 GB a day.",
+                                + " up with more blocks than execution clients trace; 0 for never. Mainnet takes some 0.6 GB a day at 60 million gas.",
                 byDefault = "30d")
         Duration keepBlocks,
 
@@ -172,11 +177,12 @@ public record CoordinatorSettings(
                 "rounds.token: needed beyond plain-text loopback, or everybody could start and end rounds");
         require(keepBlocks.compareTo(LONGEST_KEPT) <= 0, "keepBlocks: must be at most " + LONGEST_KEPT.toDays() + "d");
         spareEthereumNodes = List.copyOf(spareEthereumNodes);
-        new ChainSettings(ethereumNode, spareEthereumNodes, blockFile, windowEpochs);
+        new ChainSettings(ethereumNode, spareEthereumNodes, accessLists, blockFile, windowEpochs);
     }
 
-    ChainSettings chain() {
-        return new ChainSettings(ethereumNode, spareEthereumNodes, blockFile, windowEpochs);
+    /** Returns where blocks come from. */
+    public ChainSettings chain() {
+        return new ChainSettings(ethereumNode, spareEthereumNodes, accessLists, blockFile, windowEpochs);
     }
 
     /** Whether backups, and moves that can wait, may begin now. */

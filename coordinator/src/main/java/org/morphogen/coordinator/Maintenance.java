@@ -10,6 +10,7 @@ import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.backup.Backups;
 import org.morphogen.coordinator.comparison.ReplicaAuditor;
+import org.morphogen.coordinator.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.LeaderCommands;
@@ -19,6 +20,7 @@ import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.transfer.MissingSnapshots;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.lifecycle.PeriodicTask;
@@ -27,7 +29,7 @@ import org.morphogen.transport.GrpcChannels;
 
 /**
  * What a coordinator does to keep its party alive, beside blocks and placement: it renews generations, makes backups,
- * compares rows, and takes snapshots that it lacks. Thread-safe.
+ * compares rows, tries its execution clients, and takes snapshots that it lacks. Thread-safe.
  */
 final class Maintenance implements AutoCloseable {
     /** No other block takes a block's place once a quarter of the window has followed. */
@@ -47,6 +49,7 @@ final class Maintenance implements AutoCloseable {
     private final ReplicaAuditor comparison;
     private final MissingSnapshots missing;
     private final Optional<Backups> backups;
+    private final ExecutionClientWatch executionClients;
 
     /**
      * Creates an object that does nothing until {@link #start}.
@@ -58,8 +61,10 @@ final class Maintenance implements AutoCloseable {
             PartyStateReader state,
             SnapshotLibrary library,
             Supplier<Optional<LeaderCommands>> control,
+            CodeLimit codeLimit,
             MonotonicClock clock,
             MeterRegistry registry) {
+        this.executionClients = new ExecutionClientWatch(settings.chain().probes(), codeLimit::allowAmsterdam);
         this.settings = settings;
         this.cluster = state.cluster();
         this.clock = clock;
@@ -94,6 +99,7 @@ final class Maintenance implements AutoCloseable {
                 () -> cluster.view().known().filter(_ -> cluster.mirror().filled()),
                 state::isRetired,
                 state::renewAt,
+                state::load,
                 followsChain,
                 followsChain ? settings.windowEpochs() / SETTLED_PART : 0,
                 // Without a look at the other party, the old generation could end before that party has the next one.
@@ -152,10 +158,19 @@ final class Maintenance implements AutoCloseable {
     /** Returns how far all of it is. */
     MaintenanceState state() {
         return new MaintenanceState(
-                renewal.status(), backups.map(Backups::problem).orElse(""), comparison.differences());
+                renewal.status(),
+                backups.map(Backups::problem).orElse(""),
+                comparison.differences(),
+                cluster.view()
+                        .known()
+                        .flatMap(view -> state.load(view.getServing().getGeneration())),
+                executionClients.unknownFork());
     }
 
     void start() {
+        tasks.add(executionClients);
+        tasks.add(
+                PeriodicTask.start("execution-clients", clock, ExecutionClientWatch.INTERVAL, executionClients::poll));
         tasks.add(PeriodicTask.start("missing-snapshots", clock, INTERVAL, missing::fetchAll));
         tasks.add(PeriodicTask.start("renewal", clock, Renewal.INTERVAL, renewal::tryStep));
         Duration every = settings.compareEvery();

@@ -21,6 +21,7 @@ import org.morphogen.coordinator.membership.NodeWatch;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.fixture.Waits;
 import org.morphogen.server.lifecycle.MonotonicClock;
@@ -66,6 +67,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
                 Admission.ANY,
                 ChainSettings.none(),
                 BlockSources.NONE,
+                new CodeLimit(),
                 () -> true,
                 copying,
                 party.timings(),

@@ -114,6 +114,7 @@ class LostRowsTest {
                         usual.compareEvery(),
                         Optional.empty(),
                         List.of(),
+                        true,
                         Optional.of(folder.resolve("blocks.jsonl")),
                         usual.keepBlocks(),
                         usual.backups(),

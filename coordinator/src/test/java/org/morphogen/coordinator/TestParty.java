@@ -372,6 +372,7 @@ public final class TestParty implements AutoCloseable {
                 Duration.ZERO,
                 ethereumNode,
                 List.of(),
+                true,
                 Optional.empty(),
                 Duration.ZERO,
                 Optional.empty(),

@@ -19,10 +19,11 @@ import org.morphogen.snapshot.TableManifest;
  */
 public record Delta(DeltaHeader header, OverflowChange overflow, Map<ChunkId, DeltaPiece> pieces) {
     /**
-     * Maximum bytes of all entries of a delta together. A block of 60 million gas that was prepared to change as many rows
-     * as it can takes some 450 MB. Processes need more than their usual heap for such a delta.
+     * Maximum bytes of all entries of a delta together. A block of 200 million gas that was prepared to change as many rows
+     * as it can takes some 610 MB, and 1.19 GB if every byte of those rows changed. Processes need more than their usual heap
+     * for such a delta.
      */
-    public static final int MAX_BYTES = 1 << 30;
+    public static final int MAX_BYTES = 1280 << 20;
 
     public Delta {
         pieces = Map.copyOf(pieces);

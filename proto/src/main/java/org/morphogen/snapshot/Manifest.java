@@ -26,6 +26,8 @@ import org.morphogen.hash.Bytes32;
  *     saved
  * @param saved which epoch of which generation the snapshot holds, if a party saved it from what it served; the
  *     generation goes on from there when the snapshot is served
+ * @param loadCheckBlocks if present, the generation is also renewed when its tables fill, which is checked at each block
+ *     whose number is a multiple of this
  */
 public record Manifest(
         @JsonProperty(required = true) String format,
@@ -36,7 +38,8 @@ public record Manifest(
         @JsonProperty(required = true) List<TrieManifest> tries,
         @JsonProperty(required = true) List<TableManifest> tables,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Bytes32> overflow,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SavedEpoch> saved) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SavedEpoch> saved,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> loadCheckBlocks) {
 
     /** Name and version of the snapshot format. */
     public static final String FORMAT = "morphogen-snapshot/3";
@@ -53,6 +56,9 @@ public record Manifest(
     /** Number of blocks after which a generation is renewed unless its builder says otherwise: some half a year. */
     public static final long DEFAULT_RENEW_BLOCKS = 1_300_000;
 
+    /** Number of blocks between two checks of the tables' load unless the manifest says otherwise: some three hours. */
+    public static final long DEFAULT_LOAD_CHECK_BLOCKS = 1_000;
+
     private static final int MAX_TABLES = 64;
 
     public Manifest {
@@ -64,6 +70,9 @@ public record Manifest(
         }
         if (renewBlocks < 1) {
             throw new IllegalArgumentException("renewBlocks: must be at least 1, is " + renewBlocks);
+        }
+        if (loadCheckBlocks.filter(blocks -> blocks < 1 || blocks > renewBlocks).isPresent()) {
+            throw new IllegalArgumentException("loadCheckBlocks: must be 1 to renewBlocks");
         }
         if (renewAt <= block.number()) {
             throw new IllegalArgumentException("renewAt: must be after block " + block.number() + ", is " + renewAt);
@@ -82,6 +91,20 @@ public record Manifest(
                 throw new IllegalArgumentException("tries: " + trie.name() + " names a table that is not listed");
             }
         }
+    }
+
+    /** Creates the manifest of a snapshot that is not renewed by load. */
+    public Manifest(
+            String format,
+            BlockInfo block,
+            long renewBlocks,
+            long renewAt,
+            List<SourceInfo> sources,
+            List<TrieManifest> tries,
+            List<TableManifest> tables,
+            Optional<Bytes32> overflow,
+            Optional<SavedEpoch> saved) {
+        this(format, block, renewBlocks, renewAt, sources, tries, tables, overflow, saved, Optional.empty());
     }
 
     /** Returns the manifest of a snapshot that is renewed after {@link #DEFAULT_RENEW_BLOCKS}. */

@@ -53,7 +53,12 @@ public record FakeState(
 
     /** Returns a state that depends only on the seed. */
     public static FakeState of(long seed) {
-        return new Builder(new Random(seed), seed).state();
+        return of(seed, 2 * PAGE_BYTES + 77);
+    }
+
+    /** Returns such a state whose contracts have code of this length. */
+    public static FakeState of(long seed, int codeBytes) {
+        return new Builder(new Random(seed), seed, codeBytes).state();
     }
 
     /** Returns the words in a contract's storage, by slot. */
@@ -108,10 +113,10 @@ public record FakeState(
         private final Map<PieceKey, byte[]> deepBranches = new LinkedHashMap<>();
         private final byte[] code;
 
-        Builder(Random random, long seed) {
+        Builder(Random random, long seed, int codeBytes) {
             this.random = random;
             this.seed = seed;
-            this.code = FakeSnapshot.randomBytes(random, 2 * PAGE_BYTES + 77);
+            this.code = FakeSnapshot.randomBytes(random, codeBytes);
         }
 
         FakeState state() {

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.ObservedParty;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.AnsweredGeneration;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.CommonSnapshots;
@@ -110,6 +111,13 @@ public record PartyStateReader(
     /** Returns the block from whose state an administrator wants the next generation; 0 if nobody has named one. */
     public long renewAt() {
         return GoalRecord.in(cluster.mirror(), cluster.paths()).renewAt();
+    }
+
+    /** Returns how full the tables of a generation were found last; empty before the first check. */
+    public Optional<TableLoad> load(long generation) {
+        return cluster.mirror()
+                .read(cluster.paths().generation(generation), GENERATION)
+                .flatMap(GenerationRecord::load);
     }
 
     NodeAdmission admission() {

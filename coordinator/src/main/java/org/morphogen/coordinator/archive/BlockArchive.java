@@ -31,6 +31,7 @@ public final class BlockArchive implements BlockSource {
 
     private final Path folder;
     private final ArchiveFolder files;
+    private final RepairedBlocks repaired;
     private final Map<Path, RecordedFile> given = new ConcurrentHashMap<>();
     private final Deque<BlockChanges> shared = new ArrayDeque<>();
 
@@ -38,6 +39,7 @@ public final class BlockArchive implements BlockSource {
     public BlockArchive(Path folder) {
         this.folder = folder;
         this.files = onDisk(() -> ArchiveFolder.open(folder));
+        this.repaired = new RepairedBlocks(folder.resolve("repaired"));
     }
 
     private interface DiskCall<T> {
@@ -58,14 +60,35 @@ public final class BlockArchive implements BlockSource {
     public Optional<BlockChanges> after(BlockInfo parent) {
         return shared(parent)
                 .or(() -> onDisk(() -> files.after(parent)).map(CompressedBlock::changes))
-                .or(() -> onDisk(() -> recorded(parent)));
+                .or(() -> onDisk(() -> recorded(parent)))
+                .map(this::orRepaired);
+    }
+
+    /** Gives out these changes from now on, wherever others of the same block are found. Fails with STORAGE_FAILED. */
+    public void replace(BlockChanges right) {
+        try {
+            repaired.add(right);
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("The repaired block " + right.block().number() + " cannot be kept in " + folder + ".")
+                    .causedBy(e);
+        }
+    }
+
+    /** Returns the changes that have replaced these, or else these. */
+    public BlockChanges orRepaired(BlockChanges found) {
+        return onDisk(() -> repaired.find(found.block()))
+                .map(CompressedBlock::changes)
+                .orElse(found);
     }
 
     /** Returns the same as {@link #after}, packed. */
     Optional<CompressedBlock> packedAfter(BlockInfo parent) {
         return onDisk(() -> files.after(parent))
                 .or(() ->
-                        shared(parent).or(() -> onDisk(() -> recorded(parent))).map(CompressedBlock::of));
+                        shared(parent).or(() -> onDisk(() -> recorded(parent))).map(CompressedBlock::of))
+                .map(found ->
+                        onDisk(() -> repaired.find(found.header().block())).orElse(found));
     }
 
     private Optional<BlockChanges> shared(BlockInfo parent) {
@@ -105,6 +128,7 @@ public final class BlockArchive implements BlockSource {
     /** Deletes files of blocks that were all added before this time. */
     void deleteBefore(Instant time) throws IOException {
         files.deleteBefore(time);
+        repaired.deleteBefore(files.oldest().orElse(0), time);
     }
 
     /** Returns the first block from which the archive leads to its newest without a gap; empty if it has none. */

@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Records what each new block of an execution client changes, until Ctrl-C.",
-            "Start it three hours before you export the state from another execution client. A party that starts from the snapshot",
-            "then takes the blocks since the export from the file: name it as 'blockFile' beside 'ethereumNode'.",
+            "A party whose own execution client no longer has these blocks takes them from the file:",
+            "name it as 'blockFile' beside 'ethereumNode'.",
             "With a file that exists, the recording goes on after its last block."
         })
 public final class RecordCommand implements Callable<Integer> {
@@ -40,7 +40,7 @@ public final class RecordCommand implements Callable<Integer> {
             names = "--ethereum-node",
             required = true,
             paramLabel = "URL",
-            description = "JSON-RPC address of your execution client; it must answer debug_traceBlockByHash.")
+            description = "JSON-RPC address of your execution client; it must serve access lists or traces.")
     private URI node = URI.create("");
 
     @Option(

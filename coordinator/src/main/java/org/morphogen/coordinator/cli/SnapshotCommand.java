@@ -86,6 +86,14 @@ public final class SnapshotCommand {
                             defaultValue = "" + Manifest.DEFAULT_RENEW_BLOCKS,
                             description = "Blocks after which the next snapshot is due (default ${DEFAULT-VALUE}).")
                     long renewBlocks,
+            @Option(
+                            names = "--renew-by-load",
+                            arity = "0..1",
+                            paramLabel = "N",
+                            fallbackValue = "" + Manifest.DEFAULT_LOAD_CHECK_BLOCKS,
+                            description =
+                                    "Also renew when a table is nearly full, checked every N blocks (default ${FALLBACK-VALUE}). Earlier releases of servers and Java clients cannot read such a snapshot.")
+                    Optional<Long> loadCheckBlocks,
             @Option(names = "--output", defaultValue = "text", description = "text (default) or json.")
                     OutputFormat output,
             @ArgGroup(exclusive = false, multiplicity = "0..*", heading = "For each table of your own:%n")
@@ -99,7 +107,8 @@ public final class SnapshotCommand {
                 seed.map(hex -> new MasterSeed(hex.toLowerCase(Locale.ROOT))),
                 new LoadFactor(load),
                 chunkRows.map(OptionalInt::of).orElseGet(OptionalInt::empty),
-                renewBlocks);
+                renewBlocks,
+                loadCheckBlocks);
         BuildReport report;
         try (BuildProgress progress = BuildProgress.onConsole(spec.commandLine().getErr())) {
             report = SnapshotBuilder.build(plan, out, threads.orElseGet(BuildWorkers::allProcessors), progress);

@@ -13,6 +13,7 @@ import org.morphogen.snapshot.TrieManifest;
  * @param folder path of the snapshot's folder
  * @param digest identifies the snapshot
  * @param renewAt block of which the next snapshot is due
+ * @param loadCheckBlocks blocks between two checks of the tables' load; 0 unless the snapshot is renewed by load
  * @param matrixBytes bytes of all chunks
  * @param tries the tries whose pieces the tables hold
  */
@@ -21,6 +22,7 @@ record SnapshotSummary(
         String digest,
         BlockInfo block,
         long renewAt,
+        long loadCheckBlocks,
         long matrixBytes,
         List<TrieManifest> tries,
         List<Table> tables) {
@@ -63,6 +65,7 @@ record SnapshotSummary(
                 snapshot.digest().hex(),
                 snapshot.manifest().block(),
                 snapshot.manifest().renewAt(),
+                snapshot.manifest().loadCheckBlocks().orElse(0L),
                 snapshot.manifest().matrixBytes(),
                 snapshot.manifest().tries(),
                 snapshot.manifest().tables().stream().map(Table::of).toList());
@@ -89,7 +92,8 @@ record SnapshotSummary(
                 "digest      " + digest,
                 "block       " + block.number() + "  " + block.hash(),
                 "state root  " + block.stateRoot(),
-                "renew at    " + renewAt,
+                "renew at    " + renewAt
+                        + (loadCheckBlocks == 0 ? "" : ", or by load, checked every " + loadCheckBlocks + " blocks"),
                 "",
                 table + trieText());
     }

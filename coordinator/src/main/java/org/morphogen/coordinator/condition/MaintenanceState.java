@@ -1,7 +1,10 @@
 package org.morphogen.coordinator.condition;
 
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.coordinator.comparison.Difference;
+import org.morphogen.coordinator.epoch.TableLoad;
+import org.morphogen.coordinator.feed.AnnouncedFork;
 import org.morphogen.protocol.v1.RenewalStatus;
 
 /**
@@ -10,10 +13,18 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param renewal the next generation
  * @param backupProblem what is wrong with the backups; empty if nothing is
  * @param differences rows that differ although they should be equal; only the leader knows
+ * @param load how full the served tables were found last
+ * @param unknownFork a fork that an execution client announces and this release does not know
  */
-public record MaintenanceState(RenewalStatus renewal, String backupProblem, List<Difference> differences) {
+public record MaintenanceState(
+        RenewalStatus renewal,
+        String backupProblem,
+        List<Difference> differences,
+        Optional<TableLoad> load,
+        Optional<AnnouncedFork> unknownFork) {
     /** Nothing is due, and nothing is wrong. */
-    public static final MaintenanceState NONE = new MaintenanceState(RenewalStatus.getDefaultInstance(), "", List.of());
+    public static final MaintenanceState NONE =
+            new MaintenanceState(RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty());
 
     public MaintenanceState {
         differences = List.copyOf(differences);

@@ -37,6 +37,9 @@ final class ChainFollower implements AutoCloseable {
             + MAX_BLOCK_AGE.toMinutes() + " minutes ago. Check whether it has peers and is synchronised.";
     private static final String WORK = "the leader's own work";
 
+    /** A wrong block may come from a recording, three archives and a trace before it is repaired. That is no stall yet. */
+    private static final int IMMEDIATE_RETRIES = 5;
+
     private final long generation;
     private final long term;
     private final SharedBlockFeed feed;
@@ -57,6 +60,12 @@ final class ChainFollower implements AutoCloseable {
     private final RefusedDelta refused = new RefusedDelta();
     /** When the block that is being taken in has arrived. */
     private long blockSince = System.nanoTime();
+
+    /** Wrong state roots since the last block that had the right one. */
+    private long wrongRoots;
+
+    /** The last head whose load was checked, or needed no check. */
+    private Optional<Epoch> loadChecked = Optional.empty();
 
     private Stall stall = Stall.NONE;
     private HeadPosition position = HeadPosition.UNKNOWN;
@@ -190,6 +199,7 @@ final class ChainFollower implements AutoCloseable {
         ChangeScope wanted;
         try {
             wanted = deltas.wanted(followed);
+            checkLoad(followed);
         } catch (MorphogenException e) {
             stallAndPause(StallReason.NO_DELTA, e.explain());
             return;
@@ -202,6 +212,14 @@ final class ChainFollower implements AutoCloseable {
             return;
         }
         handle(followed, step);
+    }
+
+    /** Comes before the next block, so that no leader's death skips a check: both parties must make the same ones. */
+    private void checkLoad(FollowedGeneration followed) {
+        if (!loadChecked.equals(Optional.of(followed.head()))) {
+            deltas.load(followed).ifPresent(load -> store.record(generation, load));
+            loadChecked = Optional.of(followed.head());
+        }
     }
 
     private void handle(FollowedGeneration followed, FeedStep step) throws InterruptedException {
@@ -256,13 +274,25 @@ final class ChainFollower implements AutoCloseable {
             return;
         }
         switch (built) {
-            case BuiltDelta.Whole whole -> publish(followed, whole.delta());
-            case BuiltDelta.Impossible(Stall why) -> {
-                if (why.reason() == StallReason.WRONG_STATE) {
-                    feed.reject(append.changes().block());
-                }
-                stallAndPause(why.reason(), why.explanation());
+            case BuiltDelta.Whole whole -> {
+                wrongRoots = 0;
+                feed.confirm(append.changes().block());
+                store.announce(append.changes());
+                publish(followed, whole.delta());
             }
+            case BuiltDelta.Impossible(Stall why)
+            when why.reason() == StallReason.WRONG_STATE ->
+                reject(append.changes().block(), why);
+            case BuiltDelta.Impossible(Stall why) -> stallAndPause(why.reason(), why.explanation());
+        }
+    }
+
+    private void reject(BlockInfo block, Stall why) throws InterruptedException {
+        feed.reject(block);
+        if (++wrongRoots > IMMEDIATE_RETRIES) {
+            stallAndPause(why.reason(), why.explanation());
+        } else {
+            LOG.info("The changes of block {} do not lead to its state root; asking again", block.number());
         }
     }
 

@@ -11,6 +11,7 @@ import org.morphogen.coordinator.feed.AnyNodeFeed;
 import org.morphogen.coordinator.feed.BlockFeed;
 import org.morphogen.coordinator.feed.BlockSources;
 import org.morphogen.coordinator.feed.CatchUpFeed;
+import org.morphogen.coordinator.feed.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.JsonRpcFeed;
 import org.morphogen.coordinator.feed.NodeFeed;
@@ -24,6 +25,7 @@ public final class ChainSettings {
     private static final int MAX_EPOCHS = 512;
 
     private final List<URI> nodes;
+    private final boolean accessLists;
     private final Optional<Path> file;
     private final int windowEpochs;
 
@@ -32,11 +34,17 @@ public final class ChainSettings {
      *
      * @param node address of an Ethereum node
      * @param spareNodes addresses of others, for when it fails
+     * @param accessLists whether blocks are read from their access lists, where they have one
      * @param file file of recorded blocks. With a node too, the party takes the blocks that the file has from there.
      *     Without both, it follows no chain
      * @param windowEpochs number of epochs that clients can query, head included; 2 to {@value #MAX_EPOCHS}
      */
-    public ChainSettings(Optional<String> node, List<String> spareNodes, Optional<Path> file, int windowEpochs) {
+    public ChainSettings(
+            Optional<String> node,
+            List<String> spareNodes,
+            boolean accessLists,
+            Optional<Path> file,
+            int windowEpochs) {
         if (windowEpochs < 2 || windowEpochs > MAX_EPOCHS) {
             throw new IllegalArgumentException("windowEpochs: 2 to " + MAX_EPOCHS);
         }
@@ -47,13 +55,14 @@ public final class ChainSettings {
         node.ifPresent(text -> addresses.add(address("ethereumNode", text)));
         spareNodes.forEach(text -> addresses.add(address("spareEthereumNodes", text)));
         this.nodes = List.copyOf(addresses);
+        this.accessLists = accessLists;
         this.file = file;
         this.windowEpochs = windowEpochs;
     }
 
     /** Returns the settings of a party that follows no chain and stays at its snapshot's block. */
     public static ChainSettings none() {
-        return new ChainSettings(Optional.empty(), List.of(), Optional.empty(), MAX_EPOCHS);
+        return new ChainSettings(Optional.empty(), List.of(), true, Optional.empty(), MAX_EPOCHS);
     }
 
     /** Whether the settings name a source of new blocks. */
@@ -78,9 +87,16 @@ public final class ChainSettings {
                 .filter(named -> !named.isEmpty())
                 .map(named -> new AnyNodeFeed(
                         named.stream()
-                                .map(address -> new JsonRpcFeed(address, FeedLimits.DEFAULT))
+                                .map(address -> new JsonRpcFeed(address, FeedLimits.DEFAULT, accessLists, _ -> {}))
                                 .toList(),
                         InstantSource.system()));
+    }
+
+    /** Opens a probe of each Ethereum node. */
+    public List<ExecutionClientProbe> probes() {
+        return nodes.stream()
+                .map(address -> new ExecutionClientProbe(address, accessLists))
+                .toList();
     }
 
     /** Returns the number of epochs that clients can query, head included. */

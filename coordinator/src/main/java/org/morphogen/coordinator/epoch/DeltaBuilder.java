@@ -61,7 +61,7 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
      */
     ChangeScope wanted() {
         boolean slots = manifest.tries().stream().anyMatch(TrieManifest::hasSlots);
-        return slots ? ChangeScope.ACCOUNTS_AND_SLOTS : ChangeScope.ACCOUNTS;
+        return slots ? ChangeScope.CHECKED_STATE : ChangeScope.ACCOUNTS;
     }
 
     /** Returns whether a table holds branches of tries. */
@@ -151,7 +151,7 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
     }
 
     private static TablePlanner planner(TableManifest table, BlockChanges block) {
-        List<RowEdit> edits = new TableEdits(table.rowSchema(), table.addressing()).of(block);
+        List<RowEdit> edits = new TableEdits(table).of(block);
         return (epoch, overflow, rows) -> new DeltaPlanner(table.name(), table.addressing(), table.rowSchema())
                 .plan(epoch, edits, overflow, rows);
     }
@@ -162,9 +162,10 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
                 "What the execution client reported for block " + block.block().number() + " ("
                         + block.block().hash()
                         + ") does not lead to its state root " + block.block().stateRoot() + ", but to " + root
-                        + ". The party serves the block before, and asks again. Check that the execution client is in sync and that its"
-                        + " traces are complete; if it stays so, follow one of another make. If this is the first"
-                        + " block after a snapshot, check that with 'morphogen snapshot verify --ethereum-node'."));
+                        + ". The party serves the block before, and asks again. After a hard fork, upgrade Morphogen. If the block"
+                        + " comes from a recording, set ethereumNode too, so that it can be repaired. If this is the first"
+                        + " block after a snapshot, check that with 'morphogen snapshot verify --ethereum-node'. Otherwise add an"
+                        + " execution client of another make to spareEthereumNodes."));
     }
 
     private BuiltDelta heapLacking(BlockChanges block, long neededBytes) {

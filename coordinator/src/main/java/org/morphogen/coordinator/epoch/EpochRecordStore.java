@@ -3,6 +3,7 @@ package org.morphogen.coordinator.epoch;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.epoch.Epoch;
 
 /**
@@ -21,6 +22,12 @@ public interface EpochRecordStore {
      * @param atHead ids of the nodes that can answer the head
      */
     void publish(long generation, List<Epoch> window, Set<String> atHead);
+
+    /** Records how full a generation's tables are. */
+    void record(long generation, TableLoad load);
+
+    /** Tells of a block before it becomes a head, so that the view that has it also allows for its code. */
+    void announce(BlockChanges block);
 
     /** Records which nodes are at a generation's head, and why the generation is stuck there if it is. */
     void report(long generation, ChainFollowerStatus status);

@@ -92,6 +92,12 @@ final class GenerationDeltas {
         return built;
     }
 
+    /** Returns how full the tables are at the head, if that is due there. Fails like {@link #next}. */
+    Optional<TableLoad> load(FollowedGeneration followed) {
+        Epoch head = followed.head();
+        return new LoadCheck(builder(followed).manifest()).at(head, table -> reader(followed, head, table));
+    }
+
     private RowReader reader(FollowedGeneration followed, Epoch epoch, TableManifest table) {
         return new ShardRowReader(calls, followed, table, epoch, nodes.atHead());
     }
@@ -135,6 +141,7 @@ final class GenerationDeltas {
                     build(followed, before.getLast(), block, table -> reader(followed, before.getLast(), table));
             if (built instanceof BuiltDelta.Whole whole
                     && whole.delta().header().epoch().equals(wanted)) {
+                feed.confirm(block.block());
                 remember(whole.delta());
                 return whole.delta();
             }

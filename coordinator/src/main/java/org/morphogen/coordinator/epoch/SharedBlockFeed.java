@@ -3,6 +3,7 @@ package org.morphogen.coordinator.epoch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.feed.BlockFeed;
@@ -40,10 +41,19 @@ final class SharedBlockFeed implements BlockFeed {
 
     @Override
     public void reject(BlockInfo block) {
+        tell(feed -> feed.reject(block));
+    }
+
+    @Override
+    public void confirm(BlockInfo block) {
+        tell(feed -> feed.confirm(block));
+    }
+
+    private void tell(Consumer<BlockFeed> verdict) {
         lock.lock();
         try {
             if (opened != null) {
-                opened.reject(block);
+                verdict.accept(opened);
             }
         } finally {
             lock.unlock();

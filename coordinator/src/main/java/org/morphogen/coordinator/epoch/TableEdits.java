@@ -4,25 +4,29 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.addressing.TableAddressing;
+import org.morphogen.coordinator.building.state.AccountRows;
 import org.morphogen.coordinator.delta.RowEdit;
 import org.morphogen.coordinator.feed.AccountChange;
+import org.morphogen.coordinator.feed.AccountUpdate;
 import org.morphogen.coordinator.feed.AccountValue;
 import org.morphogen.coordinator.feed.BalanceCredit;
 import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.row.Account32;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.row.BinsN;
 import org.morphogen.row.BytesN;
-import org.morphogen.row.RowSchema;
+import org.morphogen.snapshot.TableManifest;
+import org.morphogen.trie.AccountLeaf;
 
 /** Turns the changes of accounts in a block into changes of one table's rows. Immutable. */
-record TableEdits(RowSchema schema, TableAddressing addressing) {
+record TableEdits(TableManifest table) {
     private static final BasicAccount UNUSED = new BasicAccount(BigInteger.ZERO, 0, false);
 
     /** Returns one edit for each key of the table that the block changes; none if the table does not hold accounts. */
     List<RowEdit> of(BlockChanges block) {
-        return switch (schema) {
+        return switch (table.rowSchema()) {
             case Account32 accounts -> accounts(accounts, block);
             case BytesN _, BinsN _ -> List.of();
         };
@@ -34,6 +38,13 @@ record TableEdits(RowSchema schema, TableAddressing addressing) {
             byte[] key = change.address().hash().bytes();
             edits.add(new RowEdit(key, _ -> change.after().map(value -> row(accounts, key, basic(value)))));
         }
+        for (AccountUpdate update : block.updates()) {
+            byte[] key = update.address().hash().bytes();
+            edits.add(new RowEdit(
+                    key,
+                    current -> update.after(current.map(accounts::decode).map(TableEdits::value))
+                            .map(value -> row(accounts, key, basic(value)))));
+        }
         for (BalanceCredit credit : block.credits()) {
             byte[] key = credit.address().hash().bytes();
             edits.add(new RowEdit(key, current -> {
@@ -44,17 +55,30 @@ record TableEdits(RowSchema schema, TableAddressing addressing) {
         return edits;
     }
 
-    private static BasicAccount basic(AccountValue value) {
-        return new BasicAccount(value.balance(), value.nonce(), value.hasCode());
+    /** A row tells only whether there is code, so any other hash stands for some. */
+    private static AccountValue value(BasicAccount row) {
+        return new AccountValue(row.balance(), row.nonce(), row.hasCode() ? Bytes32.ZERO : AccountLeaf.NO_CODE);
     }
 
-    private static BasicAccount credited(BasicAccount before, BigInteger wei) {
-        return new BasicAccount(before.balance().add(wei), before.nonce(), before.hasCode());
+    private BasicAccount basic(AccountValue value) {
+        return fitting(value.balance(), value.nonce(), value.hasCode());
+    }
+
+    private BasicAccount credited(BasicAccount before, BigInteger wei) {
+        return fitting(before.balance().add(wei), before.nonce(), before.hasCode());
+    }
+
+    private BasicAccount fitting(BigInteger balance, long nonce, boolean hasCode) {
+        try {
+            return new BasicAccount(balance, nonce, hasCode);
+        } catch (MorphogenException e) {
+            throw AccountRows.tooLarge(table.name(), e);
+        }
     }
 
     private byte[] row(Account32 accounts, byte[] key, BasicAccount account) {
         byte[] row = new byte[accounts.rowBytes()];
-        accounts.encode(addressing.tag(key), account, row, 0);
+        accounts.encode(table.addressing().tag(key), account, row, 0);
         return row;
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Optional;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -17,6 +18,7 @@ import org.morphogen.hash.Bytes32;
  * @param began epoch 0 and its block, if the snapshot holds a later epoch, since it was saved from a running party
  * @param attempt id that the administrator gave to the attempt to publish the generation; empty if there is none
  * @param problem why the generation FAILED; empty otherwise
+ * @param load how full its tables were found last
  */
 public record GenerationRecord(
         long generation,
@@ -29,7 +31,10 @@ public record GenerationRecord(
         Optional<EpochRecord> began,
 
         String attempt,
-        String problem) {
+        String problem,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Optional<TableLoad> load) {
     /** Largest length in characters of the id that an administrator gives to an attempt to publish. */
     public static final int MAX_ATTEMPT_CHARS = 64;
 
@@ -61,6 +66,20 @@ public record GenerationRecord(
         if (!state.mayBecome(next)) {
             throw new IllegalStateException("generation " + generation + " cannot go from " + state + " to " + next);
         }
-        return new GenerationRecord(generation, next, snapshot, digest, base, began, attempt, why);
+        return new GenerationRecord(generation, next, snapshot, digest, base, began, attempt, why, load);
+    }
+
+    /** Returns a record of the same generation after a check of its tables. */
+    GenerationRecord with(TableLoad found) {
+        return new GenerationRecord(
+                generation,
+                state,
+                snapshot,
+                digest,
+                base,
+                began,
+                attempt,
+                problem,
+                Optional.of(load.map(found::after).orElse(found)));
     }
 }

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.leadership.FencedWriter;
 import org.morphogen.coordinator.leadership.LeadershipLostException;
 import org.morphogen.coordinator.leadership.ZnodeWrite;
@@ -200,7 +201,8 @@ final class GenerationStore {
                 EpochRecord.of(snapshot),
                 EpochRecord.before(snapshot),
                 attempt,
-                "");
+                "",
+                Optional.empty());
         List<ZnodeWrite> writes = new ArrayList<>();
         writes.add(ZnodeWrite.create(paths.generation(next), GenerationStoreReader.GENERATION.encode(record)));
         List<Long> forgotten = forgettable();
@@ -224,7 +226,8 @@ final class GenerationStore {
                 EpochRecord.base(digest, NO_BLOCK),
                 Optional.empty(),
                 "",
-                "ZooKeeper had no record of it, and an administrator gave it up.");
+                "ZooKeeper had no record of it, and an administrator gave it up.",
+                Optional.empty());
         writer.commit(List.of(ZnodeWrite.put(
                 generations.containsKey(generation),
                 paths.generation(generation),
@@ -266,7 +269,8 @@ final class GenerationStore {
      * still applied to the generation that was served before.
      */
     void serve(GenerationRecord staged) {
-        GenerationRecord record = staged.become(GenerationState.SERVING, "");
+        // The caller may have its record from before the last load was found.
+        GenerationRecord record = record(staged.generation()).orElse(staged).become(GenerationState.SERVING, "");
         long generation = record.generation();
         List<EpochRecord> reached = window(generation);
         ServingRecord now = new ServingRecord(
@@ -310,6 +314,14 @@ final class GenerationStore {
                 .map(now -> new ServingRecord(generation, now.window(), why))
                 .filter(now -> !Optional.of(now).equals(serving))
                 .ifPresent(this::putServing);
+    }
+
+    /** Records how full the tables of a generation are. */
+    void putLoad(long generation, TableLoad load) {
+        record(generation).map(record -> record.with(load)).ifPresent(record -> {
+            writer.commit(List.of(update(record)));
+            generations.put(generation, record);
+        });
     }
 
     private String stalled(long generation) {

@@ -13,6 +13,7 @@ import org.morphogen.coordinator.membership.Membership;
 import org.morphogen.coordinator.membership.NodeWatch;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
+import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
@@ -27,6 +28,7 @@ import org.morphogen.server.zookeeper.ClusterPaths;
  * @param admission which nodes may get something
  * @param chain the chain that the party follows, if any
  * @param blocks where the chain's blocks may be, beside the Ethereum nodes
+ * @param codeLimit how long code can be on that chain
  * @param quiet whether moves that can wait may begin now
  * @param copying whether rows are being copied, so that no node should drop any
  * @param timings intervals and timeouts
@@ -42,6 +44,7 @@ public record LeaderContext(
         Admission admission,
         ChainSettings chain,
         BlockSources blocks,
+        CodeLimit codeLimit,
         BooleanSupplier quiet,
         BooleanSupplier copying,
         LeaderTimings timings,

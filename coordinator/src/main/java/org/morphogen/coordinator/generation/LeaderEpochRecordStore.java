@@ -8,7 +8,10 @@ import org.morphogen.coordinator.epoch.EpochRecordStore;
 import org.morphogen.coordinator.epoch.FollowedGeneration;
 import org.morphogen.coordinator.epoch.HeadPosition;
 import org.morphogen.coordinator.epoch.Stall;
+import org.morphogen.coordinator.epoch.TableLoad;
+import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.epoch.Epoch;
 
 /**
@@ -19,11 +22,17 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
     private final LeaderLoop loop;
     private final GenerationStore store;
     private final ChainFollowerStatuses statuses;
+    private final CodeLimit codeLimit;
     private final Runnable windowChanged;
 
     /** @param windowChanged runs on the leader's thread when the window of a generation has changed */
     LeaderEpochRecordStore(
-            LeaderLoop loop, GenerationStore store, ChainFollowerStatuses statuses, Runnable windowChanged) {
+            LeaderLoop loop,
+            GenerationStore store,
+            ChainFollowerStatuses statuses,
+            CodeLimit codeLimit,
+            Runnable windowChanged) {
+        this.codeLimit = codeLimit;
         this.loop = loop;
         this.store = store;
         this.statuses = statuses;
@@ -69,6 +78,21 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
             }
             return true;
         });
+    }
+
+    @Override
+    public void record(long generation, TableLoad load) {
+        var _ = loop.ask(() -> {
+            if (isFollowed(generation)) {
+                store.putLoad(generation, load);
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void announce(BlockChanges block) {
+        codeLimit.allowFor(block);
     }
 
     private boolean isFollowed(long generation) {

@@ -159,7 +159,8 @@ record RecordRebuilder(SnapshotLibrary library, int windowEpochs) {
                 EpochRecord.of(DeltaCodec.read(item.getBaseEpoch())),
                 EpochRecord.before(snapshot),
                 "",
-                "");
+                "",
+                Optional.empty());
     }
 
     private static Optional<ServedGeneration> viewed(long generation, Optional<ClusterView> view) {

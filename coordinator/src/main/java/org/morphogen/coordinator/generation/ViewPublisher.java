@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.NodeAddress;
 import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.coordinator.view.ViewBuilder;
@@ -42,6 +43,7 @@ final class ViewPublisher {
 
     private final GenerationStore store;
     private final ServedView served;
+    private final CodeLimit codeLimit;
     private final Duration registrationTimeout;
     private boolean begun;
     private boolean written;
@@ -51,7 +53,8 @@ final class ViewPublisher {
     /**
      * @param registrationTimeout how long a new leader waits for nodes to register before it writes the cluster view
      */
-    ViewPublisher(GenerationStore store, ServedView served, Duration registrationTimeout) {
+    ViewPublisher(GenerationStore store, ServedView served, CodeLimit codeLimit, Duration registrationTimeout) {
+        this.codeLimit = codeLimit;
         this.registrationTimeout = registrationTimeout;
         this.store = store;
         this.served = served;
@@ -122,7 +125,8 @@ final class ViewPublisher {
     private Optional<ClusterView> build(PartyObservation now, Optional<ChainFollowerStatuses> statuses) {
         ClusterView.Builder view = ClusterView.newBuilder()
                 .setParty(store.view().getParty())
-                .setClusterId(store.cluster().hex());
+                .setClusterId(store.cluster().hex())
+                .setMaxCodeBytes(codeLimit.after(store.view()));
         if (store.served().isEmpty() && hasServed()) {
             return Optional.of(view.setPaused(store.staging().isPresent() ? REPLACING : LOST)
                     .build());
@@ -217,6 +221,7 @@ final class ViewPublisher {
     private static boolean sameContent(ClusterView one, ClusterView other) {
         return one.getServing().equals(other.getServing())
                 && one.hasServing() == other.hasServing()
+                && one.getMaxCodeBytes() == other.getMaxCodeBytes()
                 && one.getPaused().equals(other.getPaused())
                 && one.getEarlierList().equals(other.getEarlierList());
     }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.morphogen.coordinator.building.SnapshotBlock;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.readback.SnapshotOrigin;
 import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
@@ -22,25 +22,26 @@ import org.morphogen.snapshot.TableManifest;
  * @param now manifest of the snapshot that is served
  */
 record NextSnapshot(Manifest now) {
-    private static final Set<String> OF_STATE = Set.of(
-            StateTables.ACCOUNT_BRANCHES,
-            StateTables.ACCOUNT_GROUPS,
-            StateTables.SLOT_BRANCHES,
-            StateTables.SLOT_GROUPS,
-            StateTables.CODE,
-            StateTables.ACCOUNTS);
-
     /**
      * Returns the block from whose state the next snapshot is built; empty if none is due.
      *
      * @param requested the block that an administrator has named, 0 for none; one before the served snapshot is over
      * @param automatic whether the party also renews when the snapshot says so
+     * @param load the last load that was found of the served tables
      */
-    OptionalLong block(long requested, boolean automatic) {
+    OptionalLong block(long requested, boolean automatic, Optional<TableLoad> load) {
         if (requested > now.block().number()) {
             return OptionalLong.of(requested);
         }
-        return automatic && whyNot().isEmpty() ? OptionalLong.of(now.renewAt()) : OptionalLong.empty();
+        return automatic && whyNot().isEmpty()
+                ? OptionalLong.of(Math.min(now.renewAt(), byLoad(load).orElse(Long.MAX_VALUE)))
+                : OptionalLong.empty();
+    }
+
+    /** A renewal by load comes one check later, when no reorg can change what the check has found. */
+    private Optional<Long> byLoad(Optional<TableLoad> load) {
+        return load.filter(TableLoad::needsRenewal)
+                .flatMap(found -> now.loadCheckBlocks().map(blocks -> found.filledAt() + blocks));
     }
 
     /**
@@ -60,7 +61,7 @@ record NextSnapshot(Manifest now) {
         }
         return now.tables().stream()
                 .map(TableManifest::name)
-                .filter(name -> !OF_STATE.contains(name))
+                .filter(name -> !StateTables.ALL.contains(name))
                 .findFirst()
                 .map(own -> "Table " + own + " is one of your own, whose rows do not tell their keys. Build a new"
                         + " snapshot from its source.");
@@ -80,7 +81,8 @@ record NextSnapshot(Manifest now) {
                 Optional.empty(),
                 LoadFactor.DEFAULT,
                 chunkRows(before),
-                before.renewBlocks());
+                before.renewBlocks(),
+                before.loadCheckBlocks());
     }
 
     /** Returns the limit of rows in a chunk under which these tables were built. */

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.generation.PublishOptions;
@@ -182,7 +183,11 @@ public final class Renewal implements AutoCloseable {
             status = RenewalStatus.getDefaultInstance();
             return;
         }
-        OptionalLong due = next(serving.get()).block(context.requested().getAsLong(), context.automatic());
+        OptionalLong due = next(serving.get())
+                .block(
+                        context.requested().getAsLong(),
+                        context.automatic(),
+                        context.load().apply(serving.get().getGeneration()));
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
         if (clock.nanos() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
             tidiedNanos = clock.nanos();

@@ -1,9 +1,11 @@
 package org.morphogen.coordinator.renewal;
 
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
@@ -19,6 +21,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
  * @param view returns the party's view; empty while it is not known
  * @param isOver whether the party has served a snapshot, and will not again
  * @param requested returns the block at which an administrator wants the next renewal; 0 for none
+ * @param load returns how full the tables of a generation were found last
  * @param followsChain whether new blocks come
  * @param settledAfter number of blocks after which no other one takes a block's place
  * @param automatic whether the party renews when a snapshot says so, without an administrator
@@ -32,6 +35,7 @@ public record RenewalContext(
         Supplier<Optional<ClusterView>> view,
         Predicate<Bytes32> isOver,
         LongSupplier requested,
+        LongFunction<Optional<TableLoad>> load,
         boolean followsChain,
         long settledAfter,
         boolean automatic,

@@ -34,7 +34,8 @@ record SavedManifest(ManifestFile before, Map<ChunkId, SavedChunk.Whole> saved, 
                 overflow,
                 epoch.number() == 0
                         ? Optional.empty()
-                        : Optional.of(new SavedEpoch(before.digest(), epoch.number(), epoch.digest())));
+                        : Optional.of(new SavedEpoch(before.digest(), epoch.number(), epoch.digest())),
+                first.loadCheckBlocks());
     }
 
     private TableManifest table(TableManifest table) {

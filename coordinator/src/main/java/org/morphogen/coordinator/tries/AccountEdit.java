@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.feed.AccountChange;
+import org.morphogen.coordinator.feed.AccountUpdate;
 import org.morphogen.coordinator.feed.AccountValue;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
@@ -19,6 +20,7 @@ final class AccountEdit {
     private final Bytes32 key;
     private final List<LeafChange> slots = new ArrayList<>();
     private Optional<AccountChange> change = Optional.empty();
+    private Optional<AccountUpdate> update = Optional.empty();
     private BigInteger credit = BigInteger.ZERO;
 
     /** Creates the edit of the account whose leaf has this key. */
@@ -28,6 +30,10 @@ final class AccountEdit {
 
     void set(AccountChange now) {
         change = Optional.of(now);
+    }
+
+    void update(AccountUpdate now) {
+        update = Optional.of(now);
     }
 
     void credit(BigInteger wei) {
@@ -64,6 +70,11 @@ final class AccountEdit {
     Optional<AccountLeaf> after(Optional<AccountLeaf> before, Bytes32 storageRoot) {
         if (change.isPresent()) {
             return change.get().after().map(value -> leaf(value, storageRoot));
+        }
+        if (update.isPresent()) {
+            return update.get()
+                    .after(before.map(old -> new AccountValue(old.balance(), old.nonce(), old.codeHash())))
+                    .map(value -> leaf(value, storageRoot));
         }
         boolean exists = before.isPresent() || credit.signum() > 0;
         AccountLeaf old = before.orElse(NEW);

@@ -59,6 +59,7 @@ public final class BlockApplier {
      */
     public Optional<ChangedState> apply(BlockChanges block, Bytes32 rootBefore) {
         block.accounts().forEach(change -> edit(change.address()).set(change));
+        block.updates().forEach(update -> edit(update.address()).update(update));
         block.credits().forEach(credit -> edit(credit.address()).credit(credit.wei()));
         block.slots().forEach(slot -> edit(slot.address()).add(leaf(slot)));
         Map<Bytes32, AccountLeaf> before = leaves(rootBefore);

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.epoch.StallReason;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
@@ -25,6 +26,7 @@ import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyCondition.State;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
+import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
@@ -38,6 +40,7 @@ class ConditionWatchTest {
     private Instant now = START;
     private Bytes32 overflow = Bytes32.ZERO;
     private long comingBytes;
+    private MaintenanceState maintenance = MaintenanceState.NONE;
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
     private final ConditionWatch watch = new ConditionWatch(() -> party, () -> now);
@@ -155,6 +158,26 @@ class ConditionWatchTest {
         assertThat(metrics(watch, true).scrape()).contains("morphogen_party_bytes_coming 8.388608E7\n");
     }
 
+    @Test
+    void tablesThatFillAreAProblemUnlessARenewalComesSoon() {
+        Optional<TableLoad> load = Optional.of(new TableLoad(100, "slot-groups", 943, 100));
+        maintenance = new MaintenanceState(
+                RenewalStatus.newBuilder().setBlock(1_000_000).build(), "", List.of(), load, Optional.empty());
+        party = party(true, "", 100);
+
+        assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
+            assertThat(problem.getKind()).isEqualTo(Kind.TABLES_FILLING);
+            assertThat(problem.getDescription()).contains("slot-groups was 94.3% full at block 100");
+            assertThat(problem.getAdvice()).contains("morphogen admin renew");
+        });
+
+        maintenance = new MaintenanceState(
+                RenewalStatus.newBuilder().setBlock(1_100).build(), "", List.of(), load, Optional.empty());
+        party = party(true, "", 100);
+
+        assertThat(watch.check().getProblemsList()).isEmpty();
+    }
+
     private Instant since() {
         Problem only = watch.check().getProblems(0);
         assertThat(only.getKind()).isEqualTo(Kind.ZOOKEEPER_AWAY);
@@ -200,7 +223,7 @@ class ConditionWatchTest {
                 stalled,
                 OptionalLong.of(newestBlock),
                 Optional.empty(),
-                MaintenanceState.NONE,
+                maintenance,
                 Optional.empty(),
                 Map.of("n1", node),
                 NodeAdmission.OPEN);

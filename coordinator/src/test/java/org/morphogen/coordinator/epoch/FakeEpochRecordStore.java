@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.placement.AssignmentRecord;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -12,6 +13,7 @@ import org.morphogen.hash.Bytes32;
 
 /** An in-memory ledger of one generation, which outlives its leaders. Thread-safe. */
 final class FakeEpochRecordStore implements EpochRecordStore {
+    private final List<TableLoad> loads = new ArrayList<>();
     private final AssignmentRecord assignment;
     private final Bytes32 snapshot;
     private final List<List<Epoch>> published = new ArrayList<>();
@@ -111,6 +113,18 @@ final class FakeEpochRecordStore implements EpochRecordStore {
         }
         afterPublish.of(now);
     }
+
+    @Override
+    public synchronized void record(long generation, TableLoad found) {
+        loads.add(found);
+    }
+
+    synchronized List<TableLoad> loads() {
+        return List.copyOf(loads);
+    }
+
+    @Override
+    public void announce(BlockChanges block) {}
 
     @Override
     public synchronized void report(long generation, ChainFollowerStatus now) {

@@ -86,6 +86,22 @@ final class FollowedTables {
         return manifest;
     }
 
+    /** Returns the load of the tables, if a check after every so many blocks is due now. */
+    Optional<TableLoad> load(long checkBlocks) {
+        Manifest checked = new Manifest(
+                manifest.format(),
+                manifest.block(),
+                manifest.renewBlocks(),
+                manifest.renewAt(),
+                manifest.sources(),
+                manifest.tries(),
+                manifest.tables(),
+                manifest.overflow(),
+                manifest.saved(),
+                Optional.of(checkBlocks));
+        return new LoadCheck(checked).at(epoch, rows::reader);
+    }
+
     Overflow overflow() {
         return overflow;
     }

@@ -27,7 +27,7 @@ import org.morphogen.hash.Keccak256;
  */
 class FullestBlockTest {
     private static final long SEED = 14;
-    /** A write costs at least 5000 gas, and this allows for blocks of 120 million. */
+    /** A write costs at least 5000 gas, and this allows for blocks of 120 million. Amsterdam's 200 million buy fewer, at 12,100. */
     private static final int MAX_WRITES = 120_000_000 / 5000;
     /** Mainnet's tries are deeper: up to eight more branches change, each in one hash, its weight and its seal. */
     private static final int BYTES_OF_DEEPER_BRANCHES = 8 * 64;

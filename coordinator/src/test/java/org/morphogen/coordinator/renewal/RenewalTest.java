@@ -62,6 +62,7 @@ class RenewalTest {
                                 ClusterView.newBuilder().setServing(serving).build()),
                         _ -> false,
                         () -> 0,
+                        _ -> Optional.empty(),
                         true,
                         SETTLED_AFTER,
                         true,

@@ -12,6 +12,8 @@ import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.cli.TextTable;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.coordinator.feed.ExecutionClientProbe;
+import org.morphogen.coordinator.feed.ExecutionClientReport;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.EngineChoice;
@@ -27,6 +29,7 @@ import org.morphogen.transport.Expiry;
 import org.morphogen.transport.GrpcChannels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -35,18 +38,22 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Check a settings file of a node, coordinator, client or administrator, with the certificates that it names.",
-            "Prints what is in force and where it comes from. Starts nothing and connects to nobody."
+            "Prints what is in force and where it comes from. Starts nothing.",
+            "Tries the execution clients of a coordinator, and connects to nobody else."
         },
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The settings file.")
     private Path file = Path.of("");
 
+    @Option(names = "--offline", description = "Do not try the execution clients.")
+    private boolean offline;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         SettingsCommand.Kind kind = kind(SettingsFile.keys(ServerProcess.requireFile(file)));
         SettingsFile.Loaded<?> loaded = SettingsFile.explain(file, kind.type(), System.getenv());
         TextTable table = new TextTable("key", "value", "from");
@@ -55,10 +62,33 @@ final class CheckCommand implements Callable<Integer> {
         out.println(table);
         List<String> mistakes = new ArrayList<>(mistakes(loaded.settings()));
         mistakes.addAll(endedCertificates());
+        if (!offline && loaded.settings() instanceof CoordinatorSettings coordinator) {
+            for (ExecutionClientProbe probe : coordinator.chain().probes()) {
+                try (probe) {
+                    mistakes.addAll(print(probe.report(), out));
+                }
+            }
+        }
         mistakes.forEach(mistake -> out.println("wrong: " + mistake));
         out.println(mistakes.isEmpty() ? "These settings, of " + kind.text() + ", can be used." : "");
         out.flush();
         return mistakes.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
+    }
+
+    /** Returns the mistakes. A client that is down is none: settings are often checked before it runs. */
+    private static List<String> print(ExecutionClientReport report, PrintWriter out) {
+        if (!report.answered()) {
+            report.lacks().forEach(why -> out.println("warning: not tried, because the " + why));
+            return List.of();
+        }
+        TextTable table = new TextTable("execution client", report.client());
+        report.facts().forEach(table::row);
+        out.println();
+        out.println(table);
+        report.warnings().forEach(warning -> out.println("warning: " + warning));
+        return report.lacks().stream()
+                .map(lack -> report.client() + " cannot feed a party: " + lack)
+                .toList();
     }
 
     private static SettingsCommand.Kind kind(Set<String> keys) {

@@ -73,7 +73,7 @@ final class GeneratedChainServer implements AutoCloseable {
     }
 
     private String answer(JsonNode call) {
-        String subject = call.get("params").get(0).asText();
+        String subject = call.get("params").path(0).asText();
         String answer = switch (call.get("method").asText()) {
             case "eth_getBlockByNumber" ->
                 "\"result\":"

@@ -109,7 +109,7 @@ final class DeltaReceiver implements StreamObserver<ApplyPart> {
             refuse("pieces: more than " + Delta.MAX_BYTES + " bytes");
         } else if (bytes > Math.max(USUAL_BYTES, (heapBytes - OTHER_HEAP_BYTES) / HEAP_PER_BYTE)) {
             refuse(FailureReason.CAPACITY_LACKING.because("The block changes too many rows for this node's heap of "
-                    + new ByteSize(heapBytes).display() + ". Start the node with MORPHOGEN_JAVA_OPTS=-Xmx9g, which is"
+                    + new ByteSize(heapBytes).display() + ". Start the node with MORPHOGEN_JAVA_OPTS=-Xmx11g, which is"
                     + " enough for any delta; the party then goes on by itself."));
         }
         return !ended;

@@ -89,7 +89,7 @@ class DeltaReceiverTest {
     @Test
     void moreBytesThanTheHeapHasRoomForAreRefused() {
         send(65);
-        assertRefused("MORPHOGEN_JAVA_OPTS=-Xmx9g");
+        assertRefused("MORPHOGEN_JAVA_OPTS=-Xmx11g");
     }
 
     /** Java keeps a thirtieth of what -Xmx says for itself. */

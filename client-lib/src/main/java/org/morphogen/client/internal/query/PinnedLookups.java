@@ -31,6 +31,11 @@ public final class PinnedLookups {
         return view.snapshot().manifest();
     }
 
+    /** Returns the length of the longest code if both parties state the same, else 0. */
+    public int maxCodeBytes() {
+        return view.maxCodeBytes();
+    }
+
     /**
      * Looks keys up in several tables at once, and returns the answers of each table before they are decoded. The same key
      * may be there more than once.

@@ -25,6 +25,7 @@ final class CodePages {
     private final int pages;
     private final KnownCode known;
     private long answeredAt;
+    private boolean cutOff;
 
     CodePages(PinnedLookups lookups, int pages, KnownCode known) {
         this.lookups = lookups;
@@ -53,6 +54,11 @@ final class CodePages {
         return atHand.or(() -> wanted.flatMap(codeHash -> joined(codeHash, found)));
     }
 
+    /** Whether the answers were intact and all their pages full, and yet not the code: it is longer than what was asked for. */
+    boolean isCutOff() {
+        return cutOff;
+    }
+
     /** Returns when the last answer arrived, as {@link System#nanoTime} tells it. */
     long answeredAt() {
         return answeredAt;
@@ -77,6 +83,7 @@ final class CodePages {
         found.forEach(page -> page.contents().stream().findFirst().ifPresent(code::writeBytes));
         byte[] bytes = code.toByteArray();
         if (!Keccak256.of(bytes).equals(hash)) {
+            cutOff = bytes.length == pages * StateReaderSettings.PAGE_BYTES;
             return Optional.empty();
         }
         known.add(hash, bytes);

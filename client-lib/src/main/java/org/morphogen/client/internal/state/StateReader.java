@@ -81,7 +81,7 @@ public final class StateReader {
                 accounts.size(),
                 accounts.stream().mapToInt(one -> one.slots().size()).sum());
         AccountRead question = new AccountRead(at, own, headers, accounts);
-        return afterPause(own, question.ask(), question.answeredAt());
+        return afterPause(own, question.ask(), ProofVerifier.invalid(), question.answeredAt());
     }
 
     /** Asks for the code's pages after the account, whatever the account's proof says. */
@@ -89,19 +89,32 @@ public final class StateReader {
         AccountRead question = new AccountRead(at, pause, headers, List.of(new AccountSlots(address, List.of())));
         Optional<ProvenAccount> account = question.ask().map(List::getFirst);
         pause.await(question.answeredAt());
-        CodePages pages = new CodePages(at, settings.codePages(), knownCode);
+        int pageCount = settings.codePages(at.maxCodeBytes());
+        CodePages pages = new CodePages(at, pageCount, knownCode);
         Optional<byte[]> code = pages.ask(account.map(ProvenAccount::codeHash));
+        MorphogenException invalid = ProofVerifier.invalid();
+        MorphogenException tooLong = tooLong(pageCount);
         return afterPause(
-                pause, account.flatMap(found -> code.map(bytes -> new ProvenCode(found, bytes))), pages.answeredAt());
+                pause,
+                account.flatMap(found -> code.map(bytes -> new ProvenCode(found, bytes))),
+                pages.isCutOff() ? tooLong : invalid,
+                pages.answeredAt());
+    }
+
+    /** Is no lie, and must not count as one: the silence after three would tell the parties that the code was long. */
+    private static MorphogenException tooLong(int pages) {
+        return FailureReason.SETTINGS_INVALID.because(
+                "maxCodeBytes: the code is longer than the " + pages * StateReaderSettings.PAGE_BYTES
+                        + " bytes that this client fetches, and the parties do not both state a higher limit. Raise the setting; Amsterdam allows 65536.");
     }
 
     /** Returns what was proved, or fails, when the pause ends. The failure is made before in any case, since that takes time. */
-    private <T> T afterPause(RoundTripPause own, Optional<T> proven, long lastAnswerAt) throws InterruptedException {
-        MorphogenException invalid = ProofVerifier.invalid();
+    private <T> T afterPause(RoundTripPause own, Optional<T> proven, MorphogenException failure, long lastAnswerAt)
+            throws InterruptedException {
         answeredAt = OptionalLong.of(lastAnswerAt);
         own.await(lastAnswerAt);
         if (proven.isEmpty()) {
-            throw invalid;
+            throw failure;
         }
         return proven.get();
     }

@@ -25,8 +25,8 @@ public record StateReaderSettings(Duration roundPause, int maxCodeBytes, Duratio
         }
     }
 
-    /** Returns how many pages the longest code takes. */
-    int codePages() {
-        return (maxCodeBytes + PAGE_BYTES - 1) / PAGE_BYTES;
+    /** Returns how many pages the longest code takes, if the parties state this length for it. */
+    int codePages(int statedBytes) {
+        return Math.ceilDiv(Math.max(maxCodeBytes, statedBytes), PAGE_BYTES);
     }
 }

@@ -16,6 +16,9 @@ import org.morphogen.epoch.Epoch;
  * @param snapshot snapshot with which both generations began
  */
 public record CommonView(List<PartyView> parties, AgreedGenerations agreement, PublishedSnapshot snapshot) {
+    /** The most that parties can make a client fetch for one code (EIP-7954). */
+    private static final int MAX_STATED_CODE_BYTES = 65_536;
+
     public CommonView {
         parties = List.copyOf(parties);
         for (int party = 0; party < parties.size(); party++) {
@@ -43,6 +46,14 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
      */
     public Epoch epoch(BlockChoice choice) {
         return CommonEpochs.of(served(0), served(1)).chosen(choice);
+    }
+
+    /** Returns the length of the longest code if both parties state the same, else 0. */
+    public int maxCodeBytes() {
+        int stated = parties.getFirst().maxCodeBytes();
+        return stated == parties.getLast().maxCodeBytes() && stated >= 0 && stated <= MAX_STATED_CODE_BYTES
+                ? stated
+                : 0;
     }
 
     /**

@@ -15,6 +15,7 @@ import org.morphogen.failure.FailureReason;
  * @param paused why the party serves nothing at the moment, in its own words; empty if it gives no reason
  * @param serving the served generation; empty while the party serves nothing
  * @param earlier generations that were served before and are still answered, newest first
+ * @param maxCodeBytes length of the longest code on the chain, as the party states it; 0 if it does not
  */
 public record PartyView(
         int party,
@@ -22,7 +23,8 @@ public record PartyView(
         String cluster,
         Optional<String> paused,
         Optional<GenerationView> serving,
-        List<GenerationView> earlier) {
+        List<GenerationView> earlier,
+        int maxCodeBytes) {
     /** Maximum number of earlier generations in a cluster view. */
     static final int MAX_EARLIER = 16;
 

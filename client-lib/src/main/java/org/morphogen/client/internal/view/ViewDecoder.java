@@ -44,7 +44,8 @@ final class ViewDecoder {
                     view.getClusterId(),
                     shown(view.getPaused()),
                     view.hasServing() ? Optional.of(served(view.getServing())) : Optional.empty(),
-                    view.getEarlierList().stream().map(ViewDecoder::served).toList());
+                    view.getEarlierList().stream().map(ViewDecoder::served).toList(),
+                    view.getMaxCodeBytes());
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
         }

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.feed;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +35,27 @@ final class AccountState {
 
     private boolean resolved;
 
+    /** The nonce before the first diff. */
+    private OptionalLong firstNonce = OptionalLong.empty();
+
+    private boolean created;
+    private boolean codeUntold;
+
     /**
      * Applies what a transaction's diff contains about this account. {@code post} is null if the transaction deleted
      * the account, or if the node assumes so: nodes that do not know EIP-6780 leave out every account that ran
      * SELFDESTRUCT.
      */
     void apply(@Nullable PartialAccount pre, @Nullable PartialAccount post) {
-        checkDeletion(pre == null ? PartialAccount.NONE : pre.whole());
+        AccountValue before = pre == null ? PartialAccount.NONE : pre.whole();
+        firstNonce = OptionalLong.of(firstNonce.orElse(before.nonce()));
+        checkDeletion(before);
+        if (pre == null && post != null && post.onlyMarksDeleted()) {
+            // geth lists so each absent account that a transaction has looked at.
+            value = PartialAccount.NONE;
+            valueUnknown = false;
+            return;
+        }
         if (pre != null) {
             pre.storage().keySet().forEach(slot -> slots.put(slot, Optional.empty()));
         }
@@ -57,7 +72,25 @@ final class AccountState {
             return;
         }
         valueUnknown = pre != null && post.isCodeUnknown(pre);
-        value = post.over(pre == null ? PartialAccount.NONE : pre.whole());
+        value = post.over(before);
+        created |= before.nonce() == 0 && value.nonce() != 0;
+        codeUntold |= value.hasCode()
+                && post.code().filter(code -> code.whole().isEmpty()).isPresent();
+    }
+
+    /** Whether a diff shows that the account got its first nonce, as each created one does. */
+    boolean wasCreated() {
+        return created;
+    }
+
+    /** Whether a diff gives the account new code, and tells only its hash. */
+    boolean isCodeUntold() {
+        return codeUntold;
+    }
+
+    /** Whether the account may have got its code in this block: creations and delegations change the nonce. */
+    boolean mayHaveNewCode(AccountValue after) {
+        return slotsUnknown || !firstNonce.equals(OptionalLong.of(after.nonce()));
     }
 
     /**

@@ -8,12 +8,12 @@ import org.morphogen.trie.AccountLeaf;
 /**
  * An Ethereum account without its storage.
  *
- * @param balance in wei, 0 to 2^128 - 1
+ * @param balance in wei, 0 to 2^256 - 1
  * @param nonce unsigned 64 bits
  * @param codeHash hash of the account's code; {@link AccountLeaf#NO_CODE} for an account without code
  */
 public record AccountValue(BigInteger balance, long nonce, Bytes32 codeHash) {
-    private static final int BALANCE_BITS = 128;
+    private static final int BALANCE_BITS = 256;
 
     public AccountValue {
         if (balance.signum() < 0 || balance.bitLength() > BALANCE_BITS) {

@@ -48,6 +48,7 @@ public final class AnyNodeFeed implements NodeFeed {
 
     @Override
     public void reject(BlockInfo block) {
+        nodes.get(Math.floorMod(current, nodes.size())).reject(block);
         current++;
     }
 

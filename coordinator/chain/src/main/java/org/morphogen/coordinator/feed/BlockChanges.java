@@ -6,8 +6,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A block of the chain, and which accounts and storage slots it changed. None occurs twice: an account is either in
- * {@code accounts} or in {@code credits}. An account of which only the storage changed may be missing in
+ * A block of the chain, and which accounts and storage slots it changed. None occurs twice: an account is in one of
+ * {@code accounts}, {@code credits} and {@code updates}. An account of which only the storage changed may be missing in
  * {@code accounts}.
  *
  * @param parentHash hash of the parent block
@@ -16,6 +16,7 @@ import org.morphogen.snapshot.BlockInfo;
  * @param credits accounts of which only an increase of the balance is known, ordered by address
  * @param codes code that changed accounts have after the block, ordered by hash; may leave out what they had before;
  *     empty for {@link ChangeScope#ACCOUNTS}
+ * @param updates accounts of which only the changed fields are known, ordered by address; from an access list
  */
 public record BlockChanges(
         BlockInfo block,
@@ -23,8 +24,12 @@ public record BlockChanges(
         List<AccountChange> accounts,
         List<SlotChange> slots,
         List<BalanceCredit> credits,
-        List<ContractCode> codes) {
+        List<ContractCode> codes,
+        List<AccountUpdate> updates,
+        RawBlock raw) {
     public BlockChanges {
+        updates = List.copyOf(updates);
+        checkOrder("updates", updates, Comparator.comparing(AccountUpdate::address));
         accounts = List.copyOf(accounts);
         slots = List.copyOf(slots);
         credits = List.copyOf(credits);
@@ -35,7 +40,18 @@ public record BlockChanges(
         checkOrder("codes", codes, Comparator.comparing(ContractCode::hash, StorageWords.ORDER));
     }
 
-    /** Creates the changes of a block that brings no new code. */
+    /** Creates the changes of a traced block. */
+    public BlockChanges(
+            BlockInfo block,
+            Bytes32 parentHash,
+            List<AccountChange> accounts,
+            List<SlotChange> slots,
+            List<BalanceCredit> credits,
+            List<ContractCode> codes) {
+        this(block, parentHash, accounts, slots, credits, codes, List.of(), RawBlock.NONE);
+    }
+
+    /** Creates the changes of a traced block that brings no new code. */
     public BlockChanges(
             BlockInfo block,
             Bytes32 parentHash,
@@ -43,6 +59,10 @@ public record BlockChanges(
             List<SlotChange> slots,
             List<BalanceCredit> credits) {
         this(block, parentHash, accounts, slots, credits, List.of());
+    }
+
+    BlockChanges with(RawBlock parts) {
+        return new BlockChanges(block, parentHash, accounts, slots, credits, codes, updates, parts);
     }
 
     /** Whether {@code parent} is the parent of this block. */

@@ -1,11 +1,12 @@
 package org.morphogen.coordinator.feed;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -14,7 +15,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * Writes what a block changed as a line of a file that {@link RecordedFeed} can replay. The line has a single diff for
+ * Writes what a block changed as a line of a file that {@link RecordedFeed} can replay. The line has the block's access list, or else a single diff for
  * the whole block, with hashes in place of contract code, and one before it if accounts were deleted and created again.
  * Code is beside the diff, once however many accounts have it, and so are storage slots, because a diff cannot hold slots
  * of accounts that it does not contain.
@@ -41,6 +42,22 @@ final class BlockChangesWriter {
         to.writeStringField("hash", changes.block().hash().toString());
         to.writeStringField("parentHash", changes.parentHash().toString());
         to.writeStringField("stateRoot", changes.block().stateRoot().toString());
+        raw("header", changes.raw().header());
+        raw("accessList", changes.raw().accessList());
+        // No empty diffs beside a list: earlier releases would take them for a block that changes nothing.
+        if (changes.raw().accessList().isEmpty()) {
+            traced();
+        }
+        to.writeEndObject();
+    }
+
+    private void raw(String name, Optional<ByteString> rlp) throws IOException {
+        if (rlp.isPresent()) {
+            to.writeStringField(name, Hex.ofBytes(rlp.get().toByteArray()));
+        }
+    }
+
+    private void traced() throws IOException {
         withdrawals();
         to.writeArrayFieldStart("diffs");
         if (changes.accounts().stream().anyMatch(AccountChange::recreated)) {
@@ -57,7 +74,6 @@ final class BlockChangesWriter {
         to.writeEndArray();
         slots();
         codes();
-        to.writeEndObject();
     }
 
     private void withdrawals() throws IOException {
@@ -132,7 +148,7 @@ final class BlockChangesWriter {
         }
         to.writeArrayFieldStart("codes");
         for (ContractCode code : changes.codes()) {
-            to.writeString("0x" + HexFormat.of().formatHex(code.bytes()));
+            to.writeString(Hex.ofBytes(code.bytes()));
         }
         to.writeEndArray();
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.MorphogenException;
@@ -26,8 +27,12 @@ final class BlockDiffs {
     /** Code that accounts had after one of the transactions, by its hash. */
     private final SortedMap<Bytes32, ContractCode> codes = new TreeMap<>(StorageWords.ORDER);
 
+    private boolean tellsCode;
+
     /** Adds the diff of the block's next transaction. */
     void add(TransactionDiff diff) {
+        tellsCode |=
+                diff.pre().values().stream().anyMatch(account -> account.whole().hasCode());
         Set<AccountAddress> touched = new HashSet<>(diff.pre().keySet());
         touched.addAll(diff.post().keySet());
         for (AccountAddress address : touched) {
@@ -45,13 +50,40 @@ final class BlockDiffs {
      * determine them. Ordered by address.
      */
     List<AccountAddress> unknownAccounts() {
-        List<AccountAddress> unknown = new ArrayList<>();
-        accounts.forEach((address, state) -> {
-            if (state.isValueUnknown()) {
-                unknown.add(address);
-            }
-        });
-        return unknown;
+        return accounts(AccountState::isValueUnknown);
+    }
+
+    /** Returns all accounts that the diffs name, ordered by address. */
+    List<AccountAddress> accounts() {
+        return accounts(_ -> true);
+    }
+
+    /** Returns the accounts of whose new code the diffs tell only the hash, ordered by address. */
+    List<AccountAddress> accountsWithUntoldCode() {
+        return accounts(AccountState::isCodeUntold);
+    }
+
+    private List<AccountAddress> accounts(Predicate<AccountState> which) {
+        return accounts.entrySet().stream()
+                .filter(account -> which.test(account.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Whether the diffs tell the code, or its hash, of any account before a transaction. */
+    boolean tellsCode() {
+        return tellsCode;
+    }
+
+    boolean showsCreationOf(AccountAddress address) {
+        @Nullable AccountState state = accounts.get(address);
+        return state != null && state.wasCreated();
+    }
+
+    /** Whether an account with this value after the block may have got its code in the block. */
+    boolean mayHaveNewCode(AccountAddress address, AccountValue after) {
+        @Nullable AccountState state = accounts.get(address);
+        return state == null || state.mayHaveNewCode(after);
     }
 
     /**
@@ -59,13 +91,22 @@ final class BlockDiffs {
      * determine them. Ordered by address, then slot.
      */
     List<SlotKey> unknownSlots() {
-        List<SlotKey> unknown = new ArrayList<>();
+        return slots(AccountState::areSlotsUnknown);
+    }
+
+    /** Returns all storage slots that the diffs name, in the same order. */
+    List<SlotKey> slots() {
+        return slots(_ -> true);
+    }
+
+    private List<SlotKey> slots(Predicate<AccountState> whose) {
+        List<SlotKey> slots = new ArrayList<>();
         accounts.forEach((address, state) -> {
-            if (state.areSlotsUnknown()) {
-                state.slots().keySet().forEach(slot -> unknown.add(new SlotKey(address, slot)));
+            if (whose.test(state)) {
+                state.slots().keySet().forEach(slot -> slots.add(new SlotKey(address, slot)));
             }
         });
-        return unknown;
+        return slots;
     }
 
     /**

@@ -1,6 +1,8 @@
 package org.morphogen.coordinator.feed;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -10,16 +12,29 @@ import org.morphogen.snapshot.BlockInfo;
  *
  * @param timestamp in seconds since 1970; empty for recorded blocks
  * @param transactions hashes of the transactions, in order
+ * @param fields the hashed fields as a node's JSON has them, by name; none for recorded blocks
  */
 record BlockHeader(
         BlockInfo block,
         Bytes32 parentHash,
         OptionalLong timestamp,
         List<Bytes32> transactions,
-        List<Withdrawal> withdrawals) {
+        List<Withdrawal> withdrawals,
+        Map<String, String> fields) {
     BlockHeader {
         transactions = List.copyOf(transactions);
         withdrawals = List.copyOf(withdrawals);
+        fields = Map.copyOf(fields);
+    }
+
+    /** Returns the hash of the block access list; empty before Amsterdam. */
+    Optional<Bytes32> accessListHash() {
+        return Optional.ofNullable(fields.get(HeaderRlp.ACCESS_LIST_HASH)).map(Bytes32::parse);
+    }
+
+    /** Returns the gas that the block's transactions used; 0 if that is not known. */
+    long gasUsed() {
+        return Long.decode(fields.getOrDefault("gasUsed", "0"));
     }
 
     boolean isChildOf(BlockInfo parent) {

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ final class BlockHeaderReader {
     private boolean hasTransactions;
     private final List<Bytes32> transactions = new ArrayList<>();
     private final List<Withdrawal> withdrawals = new ArrayList<>();
+    private final Map<String, String> fields = new HashMap<>();
 
     BlockHeaderReader(JsonParser parser) {
         this.parser = parser;
@@ -51,6 +54,9 @@ final class BlockHeaderReader {
     }
 
     private void readOfNode(String name) throws IOException {
+        if (HeaderRlp.FIELDS.contains(name) && parser.currentToken() == JsonToken.VALUE_STRING) {
+            fields.put(name, checked(name, parser.getText()));
+        }
         switch (name) {
             case "timestamp" -> timestamp = OptionalLong.of(Hex.number(name, Json.text(name, parser)));
             case "withdrawalsRoot" -> {
@@ -60,6 +66,15 @@ final class BlockHeaderReader {
             }
             default -> read(name);
         }
+    }
+
+    /** Checks the fields that {@link BlockHeader} interprets. */
+    private static String checked(String name, String text) throws InvalidJsonException {
+        return switch (name) {
+            case HeaderRlp.ACCESS_LIST_HASH -> Hex.hash(name, text).toString();
+            case "gasUsed" -> Hex.ofNumber(Hex.number(name, text));
+            default -> text;
+        };
     }
 
     /**
@@ -100,7 +115,7 @@ final class BlockHeaderReader {
     BlockHeader header() throws InvalidJsonException {
         BlockInfo block =
                 new BlockInfo(required("number", number), required("hash", hash), required("stateRoot", stateRoot));
-        return new BlockHeader(block, required("parentHash", parentHash), timestamp, transactions, withdrawals);
+        return new BlockHeader(block, required("parentHash", parentHash), timestamp, transactions, withdrawals, fields);
     }
 
     private void withdrawals() throws IOException {
@@ -108,9 +123,9 @@ final class BlockHeaderReader {
             return;
         }
         Json.array("withdrawals", parser, () -> {
-            WithdrawalFields fields = new WithdrawalFields();
-            Json.object("withdrawals", parser, fields::read);
-            bounded("withdrawals", withdrawals).add(fields.withdrawal());
+            WithdrawalFields one = new WithdrawalFields();
+            Json.object("withdrawals", parser, one::read);
+            bounded("withdrawals", withdrawals).add(one.withdrawal());
         });
     }
 

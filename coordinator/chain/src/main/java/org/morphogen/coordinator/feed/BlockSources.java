@@ -9,11 +9,16 @@ import java.util.function.Consumer;
  * @param near always asked first: what this process has
  * @param party asked before the Ethereum nodes while the feed is behind the chain: the party's other coordinators
  * @param otherParty asked last, when the Ethereum nodes fail
- * @param taken receives each block that an Ethereum node has traced with its storage slots, so that none traces it
- *     again
+ * @param taken receives each block that an Ethereum node has told with its storage slots, so that none is asked for it
+ *     again; not before its state root is confirmed, if the caller checks that
+ * @param repaired receives the right changes of each block of which a place in {@code near} has wrong ones
  */
 public record BlockSources(
-        List<BlockSource> near, List<BlockSource> party, List<BlockSource> otherParty, Consumer<BlockChanges> taken) {
+        List<BlockSource> near,
+        List<BlockSource> party,
+        List<BlockSource> otherParty,
+        Consumer<BlockChanges> taken,
+        Consumer<BlockChanges> repaired) {
     /** No other place than the Ethereum nodes. */
     public static final BlockSources NONE = new BlockSources(List.of(), List.of(), List.of(), _ -> {});
 
@@ -21,5 +26,14 @@ public record BlockSources(
         near = List.copyOf(near);
         party = List.copyOf(party);
         otherParty = List.copyOf(otherParty);
+    }
+
+    /** Creates sources none of which can replace a block. */
+    public BlockSources(
+            List<BlockSource> near,
+            List<BlockSource> party,
+            List<BlockSource> otherParty,
+            Consumer<BlockChanges> taken) {
+        this(near, party, otherParty, taken, _ -> {});
     }
 }

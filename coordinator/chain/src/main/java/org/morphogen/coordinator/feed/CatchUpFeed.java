@@ -26,6 +26,9 @@ public final class CatchUpFeed implements BlockFeed {
     private boolean behind = true;
     /** The place that gave the last block; empty if the nodes did. */
     private Optional<BlockSource> giver = Optional.empty();
+    /** What the last step said, while its state root is being checked. */
+    private Optional<BlockChanges> unconfirmed = Optional.empty();
+
     /** The last block that was rejected, and who gave it. */
     private Optional<BlockInfo> rejected = Optional.empty();
 
@@ -49,9 +52,13 @@ public final class CatchUpFeed implements BlockFeed {
         if (kept.isEmpty() && behind) {
             kept = find(sources.party(), parent, true);
         }
-        return kept.isPresent()
+        FeedStep step = kept.isPresent()
                 ? new FeedStep.Append(scope.select(kept.get()))
                 : fromNodes(applied, scope, behind ? Duration.ZERO : wait);
+        unconfirmed = scope == ChangeScope.CHECKED_STATE && step instanceof FeedStep.Append(BlockChanges changes)
+                ? Optional.of(changes)
+                : Optional.empty();
+        return step;
     }
 
     private FeedStep fromNodes(List<BlockInfo> applied, ChangeScope scope, Duration wait) throws InterruptedException {
@@ -133,6 +140,19 @@ public final class CatchUpFeed implements BlockFeed {
             wrong.clear();
         }
         giver.ifPresentOrElse(wrong::add, () -> nodes.reject(block));
+    }
+
+    @Override
+    public void confirm(BlockInfo block) {
+        unconfirmed.filter(changes -> changes.block().equals(block)).ifPresent(changes -> {
+            if (rejected.equals(Optional.of(block)) && sources.near().stream().anyMatch(wrong::contains)) {
+                sources.repaired().accept(changes);
+            }
+            if (giver.isEmpty()) {
+                sources.taken().accept(changes);
+            }
+        });
+        unconfirmed = Optional.empty();
     }
 
     @Override

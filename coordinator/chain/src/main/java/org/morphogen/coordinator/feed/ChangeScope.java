@@ -10,16 +10,31 @@ public enum ChangeScope {
      */
     ACCOUNTS,
     /**
-     * Changed accounts and storage slots, including the slots that system calls wrote, and new code. Needs one more request
-     * to the node for each block.
+     * Changed accounts and storage slots, including the slots that system calls wrote, and new code. A traced block needs one
+     * more request for them.
      */
-    ACCOUNTS_AND_SLOTS;
+    ACCOUNTS_AND_SLOTS,
+
+    /**
+     * The same, for a caller that computes each block's state root and then {@linkplain BlockFeed#confirm confirms} or
+     * {@linkplain BlockFeed#reject rejects} it. Only for such a caller is a block traced just once, which may miss a change.
+     */
+    CHECKED_STATE;
 
     /** Returns the part of a block's changes that belongs to this scope. */
     BlockChanges select(BlockChanges all) {
         return switch (this) {
-            case ACCOUNTS -> new BlockChanges(all.block(), all.parentHash(), all.accounts(), List.of(), all.credits());
-            case ACCOUNTS_AND_SLOTS -> all;
+            case ACCOUNTS ->
+                new BlockChanges(
+                        all.block(),
+                        all.parentHash(),
+                        all.accounts(),
+                        List.of(),
+                        all.credits(),
+                        List.of(),
+                        all.updates(),
+                        all.raw());
+            case ACCOUNTS_AND_SLOTS, CHECKED_STATE -> all;
         };
     }
 }

@@ -1,29 +1,38 @@
 package org.morphogen.coordinator.feed;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Requests blocks and their changes from an Ethereum node. Every failure has the reason UNAVAILABLE. Not thread-safe.
  */
 final class EthereumBlockReader implements AutoCloseable {
-    private final EthereumNodeConnection node;
-    private final EthereumStateReader state;
-    /**
-     * Whether the node can trace a block by its hash, which not every node supports. A trace by number may be that of
-     * another block, if the chain was reorganised in between.
-     */
-    private boolean tracesByHash = true;
+    private static final Logger LOG = LoggerFactory.getLogger(EthereumBlockReader.class);
 
-    EthereumBlockReader(EthereumNodeConnection node) {
+    private final EthereumNodeConnection node;
+    private final Optional<AccessListReader> lists;
+    private final TraceReader traces;
+
+    /** Why the last block with an access list was not read from it; empty if it was. */
+    private Optional<String> listProblem = Optional.empty();
+
+    /** @param accessLists whether to read the access lists of blocks that have one; if not, all blocks are traced */
+    EthereumBlockReader(EthereumNodeConnection node, boolean accessLists) {
         this.node = node;
-        this.state = new EthereumStateReader(node);
+        this.lists = accessLists ? Optional.of(new AccessListReader(node)) : Optional.empty();
+        this.traces = new TraceReader(node);
     }
 
     /**
@@ -62,21 +71,129 @@ final class EthereumBlockReader implements AutoCloseable {
 
     /**
      * Returns what these blocks changed, in their order. The last blocks may be missing, because a node may refuse to
-     * trace many at once. All are missing if the chain was reorganised meanwhile.
+     * trace many at once. All are missing if there was a reorg meanwhile.
      */
     List<BlockChanges> changes(List<BlockHeader> headers, ChangeScope scope) throws InterruptedException {
-        List<BlockChanges> changes = new ArrayList<>();
-        try {
-            List<RpcAnswer<BlockTrace>> traces = traces(headers);
-            for (int i = 0; i < headers.size(); i++) {
-                changes.add(merged(headers.get(i), traces.get(i), scope));
+        List<BlockChanges> listed = new ArrayList<>();
+        for (BlockHeader header : headers) {
+            Optional<BlockChanges> changes = listed(header);
+            if (changes.isEmpty()) {
+                break;
             }
+            listed.add(scope.select(changes.get()));
+        }
+        if (!listed.isEmpty()) {
+            return listed;
+        }
+        // Later blocks may have a list, even if this one has none.
+        List<BlockHeader> traced = Stream.concat(
+                        Stream.of(headers.getFirst()), headers.stream().skip(1).takeWhile(header -> !isListed(header)))
+                .toList();
+        return traced(traced, scope, into -> traces.read(traced, scope, into));
+    }
+
+    /**
+     * Returns what a block changed whose changes, as {@link #changes} told them, did not lead to its state root; nothing if
+     * there was a reorg meanwhile.
+     */
+    List<BlockChanges> repaired(BlockHeader header, ChangeScope scope) throws InterruptedException {
+        try {
+            return traced(List.of(header), scope, into -> into.add(traces.repaired(header, scope)));
         } catch (MorphogenException e) {
-            if (changes.isEmpty() && has(headers.getFirst().block())) {
-                throw e;
+            // The list outlasts the state that a repair needs, and the fault may have been ours.
+            return List.of(scope.select(listed(header)
+                    .orElseThrow(() -> e.reason()
+                            .because("The trace of block " + header.block().number()
+                                    + " does not lead to its state root, and cannot be repaired: " + e.getMessage())
+                            .causedBy(e))));
+        }
+    }
+
+    private boolean isListed(BlockHeader header) {
+        return lists.isPresent() && header.accessListHash().isPresent();
+    }
+
+    /** Returns what a block changed according to its access list; empty if it has none, or the node gives none that fits. */
+    private Optional<BlockChanges> listed(BlockHeader header) throws InterruptedException {
+        if (!isListed(header)) {
+            listProblem = Optional.empty();
+            return Optional.empty();
+        }
+        try {
+            return switch (lists.orElseThrow().fetch(header)) {
+                case AccessListReader.Outcome.Missing(String what) -> unlisted(header, what);
+                case AccessListReader.Outcome.Found found -> {
+                    BlockChanges changes = AccessListDecoder.changes(
+                            header, new RawBlock(rawHeader(header), Optional.of(found.rlp())));
+                    if (listProblem.isPresent()) {
+                        LOG.info(
+                                "Blocks are read from their access lists again, from block {} on",
+                                header.block().number());
+                    }
+                    listProblem = Optional.empty();
+                    yield Optional.of(changes);
+                }
+            };
+        } catch (InvalidJsonException e) {
+            return unlisted(
+                    header,
+                    "has a block access list that this release cannot read (" + e.getMessage()
+                            + "). Upgrade Morphogen.");
+        }
+    }
+
+    private Optional<BlockChanges> unlisted(BlockHeader header, String what) {
+        if (!listProblem.equals(Optional.of(what))) {
+            LOG.warn(
+                    "Blocks are traced from block {} on, which is slower: execution client {} {}",
+                    header.block().number(),
+                    node,
+                    what);
+        }
+        listProblem = Optional.of(what);
+        return Optional.empty();
+    }
+
+    private interface Tracing {
+        void addTo(List<BlockChanges> changes) throws InterruptedException;
+    }
+
+    private List<BlockChanges> traced(List<BlockHeader> headers, ChangeScope scope, Tracing tracing)
+            throws InterruptedException {
+        List<BlockChanges> traced = new ArrayList<>();
+        try {
+            tracing.addTo(traced);
+        } catch (MorphogenException e) {
+            if (traced.isEmpty() && has(headers.getFirst().block())) {
+                throw listProblem
+                        .map(what -> e.reason()
+                                .because(e.getMessage() + " It also " + what)
+                                .causedBy(e))
+                        .orElse(e);
             }
         }
-        return tracesByHash ? changes : stillOnChain(changes);
+        List<BlockChanges> changes = new ArrayList<>();
+        for (int i = 0; i < traced.size(); i++) {
+            changes.add(scope.select(traced.get(i).with(new RawBlock(rawHeader(headers.get(i)), Optional.empty()))));
+        }
+        return traces.isByHash() ? changes : stillOnChain(changes);
+    }
+
+    /** Returns the header's RLP. Asks the node for it only if the header has fields that this release does not know. */
+    private Optional<ByteString> rawHeader(BlockHeader header) throws InterruptedException {
+        Bytes32 hash = header.block().hash();
+        Optional<ByteString> encoded = HeaderRlp.encode(header.fields(), hash);
+        if (encoded.isPresent() || !HeaderRlp.isHeader(header.fields())) {
+            return encoded;
+        }
+        return node.ask(
+                        RpcCall.of(
+                                "debug_getRawHeader",
+                                Hex.ofNumber(header.block().number())),
+                        parser -> Hex.optionalBytes("header", parser))
+                .result()
+                .flatMap(Function.identity())
+                .filter(rlp -> RawBlock.hash(rlp).equals(hash));
     }
 
     /** Creates the failure to throw if the node lacks a block that was applied before. */
@@ -107,33 +224,6 @@ final class EthereumBlockReader implements AutoCloseable {
                     throw node.unavailable("sent block " + header.get().block().number() + " for " + number, null);
                 }
                 yield header;
-            }
-        };
-    }
-
-    private List<RpcAnswer<BlockTrace>> traces(List<BlockHeader> headers) throws InterruptedException {
-        if (tracesByHash) {
-            List<RpcAnswer<BlockTrace>> traces =
-                    node.ask(headers.stream().map(RpcCall::traceByHash).toList(), BlockTrace::read);
-            if (!(traces.getFirst() instanceof RpcAnswer.Refusal<BlockTrace> refusal && refusal.isMethodUnknown())) {
-                return traces;
-            }
-            tracesByHash = false;
-        }
-        return node.ask(headers.stream().map(RpcCall::traceByNumber).toList(), BlockTrace::read);
-    }
-
-    private BlockChanges merged(BlockHeader header, RpcAnswer<BlockTrace> answer, ChangeScope scope)
-            throws InterruptedException {
-        return switch (answer) {
-            case RpcAnswer.Refusal<BlockTrace> refusal ->
-                throw refused("the trace of block " + header.block().number(), refusal);
-            case RpcAnswer.Result<BlockTrace>(BlockTrace trace) -> {
-                try {
-                    yield scope.select(trace.changes(header, state.after(header, trace.diffs(), scope)));
-                } catch (InvalidJsonException e) {
-                    throw node.unavailable("sent an unusable reply: " + e.getMessage(), e);
-                }
             }
         };
     }

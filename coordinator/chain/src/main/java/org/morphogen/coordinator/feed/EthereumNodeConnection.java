@@ -26,6 +26,7 @@ import org.morphogen.server.ethereum.PrintableText;
  */
 final class EthereumNodeConnection implements AutoCloseable {
     private static final int OK = 200;
+    private static final int FORBIDDEN = 403;
 
     private final EthereumNodeUrl url;
     private final FeedLimits limits;
@@ -60,12 +61,17 @@ final class EthereumNodeConnection implements AutoCloseable {
         }
     }
 
+    /** Sends one call. */
+    <T> RpcAnswer<T> ask(RpcCall call, ResultReader<T> result) throws InterruptedException {
+        return ask(List.of(call), result).getFirst();
+    }
+
     /** Creates a failure that states what the node did, and adds general advice on what to check. */
     MorphogenException unavailable(String did, @Nullable Throwable cause) {
         return unavailable(
                 did,
                 "Check that it runs and can be reached, and that it accepts batches of "
-                        + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber.",
+                        + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3).",
                 cause);
     }
 
@@ -74,6 +80,12 @@ final class EthereumNodeConnection implements AutoCloseable {
         return FailureReason.UNAVAILABLE
                 .because("execution client " + url + " " + did + ". " + advice)
                 .causedBy(cause);
+    }
+
+    /** Returns the node's address, without what may be secret. */
+    @Override
+    public String toString() {
+        return url.toString();
     }
 
     @Override
@@ -85,6 +97,13 @@ final class EthereumNodeConnection implements AutoCloseable {
             throws IOException, InterruptedException {
         HttpResponse<InputStream> response = client.send(request(RpcCall.body(calls)), BodyHandlers.ofInputStream());
         try (InputStream body = Json.bounded(response.body(), limits.replyBytes())) {
+            if (response.statusCode() == FORBIDDEN) {
+                throw unavailable(
+                        "answered with HTTP status " + FORBIDDEN,
+                        "geth does so to a host name that it was not told: start it with --http.vhosts "
+                                + url.target().getHost() + ".",
+                        null);
+            }
             if (response.statusCode() != OK) {
                 throw unavailable("answered with HTTP status " + response.statusCode(), null);
             }

@@ -2,15 +2,20 @@ package org.morphogen.coordinator.feed;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 
@@ -19,17 +24,21 @@ import org.morphogen.hash.Bytes32;
  * that the answer cannot be that of another block. Every failure has the reason UNAVAILABLE. Not thread-safe.
  */
 final class EthereumStateReader {
+    private static final String OLD_STATE =
+            "follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block.";
+
+    static final String OLD_STATE_ADVICE =
+            "A trace needs the state before its block: if the block is old, " + OLD_STATE;
+
     private static final String AT_BLOCK_HASH =
-            " at a block's hash (EIP-1898) and still has the state of that block: follow"
-                    + " an archive node, or publish a snapshot of a newer block.";
+            " at a block's hash (EIP-1898) and still has the state of that block: " + OLD_STATE;
     private static final String ACCOUNT_ADVICE = "Accounts whose new value is not in the trace need an execution client"
             + " that serves eth_getBalance, eth_getTransactionCount and eth_getCode" + AT_BLOCK_HASH;
     private static final String STORAGE_ADVICE =
             "Tries of storage slots need an execution client that serves eth_getStorageAt" + AT_BLOCK_HASH;
 
-    private static final int SLOTS_AT_A_TIME = 32;
     private static final int CALLS_FOR_ACCOUNT = 3;
-    private static final int ACCOUNTS_AT_A_TIME = 10;
+    private static final int CALLS_WITHOUT_CODE = 2;
 
     private static final int NONCE_BITS = 64;
 
@@ -40,41 +49,78 @@ final class EthereumStateReader {
     }
 
     /**
-     * Requests what the diffs of a block do not determine: some accounts, and the storage slots that system calls
-     * write. Slots normally need one request of some twenty calls; accounts normally need none.
+     * Requests accounts and, unless the scope has none, storage slots, with those that system calls write. Slots normally need
+     * one request of some twenty calls.
+     *
+     * @param newCode whether to keep the code of an account with this value; all code would not fit into the heap
      */
-    StateOverrides after(BlockHeader header, BlockDiffs diffs, ChangeScope scope) throws InterruptedException {
-        List<ContractCode> codes = new ArrayList<>();
-        Map<AccountAddress, AccountValue> accounts = accounts(header, diffs.unknownAccounts(), codes);
-        return switch (scope) {
-            case ACCOUNTS -> new StateOverrides(accounts, Map.of());
-            case ACCOUNTS_AND_SLOTS -> {
-                Set<SlotKey> slots =
-                        new LinkedHashSet<>(SystemCallSlots.of(header.block().number(), timestamp(header)));
-                slots.addAll(diffs.unknownSlots());
-                yield new StateOverrides(accounts, words(header, List.copyOf(slots)), codes);
-            }
-        };
-    }
-
-    /** Returns the values of these accounts, and adds their code to {@code codes}. */
-    private Map<AccountAddress, AccountValue> accounts(
-            BlockHeader header, List<AccountAddress> addresses, List<ContractCode> codes) throws InterruptedException {
+    StateOverrides after(
+            BlockHeader header,
+            Collection<AccountAddress> accounts,
+            BiPredicate<AccountAddress, AccountValue> newCode,
+            Collection<SlotKey> slots,
+            ChangeScope scope)
+            throws InterruptedException {
         Map<AccountAddress, AccountValue> values = new HashMap<>();
-        for (int from = 0; from < addresses.size(); from += ACCOUNTS_AT_A_TIME) {
-            List<AccountAddress> part = addresses.subList(from, Math.min(addresses.size(), from + ACCOUNTS_AT_A_TIME));
-            List<RpcCall> calls = part.stream()
-                    .flatMap(address -> RpcCall.account(header, address).stream())
-                    .toList();
-            List<String> texts = texts(header, "account state", ACCOUNT_ADVICE, calls);
-            for (int i = 0; i < part.size(); i++) {
-                int first = i * CALLS_FOR_ACCOUNT;
-                ContractCode code = code(texts.get(first + 2));
-                codes.add(code);
-                values.put(part.get(i), value(texts.get(first), texts.get(first + 1), code));
+        Set<ContractCode> codes = new HashSet<>();
+        for (List<AccountAddress> batch : Iterables.partition(accounts, RpcCall.MOST_IN_A_BATCH / CALLS_FOR_ACCOUNT)) {
+            Iterator<String> texts = accountTexts(header, batch, CALLS_FOR_ACCOUNT);
+            for (AccountAddress address : batch) {
+                String balance = texts.next();
+                String nonce = texts.next();
+                ContractCode code = code(texts.next());
+                AccountValue value = value(balance, nonce, code.hash());
+                values.put(address, value);
+                if (newCode.test(address, value)) {
+                    codes.add(code);
+                }
             }
         }
-        return values;
+        if (scope == ChangeScope.ACCOUNTS) {
+            return new StateOverrides(values, Map.of());
+        }
+        Set<SlotKey> all = new LinkedHashSet<>(SystemCallSlots.of(header.block().number(), timestamp(header)));
+        all.addAll(slots);
+        return new StateOverrides(values, words(header, all), List.copyOf(codes));
+    }
+
+    /** Returns those of these accounts that have another balance or nonce after the block. Code changes only with the nonce. */
+    List<AccountAddress> changed(BlockHeader header, Map<AccountAddress, AccountValue> before)
+            throws InterruptedException {
+        List<AccountAddress> changed = new ArrayList<>();
+        for (List<AccountAddress> batch :
+                Iterables.partition(before.keySet(), RpcCall.MOST_IN_A_BATCH / CALLS_WITHOUT_CODE)) {
+            Iterator<String> texts = accountTexts(header, batch, CALLS_WITHOUT_CODE);
+            for (AccountAddress address : batch) {
+                AccountValue old = before.getOrDefault(address, PartialAccount.NONE);
+                if (!value(texts.next(), texts.next(), old.codeHash()).equals(old)) {
+                    changed.add(address);
+                }
+            }
+        }
+        return changed;
+    }
+
+    /** Returns those of these slots that have another word after the block. */
+    List<SlotKey> changedSlots(BlockHeader header, Map<SlotKey, Bytes32> before) throws InterruptedException {
+        return words(header, before.keySet()).entrySet().stream()
+                .filter(after -> !after.getValue().equals(before.get(after.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the answers to the first {@code calls} of balance, nonce and code, account by account. */
+    private Iterator<String> accountTexts(BlockHeader header, List<AccountAddress> addresses, int calls)
+            throws InterruptedException {
+        return texts(
+                        header,
+                        "account state",
+                        ACCOUNT_ADVICE,
+                        addresses.stream()
+                                .flatMap(address -> RpcCall.account(header, address).stream()
+                                        .limit(calls))
+                                .toList())
+                .iterator();
     }
 
     private ContractCode code(String text) {
@@ -85,22 +131,21 @@ final class EthereumStateReader {
         }
     }
 
-    private AccountValue value(String balance, String nonce, ContractCode code) {
+    private AccountValue value(String balance, String nonce, Bytes32 codeHash) {
         try {
             BigInteger count = Hex.quantity("nonce", nonce);
             if (count.bitLength() > NONCE_BITS) {
                 throw new InvalidJsonException("nonce: must be below 2^" + NONCE_BITS);
             }
-            return new AccountValue(Hex.quantity("balance", balance), count.longValue(), code.hash());
+            return new AccountValue(Hex.quantity("balance", balance), count.longValue(), codeHash);
         } catch (InvalidJsonException | MorphogenException e) {
             throw unusable(e);
         }
     }
 
-    private Map<SlotKey, Bytes32> words(BlockHeader header, List<SlotKey> slots) throws InterruptedException {
+    private Map<SlotKey, Bytes32> words(BlockHeader header, Collection<SlotKey> slots) throws InterruptedException {
         Map<SlotKey, Bytes32> words = new HashMap<>();
-        for (int from = 0; from < slots.size(); from += SLOTS_AT_A_TIME) {
-            List<SlotKey> part = slots.subList(from, Math.min(slots.size(), from + SLOTS_AT_A_TIME));
+        for (List<SlotKey> part : Iterables.partition(slots, RpcCall.MOST_IN_A_BATCH)) {
             List<RpcCall> calls =
                     part.stream().map(slot -> RpcCall.storage(header, slot)).toList();
             List<String> texts = texts(header, "storage", STORAGE_ADVICE, calls);

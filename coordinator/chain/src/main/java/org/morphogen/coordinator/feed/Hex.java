@@ -1,7 +1,12 @@
 package org.morphogen.coordinator.feed;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.ethereum.PrintableText;
 
@@ -64,6 +69,18 @@ final class Hex {
             throw new InvalidJsonException(path + ": has an odd number of hex digits");
         }
         return HexFormat.of().parseHex(digits);
+    }
+
+    /** Parses the bytes at which the parser is; empty for null, and for no bytes. */
+    static Optional<ByteString> optionalBytes(String path, JsonParser parser) throws IOException {
+        return parser.currentToken() == JsonToken.VALUE_NULL
+                ? Optional.empty()
+                : Optional.of(ByteString.copyFrom(bytes(path, Json.text(path, parser))))
+                        .filter(some -> !some.isEmpty());
+    }
+
+    static String ofBytes(byte[] bytes) {
+        return "0x" + HexFormat.of().formatHex(bytes);
     }
 
     /** Formats a 32-byte word as a hex number without leading zeros. */

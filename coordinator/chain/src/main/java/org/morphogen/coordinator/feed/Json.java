@@ -6,12 +6,16 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
 import org.morphogen.server.disk.MeteredInputStream;
 
 /** Helps to read JSON token by token: goes through objects and arrays, and fails if a value has the wrong type. */
 final class Json {
-    /** Maximum length of a JSON string: far more than the hex digits of any contract's code. */
-    private static final int MAX_STRING = 1 << 22;
+    /** Maximum length of a JSON string: twice the hex digits of the largest block access list at 200 million gas. */
+    private static final int MAX_STRING = 1 << 25;
+
+    private static final int MAX_TEXTS = 256;
 
     static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(
@@ -67,6 +71,18 @@ final class Json {
             throw new InvalidJsonException(path + ": is not text");
         }
         return parser.getText();
+    }
+
+    /** Returns those fields of the JSON object at which the parser is whose values are text. */
+    static Map<String, String> texts(String path, JsonParser parser) throws IOException {
+        Map<String, String> texts = new HashMap<>();
+        object(path, parser, name -> {
+            if (parser.currentToken() == JsonToken.VALUE_STRING && texts.size() < MAX_TEXTS) {
+                texts.put(name, parser.getText());
+            }
+            parser.skipChildren();
+        });
+        return texts;
     }
 
     /**

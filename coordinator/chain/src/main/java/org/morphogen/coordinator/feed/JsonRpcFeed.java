@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,15 +18,18 @@ import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads blocks and their changes from an Ethereum node over JSON-RPC. The node must accept batches and serve
- * {@code eth_getBlockByNumber} and {@code debug_traceBlockByHash} or {@code debug_traceBlockByNumber} with the
- * prestateTracer. For accounts whose value a trace does not determine, it must serve {@code eth_getBalance},
- * {@code eth_getTransactionCount} and {@code eth_getCode} at a block's hash; if storage slots are requested, also
- * {@code eth_getStorageAt} at a block's hash.
+ * Reads blocks and their changes from an Ethereum node over JSON-RPC: from a block's access list if it has one, else from
+ * its trace. docs/operating/execution-clients.md lists the calls.
  *
  * <p>At most {@link FeedLimits#aheadBlocks} blocks are in memory, including those fetched ahead. Not thread-safe.
  */
 public final class JsonRpcFeed implements NodeFeed {
+    /**
+     * While it waits, the feed asks for the newest applied block only with every so many polls. That answer lists the block's
+     * transactions, and took a third of a coordinator's CPU time; it shows only a reorg that adds no block.
+     */
+    private static final int POLLS_PER_FULL_POLL = 20;
+
     private final FeedLimits limits;
     private final EthereumBlockReader chain;
     private final Consumer<MorphogenException> retried;
@@ -35,6 +39,9 @@ public final class JsonRpcFeed implements NodeFeed {
 
     /** The newest applied block, if the node had no block after it at the last request. */
     private Optional<BlockHeader> newest = Optional.empty();
+
+    /** The last block whose changes did not lead to its state root. */
+    private Optional<BlockInfo> rejected = Optional.empty();
 
     /** How many blocks to fetch in one request; fewer while the node fails with more. */
     private int batchBlocks;
@@ -55,9 +62,14 @@ public final class JsonRpcFeed implements NodeFeed {
      * @param retried receives each failure after which {@link #next} asks the node again
      */
     public JsonRpcFeed(URI node, FeedLimits limits, Consumer<MorphogenException> retried) {
+        this(node, limits, true, retried);
+    }
+
+    /** Creates a feed that traces every block unless {@code accessLists} is set. */
+    public JsonRpcFeed(URI node, FeedLimits limits, boolean accessLists, Consumer<MorphogenException> retried) {
         this.limits = limits;
         this.retried = retried;
-        this.chain = new EthereumBlockReader(new EthereumNodeConnection(EthereumNodeUrl.of(node), limits));
+        this.chain = new EthereumBlockReader(new EthereumNodeConnection(EthereumNodeUrl.of(node), limits), accessLists);
         this.batchBlocks = limits.aheadBlocks();
     }
 
@@ -73,8 +85,9 @@ public final class JsonRpcFeed implements NodeFeed {
             throw new IllegalArgumentException("applied: must hold the newest block at least");
         }
         RetryBudget budget = new RetryBudget(wait);
-        while (true) {
-            Optional<FeedStep> step = budget.retry(() -> nextStep(applied, scope), retried);
+        for (long poll = 0; ; poll++) {
+            boolean full = poll % POLLS_PER_FULL_POLL == 0;
+            Optional<FeedStep> step = budget.retry(() -> nextStep(applied, scope, full), retried);
             if (step.isPresent()) {
                 return step.get();
             }
@@ -82,6 +95,12 @@ public final class JsonRpcFeed implements NodeFeed {
                 return new FeedStep.Nothing(newest.map(BlockHeader::timestamp).orElse(OptionalLong.empty()));
             }
         }
+    }
+
+    /** Has the block repaired when it is asked for again. */
+    @Override
+    public void reject(BlockInfo block) {
+        rejected = Optional.of(block);
     }
 
     @Override
@@ -104,28 +123,27 @@ public final class JsonRpcFeed implements NodeFeed {
         chain.close();
     }
 
-    private Optional<FeedStep> nextStep(List<BlockInfo> applied, ChangeScope scope) throws InterruptedException {
+    private Optional<FeedStep> nextStep(List<BlockInfo> applied, ChangeScope scope, boolean full)
+            throws InterruptedException {
         try {
-            return step(applied, scope);
+            return step(applied, scope, full);
         } catch (MorphogenException e) {
             if (batchBlocks == 1) {
                 throw e;
             }
             // Requests a single block next: several at once may exceed the limits of the node or of this feed.
             batchBlocks = 1;
-            return step(applied, scope);
+            return step(applied, scope, full);
         }
     }
 
-    private Optional<FeedStep> step(List<BlockInfo> applied, ChangeScope scope) throws InterruptedException {
+    private Optional<FeedStep> step(List<BlockInfo> applied, ChangeScope scope, boolean full)
+            throws InterruptedException {
         BlockInfo last = applied.getLast();
         if (scope != aheadScope || ahead.isEmpty() || !ahead.element().isChildOf(last)) {
             ahead.clear();
             aheadScope = scope;
-            Map<Long, BlockHeader> headers =
-                    chain.headers(LongStream.rangeClosed(last.number(), last.number() + blocksToRequest(last))
-                            .boxed()
-                            .toList());
+            Map<Long, BlockHeader> headers = headersFrom(last, full);
             newest = Optional.empty();
             if (!EthereumBlockReader.holds(headers, last)) {
                 return undo(applied);
@@ -140,12 +158,21 @@ public final class JsonRpcFeed implements NodeFeed {
     }
 
     /**
-     * Returns how many blocks to request after the newest applied one. If the node had none at the last request, a
-     * single new block is all that can be expected.
+     * Returns the headers from the newest applied block on. If the node had none after it at the last request, a single new
+     * block is all that can be expected.
      */
-    private int blocksToRequest(BlockInfo last) {
-        boolean atTheTip = newest.filter(header -> header.block().equals(last)).isPresent();
-        return atTheTip ? 1 : batchBlocks;
+    private Map<Long, BlockHeader> headersFrom(BlockInfo last, boolean full) throws InterruptedException {
+        Optional<BlockHeader> tip = newest.filter(header -> header.block().equals(last));
+        if (tip.isPresent() && !full) {
+            Map<Long, BlockHeader> headers = new HashMap<>(chain.headers(List.of(last.number() + 1)));
+            if (headers.values().stream().allMatch(next -> next.isChildOf(last))) {
+                headers.put(last.number(), tip.get());
+                return headers;
+            }
+        }
+        return chain.headers(LongStream.rangeClosed(last.number(), last.number() + (tip.isPresent() ? 1 : batchBlocks))
+                .boxed()
+                .toList());
     }
 
     private static List<BlockHeader> children(BlockInfo last, Map<Long, BlockHeader> headers) {
@@ -161,7 +188,12 @@ public final class JsonRpcFeed implements NodeFeed {
     }
 
     private void fetch(List<BlockHeader> children) throws InterruptedException {
-        if (!children.isEmpty()) {
+        if (children.isEmpty()) {
+            return;
+        }
+        if (rejected.equals(Optional.of(children.getFirst().block()))) {
+            ahead.addAll(chain.repaired(children.getFirst(), aheadScope));
+        } else {
             List<BlockChanges> changes = chain.changes(children, aheadScope);
             ahead.addAll(changes);
             boolean all = changes.size() == children.size();

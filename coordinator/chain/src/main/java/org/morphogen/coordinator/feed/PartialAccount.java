@@ -45,6 +45,11 @@ record PartialAccount(
         return code.map(AccountCode::hash).filter(StorageWords::isZero).isPresent();
     }
 
+    /** Whether the post side has that mark and nothing else. */
+    boolean onlyMarksDeleted() {
+        return marksDeleted() && balance.isEmpty() && nonce.isEmpty() && storage.isEmpty();
+    }
+
     /**
      * Whether the diff does not determine the account's code after the transaction. Call this for the post side. Code
      * that is left out there is normally unchanged, but some nodes also leave out code that was removed. Only a

@@ -14,13 +14,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Replays recorded blocks from a file, from the first line to the last. A line is a JSON object with {@code number},
- * {@code hash}, {@code parentHash}, {@code stateRoot}, {@code withdrawals} if there were any, {@code diffs},
- * {@code slots} and {@code codes}; other fields are ignored. {@code diffs} holds what a node's prestateTracer returns for each
- * transaction, {@code {pre, post}}. {@code slots} holds the words in storage slots after the block, {@code {address:
- * {slot: word}}}, zero for an empty slot; they take precedence over the diffs. Without {@code slots}, only the slots in
- * the diffs are known, and those that system calls wrote are missing. {@code codes} is a list of new code, of which the
- * diffs may have only the hashes.
+ * Replays recorded blocks from a file, from the first line to the last. docs/operating/chain.md has
+ * their format.
  *
  * <p>A line whose parent is an earlier block is replayed as a reorganisation. The replay continues after the last line
  * that holds the newest applied block. Lines that are added after the file was opened need a new feed. One block at a

@@ -1,20 +1,24 @@
 package org.morphogen.coordinator.feed;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.hash.Bytes32;
 
-/** Reads what one recorded block changed, JSON field by field; {@link RecordedFeed} has the form. */
+/** Reads what one recorded block changed, JSON field by field; docs/operating/chain.md has the format. */
 final class RecordedLine {
     private final BlockHeaderReader header;
     private final JsonParser parser;
     private @Nullable BlockTrace trace;
     private @Nullable Map<SlotKey, Bytes32> slots;
     private @Nullable List<ContractCode> codes;
+    private Optional<ByteString> rawHeader = Optional.empty();
+    private Optional<ByteString> accessList = Optional.empty();
 
     private RecordedLine(JsonParser parser) {
         this.header = new BlockHeaderReader(parser);
@@ -45,13 +49,29 @@ final class RecordedLine {
                 Json.once(name, codes != null);
                 codes = codes(name);
             }
+            case "header" -> {
+                Json.once(name, rawHeader.isPresent());
+                rawHeader = Hex.optionalBytes(name, parser);
+            }
+            case "accessList" -> {
+                Json.once(name, accessList.isPresent());
+                accessList = Hex.optionalBytes(name, parser);
+            }
             default -> header.read(name);
         }
     }
 
     private BlockChanges changes() throws InvalidJsonException {
+        RawBlock raw = new RawBlock(rawHeader, accessList);
+        BlockChanges changes =
+                accessList.isPresent() ? AccessListDecoder.changes(header.header(), raw) : traced().with(raw);
+        raw.check(changes.block());
+        return changes;
+    }
+
+    private BlockChanges traced() throws InvalidJsonException {
         if (trace == null) {
-            throw new InvalidJsonException("diffs: is missing");
+            throw new InvalidJsonException("diffs: is missing, and so is accessList");
         }
         return trace.diffs()
                 .changes(

@@ -1,7 +1,19 @@
 package org.morphogen.coordinator.feed;
 
+import java.util.Optional;
+
 /** An Ethereum node's answer to one JSON-RPC call. */
 sealed interface RpcAnswer<T> {
+    /** Returns the result; empty if the call was refused. */
+    default Optional<T> result() {
+        return this instanceof Result<T>(T value) ? Optional.of(value) : Optional.empty();
+    }
+
+    /** Whether the call was refused because the node does not serve its method. */
+    default boolean isMethodUnknown() {
+        return false;
+    }
+
     /** The result of a successful call. */
     record Result<T>(T value) implements RpcAnswer<T> {}
 
@@ -14,7 +26,8 @@ sealed interface RpcAnswer<T> {
             return "error " + code + ", '" + message + "'";
         }
 
-        boolean isMethodUnknown() {
+        @Override
+        public boolean isMethodUnknown() {
             return code == METHOD_NOT_FOUND || code == METHOD_NOT_SUPPORTED;
         }
     }

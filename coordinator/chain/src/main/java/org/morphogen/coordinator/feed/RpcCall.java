@@ -1,6 +1,8 @@
 package org.morphogen.coordinator.feed;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -9,7 +11,32 @@ import org.morphogen.hash.Bytes32;
  * @param params the call's parameters, a JSON array
  */
 record RpcCall(String method, String params) {
-    private static final String TRACER = "{\"tracer\":\"prestateTracer\",\"tracerConfig\":{\"diffMode\":true}}";
+    /** Most calls in one request; clients limit their batches. */
+    static final int MOST_IN_A_BATCH = 32;
+
+    /** The tracers' option without which geth allows 5 s for a transaction. */
+    static final String TIMEOUT = "\"timeout\":\"60s\"";
+
+    private static final String PRESTATE = "{" + TIMEOUT + ",\"tracer\":\"prestateTracer\",\"tracerConfig\":";
+    private static final String DIFFS = PRESTATE + "{\"diffMode\":true";
+
+    /** Names each account and slot that a transaction touched, also those that did not exist. */
+    static final String TOUCH_TRACER = PRESTATE + "{\"includeEmpty\":true,\"disableCode\":true}}";
+
+    /** Returns the tracer that tells what each transaction changed. */
+    static String diffTracer(boolean withCode) {
+        return DIFFS + (withCode ? "}}" : ",\"disableCode\":true}}");
+    }
+
+    static boolean isDiffTracer(String tracer) {
+        return tracer.startsWith(DIFFS);
+    }
+
+    /** Creates a call whose parameters are texts that need no escapes. */
+    static RpcCall of(String method, String... texts) {
+        return new RpcCall(
+                method, Arrays.stream(texts).map(text -> '"' + text + '"').collect(Collectors.joining(",", "[", "]")));
+    }
 
     static RpcCall header(long number) {
         return new RpcCall("eth_getBlockByNumber", "[\"" + Hex.ofNumber(number) + "\",false]");
@@ -19,13 +46,13 @@ record RpcCall(String method, String params) {
         return new RpcCall("eth_getBlockByNumber", "[\"latest\",false]");
     }
 
-    static RpcCall traceByHash(BlockHeader header) {
-        return new RpcCall("debug_traceBlockByHash", "[\"" + header.block().hash() + "\"," + TRACER + "]");
+    static RpcCall traceByHash(BlockHeader header, String tracer) {
+        return new RpcCall("debug_traceBlockByHash", "[\"" + header.block().hash() + "\"," + tracer + "]");
     }
 
-    static RpcCall traceByNumber(BlockHeader header) {
+    static RpcCall traceByNumber(BlockHeader header, String tracer) {
         return new RpcCall(
-                "debug_traceBlockByNumber", "[\"" + Hex.ofNumber(header.block().number()) + "\"," + TRACER + "]");
+                "debug_traceBlockByNumber", "[\"" + Hex.ofNumber(header.block().number()) + "\"," + tracer + "]");
     }
 
     /**

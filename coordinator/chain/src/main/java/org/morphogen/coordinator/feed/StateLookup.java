@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -57,7 +56,7 @@ public final class StateLookup implements AutoCloseable {
                         + " execution client's blocks from " + oldest + " to " + newest.number()
                         + " has the state root "
                         + stateRoot
-                        + ", which the input proves. Is the execution client in sync, and on the same chain? For an older block, name it with"
+                        + ", which the input proves. Did the export run to its end? One that was interrupted looks whole. Is the execution client in sync, and on the same chain? For an older block, name it with"
                         + " --block-number and --block-hash."));
     }
 
@@ -81,7 +80,17 @@ public final class StateLookup implements AutoCloseable {
 
     /** Returns the code for each hash, in the same order; no bytes for code that the node does not have. */
     public List<byte[]> code(List<Bytes32> hashes) {
-        return ask(hashes.stream().map(RpcCall::code).toList(), StateLookup::readCode);
+        List<RpcCall> calls = hashes.stream().map(RpcCall::code).toList();
+        return answers(calls, StateLookup::readCode).stream()
+                .map(answer -> isMissingKey(answer) ? new byte[0] : result(calls.getFirst(), answer))
+                .toList();
+    }
+
+    /** geth answers a key that its database lacks with an error, whose text is the database's. */
+    private static boolean isMissingKey(RpcAnswer<?> answer) {
+        return answer instanceof RpcAnswer.Refusal<?> refusal
+                && !refusal.isMethodUnknown()
+                && refusal.message().endsWith("not found");
     }
 
     private static byte[] readCode(JsonParser parser) throws IOException {
@@ -91,16 +100,21 @@ public final class StateLookup implements AutoCloseable {
     }
 
     private <T> List<T> ask(List<RpcCall> calls, RpcReplyReader.ResultReader<T> results) {
+        return answers(calls, results).stream()
+                .map(answer -> result(calls.getFirst(), answer))
+                .toList();
+    }
+
+    private <T> T result(RpcCall call, RpcAnswer<T> answer) {
+        return switch (answer) {
+            case RpcAnswer.Result<T> result -> result.value();
+            case RpcAnswer.Refusal<T> refusal -> throw refused(call, refusal);
+        };
+    }
+
+    private <T> List<RpcAnswer<T>> answers(List<RpcCall> calls, RpcReplyReader.ResultReader<T> results) {
         try {
-            List<RpcAnswer<T>> answers = new RetryBudget(PATIENCE).retry(() -> node.ask(calls, results));
-            List<T> found = new ArrayList<>();
-            for (RpcAnswer<T> answer : answers) {
-                switch (answer) {
-                    case RpcAnswer.Result<T> result -> found.add(result.value());
-                    case RpcAnswer.Refusal<T> refusal -> throw refused(calls.getFirst(), refusal);
-                }
-            }
-            return found;
+            return new RetryBudget(PATIENCE).retry(() -> node.ask(calls, results));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE

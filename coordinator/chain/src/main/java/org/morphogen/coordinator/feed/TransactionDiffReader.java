@@ -22,7 +22,7 @@ final class TransactionDiffReader {
      */
     static final int MAX_ENTRIES = 1 << 20;
 
-    private static final int BALANCE_BITS = 128;
+    private static final int BALANCE_BITS = 256;
     private static final int NONCE_BITS = 64;
 
     private final JsonParser parser;
@@ -43,6 +43,24 @@ final class TransactionDiffReader {
         Element element = new Element(path);
         Json.object(path, parser, element::read);
         return element;
+    }
+
+    /** Reads the accounts that one transaction touched, as the tracer tells them outside diff mode, bare or as {@code result}. */
+    Map<AccountAddress, PartialAccount> touched(String path) throws IOException {
+        count();
+        Map<AccountAddress, PartialAccount> accounts = new HashMap<>();
+        Element element = new Element(path);
+        Json.object(path, parser, name -> {
+            if (name.equals("result")) {
+                accounts.putAll(side(path));
+            } else if (name.startsWith("0x")) {
+                accounts.put(Hex.address(path, name), account(path));
+                count();
+            } else {
+                element.read(name);
+            }
+        });
+        return accounts;
     }
 
     /** Reads the diff of one transaction, whose JSON fields may come in any order. */

@@ -213,10 +213,18 @@ class BlockDiffsTest {
 
     @Test
     void aWithdrawalOverTheGreatestBalanceIsRefused() {
-        String most = "0x" + "f".repeat(32);
+        String most = "0x" + "f".repeat(64);
         assertThatThrownBy(() -> merge(List.of(gwei(A, 1)), diff("", "'A':{'balance':'" + most + "'}")))
                 .isInstanceOf(InvalidJsonException.class)
                 .hasMessageContaining("withdrawals: balance");
+    }
+
+    @Test
+    void takesAnyBalanceThatATrieHolds() throws IOException {
+        BlockChanges changes = merge(diff("", "'A':{'balance':'0x" + "f".repeat(64) + "'}"));
+
+        assertThat(changes.accounts().getFirst().after().orElseThrow().balance().bitCount())
+                .isEqualTo(256);
     }
 
     @Test
@@ -301,7 +309,7 @@ class BlockDiffsTest {
                 "{'pre':{},'post':{'A':{'balance':'0x'}}} | balance: is not 0x and 1 to 64 hex digits",
                 "{'pre':{},'post':{'A':{'balance':-1}}} | balance: must be 0 or more",
                 "{'pre':{},'post':{'A':{'balance':1.5}}} | balance: is not text",
-                "{'pre':{},'post':{'A':{'balance':'0x100000000000000000000000000000000'}}} | below 2^128",
+                "{'pre':{},'post':{'A':{'balance':115792089237316195423570985008687907853269984665640564039457584007913129639936}}} | below 2^256",
                 "{'pre':{},'post':{'A':{'nonce':18446744073709551616}}} | nonce: must be 0 or more and below 2^64",
                 "{'pre':{},'post':{'A':{'code':'0x123'}}} | code: has an odd number",
                 "{'pre':{},'post':{'A':{'code':'0x6001','codeHash':'0x1'}}} | codeHash is not that of code",
@@ -339,8 +347,8 @@ class BlockDiffsTest {
         try (JsonParser parser = Json.FACTORY.createParser(
                 json.replace("'A'", "'" + A + "'").replace("'B'", "'" + B + "'").replace('\'', '"'))) {
             parser.nextToken();
-            BlockHeader header =
-                    new BlockHeader(Chains.info('a', 2), word(1), OptionalLong.empty(), List.of(), withdrawals);
+            BlockHeader header = new BlockHeader(
+                    Chains.info('a', 2), word(1), OptionalLong.empty(), List.of(), withdrawals, Map.of());
             return BlockTrace.read(parser).diffs().changes(header, new StateOverrides(Map.of(), words));
         }
     }

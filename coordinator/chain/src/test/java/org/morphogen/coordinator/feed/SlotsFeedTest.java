@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +116,8 @@ class SlotsFeedTest {
         next();
 
         assertThat(node.callsOf("eth_getStorageAt")).isEqualTo(4 * SYSTEM_SLOTS);
-        assertThat(node.requests()).isEqualTo(1 + 1 + 4);
+        // Headers and traces; then for each block its creations and its slots.
+        assertThat(node.requests()).isEqualTo(1 + 1 + 4 * 2);
     }
 
     @Test
@@ -319,8 +321,8 @@ class SlotsFeedTest {
     private static BlockHeader header(long number) {
         return CHAIN.stream()
                 .filter(block -> block.info().number() == number)
-                .map(block ->
-                        new BlockHeader(block.info(), block.parentHash(), OptionalLong.empty(), List.of(), List.of()))
+                .map(block -> new BlockHeader(
+                        block.info(), block.parentHash(), OptionalLong.empty(), List.of(), List.of(), Map.of()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -341,7 +343,7 @@ class SlotsFeedTest {
     private void assertLacking(String answered) {
         assertUnavailable("answered for storage at block 11 with " + answered);
         assertUnavailable("serves eth_getStorageAt at a block's hash (EIP-1898)");
-        assertUnavailable("follow an archive node, or publish a snapshot of a newer block");
+        assertUnavailable("follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block");
     }
 
     private void assertUnavailable(String why) {

@@ -198,7 +198,8 @@ class UnknownAccountsTest {
                 .isEqualTo(IntStream.range(0, 25)
                         .mapToObj(i -> Optional.of(new AccountValue(BigInteger.valueOf(i), 6, AccountLeaf.NO_CODE)))
                         .toList());
-        assertThat(node.requests()).isEqualTo(1 + 1 + 3);
+        // Headers, the trace, the creations, and the accounts.
+        assertThat(node.requests()).isEqualTo(1 + 1 + 1 + 3);
     }
 
     @Test
@@ -245,7 +246,7 @@ class UnknownAccountsTest {
         node.keepsStateFrom(14);
 
         assertUnavailable("error -32000, 'missing trie node'");
-        assertUnavailable("follow an archive node, or publish a snapshot of a newer block");
+        assertUnavailable("follow an archive node (geth: --gcmode archive), or publish a snapshot of a newer block");
     }
 
     @ParameterizedTest
@@ -253,7 +254,7 @@ class UnknownAccountsTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "'0x100000000000000000000000000000000' | '0x1' | '0x' | balance",
+                "'0x10000000000000000000000000000000000000000000000000000000000000000' | '0x1' | '0x' | balance",
                 "'zz' | '0x1' | '0x' | is not 0x and hex digits",
                 "'0x1' | '0x10000000000000000' | '0x' | nonce: must be below 2^64",
                 "'0x1' | '0x1' | '0x123' | code: has an odd number",

@@ -65,7 +65,8 @@ final class SnapshotBuild {
                     summary.map(StateStage::tries).orElse(List.of()),
                     tables(plan.seed().orElseGet(() -> MasterSeed.of(block))),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    plan.loadCheckBlocks());
             DurableFile.write(folder.snapshot().resolve(Manifest.FILE), ManifestCodec.encode(manifest));
             return summary;
         } finally {

@@ -26,6 +26,7 @@ import org.morphogen.snapshot.Manifest;
  * @param load number of keys divided by number of rows, for tables of one's own
  * @param chunkRows most rows in a chunk, a power of two from 128; if empty, as many as fit into 1 GiB
  * @param renewBlocks after how many blocks the parties replace the snapshot by a newer one
+ * @param loadCheckBlocks if present, they also replace it when its tables fill, and check that after so many blocks
  */
 public record SnapshotPlan(
         SnapshotBlock block,
@@ -34,8 +35,8 @@ public record SnapshotPlan(
         Optional<MasterSeed> seed,
         LoadFactor load,
         OptionalInt chunkRows,
-        long renewBlocks) {
-
+        long renewBlocks,
+        Optional<Long> loadCheckBlocks) {
     public SnapshotPlan {
         tables = tables.stream().sorted(Comparator.comparing(TablePlan::name)).toList();
         if (tables.isEmpty() && state.isEmpty()) {
@@ -59,6 +60,24 @@ public record SnapshotPlan(
         if (renewBlocks < 1) {
             throw invalid("renew-blocks: must be at least 1.");
         }
+        if (loadCheckBlocks.filter(blocks -> blocks < 1 || blocks > renewBlocks).isPresent()) {
+            throw invalid("renew-by-load: must be 1 to " + renewBlocks + " blocks, the number of --renew-blocks.");
+        }
+        if (loadCheckBlocks.isPresent() && (state.isEmpty() || !tables.isEmpty())) {
+            throw invalid("renew-by-load: only a snapshot with --state and without tables of your own can be renewed.");
+        }
+    }
+
+    /** Creates the plan of a snapshot that is not renewed by load. */
+    public SnapshotPlan(
+            SnapshotBlock block,
+            Optional<StatePlan> state,
+            List<TablePlan> tables,
+            Optional<MasterSeed> seed,
+            LoadFactor load,
+            OptionalInt chunkRows,
+            long renewBlocks) {
+        this(block, state, tables, seed, load, chunkRows, renewBlocks, Optional.empty());
     }
 
     /** Creates a plan without the state of a chain. */

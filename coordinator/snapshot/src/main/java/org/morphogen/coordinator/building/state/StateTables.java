@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.building.state;
 
+import java.util.Set;
 import org.morphogen.row.BinsN;
 import org.morphogen.row.BytesN;
 
@@ -17,6 +18,10 @@ public final class StateTables {
     public static final String CODE = "code";
     /** Balance and nonce of all accounts, without proofs. */
     public static final String ACCOUNTS = "accounts";
+
+    /** The names of all tables that are built from a state. */
+    public static final Set<String> ALL =
+            Set.of(ACCOUNT_BRANCHES, ACCOUNT_GROUPS, SLOT_BRANCHES, SLOT_GROUPS, CODE, ACCOUNTS);
 
     /** The schema of rows with a branch. */
     public static final BytesN BRANCHES = new BytesN(560);

@@ -1,0 +1,86 @@
+package org.morphogen.coordinator.epoch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.feed.AccountAddress;
+import org.morphogen.coordinator.feed.SlotChange;
+import org.morphogen.epoch.Overflow;
+import org.morphogen.fixture.Seeds;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+
+class LoadCheckTest {
+    private static final AccountAddress CONTRACT = ScriptedChain.address(1);
+
+    @TempDir
+    private Path folder;
+
+    private final Random random = new Random(Seeds.seed());
+    private final ScriptedChain chain = new ScriptedChain();
+
+    @Test
+    @Tag("long")
+    void aTableNeedsRenewalWellBeforeAnItemFindsNoRow() throws IOException {
+        chain.putAccount(CONTRACT.hash(), 1);
+        Stream.generate(this::write)
+                .limit(18_000)
+                .forEach(slot -> chain.putSlot(
+                        CONTRACT.hash(),
+                        Keccak256.of(slot.slot().bytes()),
+                        slot.after().orElseThrow()));
+        FollowedTables tables = new FollowedTables(chain, folder.resolve("tables"));
+
+        List<TableLoad> loads = new ArrayList<>();
+        while (loads.stream().filter(TableLoad::needsRenewal).count() < 2) {
+            tables.follow(chain.next(
+                    List.of(), Stream.generate(this::write).limit(400).toList()));
+            loads.add(tables.load(1).orElseThrow());
+        }
+
+        assertThat(loads.getFirst().needsRenewal()).as("%s", loads).isFalse();
+        assertThat(loads.getLast().table()).isEqualTo("slot-groups");
+        assertThat(tables.overflow()).as("%s", loads).isEqualTo(Overflow.EMPTY);
+    }
+
+    private SlotChange write() {
+        byte[] word = new byte[Bytes32.LENGTH];
+        random.nextBytes(word);
+        return new SlotChange(CONTRACT, ScriptedChain.number(random.nextLong()), Optional.of(Bytes32.of(word)));
+    }
+
+    @Test
+    void isDueAtMultiplesOnly() throws IOException {
+        chain.putAccount(ScriptedChain.address(1).hash(), 1);
+        FollowedTables tables = new FollowedTables(chain, folder.resolve("tables"));
+        List<Long> checked = new ArrayList<>();
+
+        for (int block = 0; block < 7; block++) {
+            tables.load(3).ifPresent(load -> checked.add(load.block()));
+            tables.follow(chain.next(List.of(), List.of()));
+        }
+
+        assertThat(checked).containsExactly(3L, 6L);
+    }
+
+    @Test
+    void theFirstFindingStandsUnlessAReorgReplacesItsBlock() {
+        TableLoad filled = new TableLoad(2_000, "code", 901, 2_000);
+
+        assertThat(new TableLoad(3_000, "code", 899, 0).after(filled).filledAt())
+                .isEqualTo(2_000);
+        assertThat(new TableLoad(3_000, "code", 905, 3_000).after(filled).filledAt())
+                .isEqualTo(2_000);
+        assertThat(new TableLoad(2_000, "code", 899, 0).after(filled).needsRenewal())
+                .isFalse();
+    }
+}
