@@ -1,4 +1,5 @@
 # Coordinators: one leads, the others take over. Their disks hold the snapshots that nodes load.
+# Sizes are for mainnet at 200 million gas (docs/operating/sizing.md): 11 GiB of heap, and 2 GiB beside it.
 apiVersion: v1
 kind: Service
 metadata: {name: coordinator}
@@ -57,6 +58,7 @@ spec:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: DOMAIN, value: party.example}
+            - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
           ports:
             - {name: grpc, containerPort: 7100}
             - {name: clients, containerPort: 7443}
@@ -75,8 +77,8 @@ spec:
             httpGet: {path: /readyz, port: monitoring}
             periodSeconds: 5
           resources:
-            requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
+            requests: {cpu: "4", memory: 13Gi}
+            limits: {memory: 13Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -101,4 +103,5 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 300Gi}
+          # Three snapshots during a renewal, the block archive, and growth. A template cannot be changed later.
+          requests: {storage: 600Gi}

@@ -1,4 +1,5 @@
-# Shard nodes. Memory: what chunks take (CHUNK_MEMORY), and 2 GiB for the process.
+# Shard nodes. Memory: what chunks take (CHUNK_MEMORY), 11 GiB of heap, and 2 GiB beside them.
+# Four of them hold two generations of mainnet twice, at 200 million gas (docs/operating/sizing.md).
 apiVersion: v1
 kind: Service
 metadata: {name: node}
@@ -57,7 +58,8 @@ spec:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: DOMAIN, value: party.example}
-            - {name: CHUNK_MEMORY, value: 128GiB}
+            - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
+            - {name: CHUNK_MEMORY, value: 160GiB}
           ports:
             - {name: grpc, containerPort: 7200}
             - {name: clients, containerPort: 7443}
@@ -76,8 +78,8 @@ spec:
             httpGet: {path: /readyz, port: monitoring}
             periodSeconds: 5
           resources:
-            requests: {cpu: "8", memory: 130Gi}
-            limits: {memory: 130Gi}
+            requests: {cpu: "8", memory: 173Gi}
+            limits: {memory: 173Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -4,6 +4,7 @@ listen: 0.0.0.0:7200
 advertise: ${POD}.node.morphogen.svc.cluster.local:7200
 dataDirectory: /data/node
 memory: ${CHUNK_MEMORY}
+windowMemory: 2GiB
 zookeeper:
   servers:
     - zookeeper-0.zookeeper.morphogen.svc.cluster.local:2281

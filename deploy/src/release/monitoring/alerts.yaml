@@ -65,6 +65,20 @@ groups:
         annotations:
           summary: "The next generation is due and cannot be made"
           action: "morphogen admin status says why. The present one is served on until its tables are full."
+      - alert: MorphogenTablesFill
+        expr: max by (job) (morphogen_party_problems{kind="TABLES_FILLING"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A table is nearly full, and no renewal is due soon"
+          action: "Run morphogen admin renew at both parties within days."
+      - alert: MorphogenForkUnknown
+        expr: max by (job) (morphogen_party_problems{kind="FORK_UNKNOWN"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A hard fork is announced that this release does not know"
+          action: "Upgrade Morphogen before the time that morphogen admin status names."
       - alert: MorphogenRowsDiffer
         expr: max by (job) (morphogen_party_problems{kind="ROWS_DIFFER"}) > 0
         for: 5m

@@ -93,6 +93,27 @@ class DeploymentFilesTest {
         };
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator", "node"})
+    void kubernetesHasTheHeapOfTheGuideAndRoomForIt(String kind) throws IOException {
+        JsonNode container = YAML.readerFor(JsonNode.class)
+                .<JsonNode>readValues(Path.of("kubernetes", kind + ".yaml").toFile())
+                .readAll()
+                .getLast()
+                .at("/spec/template/spec/containers/0");
+        Map<String, String> environment = new HashMap<>();
+        container.get("env").forEach(one -> environment.put(one.get("name").asText(), one.path("value").asText()));
+        String heap = environment.get("MORPHOGEN_JAVA_OPTS");
+
+        assertThat(Files.readString(Path.of("../docs/operating/sizing.md"))).contains("`MORPHOGEN_JAVA_OPTS=" + heap + "`");
+        assertThat(gibibytes(container.at("/resources/limits/memory").asText()))
+                .isGreaterThan(gibibytes(heap) + gibibytes(environment.getOrDefault("CHUNK_MEMORY", "0")));
+    }
+
+    private static int gibibytes(String size) {
+        return Integer.parseInt(size.replaceAll("\\D", ""));
+    }
+
     @Test
     void settingsOfAdministratorsInKubernetesAreRight() {
         Record settings = load(Path.of("kubernetes/settings/admin.yaml"), "admin", Map.of());
