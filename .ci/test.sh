@@ -14,7 +14,7 @@ case ${1:-} in
         cat <<'TEXT'
 Usage: ./morphogen test [--all | --long] [MAVEN OPTION...]
   (none)   quick tests, all test vectors, the privacy tests, and one lookup at two real parties
-  --all    also slow tests, and all tests with real processes
+  --all    also slow tests, and all tests with real processes; builds geth for them if Go is there
   --long   also soak runs, with a new seed; takes hours
 TEXT
         exit 0
@@ -29,6 +29,11 @@ if [ "$tier" = quick ]; then
     touch target/unchecked
 elif [ -f target/unchecked ]; then
     rm -rf target/unchecked ./*/target/classes ./*/target/test-classes ./*/*/target/classes ./*/*/target/test-classes
+fi
+# Without geth, the summary names the tests that need it.
+if [ "$tier" != quick ] && [ -z "${MORPHOGEN_GETH:-}" ] && command -v go >/dev/null; then
+    MORPHOGEN_GETH=$(sh .ci/geth.sh) || echo "geth could not be built."
+    export MORPHOGEN_GETH
 fi
 echo "Building, and running the tests of the tier '$tier'. Maven's output is in $log."
 start=$(date +%s)

@@ -12,6 +12,8 @@
 
   <properties>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
+    <!-- These tests wait for their parties much of the time. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -79,6 +81,23 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>chain-fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../coordinator/chain/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The list of all that a release has, target/bom.json. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>

@@ -4,16 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
@@ -24,35 +20,14 @@ import org.morphogen.transport.Endpoint;
  * Thread-safe.
  */
 public final class Anvil implements AutoCloseable {
-    private static final Duration START_TIME = Duration.ofMinutes(3);
-    private static final int END_SECONDS = 10;
-    private static final int POLL_MILLIS = 20;
     private static final int HEX = 16;
 
-    /**
-     * Shell script that runs anvil until anvil or this JVM, whose process id is {@code $1}, ends. Needed because anvil
-     * does not notice that the JVM that started it is gone.
-     */
-    private static final String GUARD = """
-            owner=$1
-            shift
-            "$@" &
-            node=$!
-            trap 'kill $node 2>/dev/null; wait $node; exit 0' TERM INT HUP
-            while kill -0 $owner 2>/dev/null && kill -0 $node 2>/dev/null; do
-                sleep 1 &
-                wait $!
-            done
-            kill $node 2>/dev/null
-            wait $node
-            """;
-
-    private final Process guard;
+    private final ExecutionClientProcess process;
     private final URI url;
     private final EthereumNodeClient calls;
 
-    private Anvil(Process guard, URI url) {
-        this.guard = guard;
+    private Anvil(ExecutionClientProcess process, URI url) {
+        this.process = process;
         this.url = url;
         this.calls = new EthereumNodeClient(url);
     }
@@ -72,19 +47,16 @@ public final class Anvil implements AutoCloseable {
             Files.createDirectories(folder);
             Path genesis = folder.resolve("genesis.json");
             GenesisFileWriter.write(genesis);
-            Process guard = new ProcessBuilder(command(program, folder, genesis, listen))
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            anvil = new Anvil(guard, URI.create("http://" + listen));
-            guard.getOutputStream().close();
+            anvil = new Anvil(
+                    ExecutionClientProcess.start("anvil", program, options(folder, genesis, listen), log),
+                    URI.create("http://" + listen));
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
                     .because("Cannot start " + program + " in " + folder + ".")
                     .causedBy(e);
         }
         try {
-            anvil.awaitAnswer(log);
+            anvil.process.awaitAnswer(anvil.calls);
             anvil.call("anvil_autoImpersonateAccount", true);
             requireGenesis(anvil.mine());
             return anvil;
@@ -94,15 +66,8 @@ public final class Anvil implements AutoCloseable {
         }
     }
 
-    private static List<String> command(Path program, Path folder, Path genesis, Endpoint listen) {
+    private static List<String> options(Path folder, Path genesis, Endpoint listen) {
         return List.of(
-                "sh",
-                "-c",
-                GUARD,
-                "anvil-guard",
-                Long.toString(ProcessHandle.current().pid()),
-                // Makes the program's path absolute, because the shell would search PATH for a name without a slash.
-                program.toAbsolutePath().toString(),
                 "--accounts=0",
                 "--disable-default-create2-deployer",
                 "--hardfork=london",
@@ -114,40 +79,6 @@ public final class Anvil implements AutoCloseable {
                 "--cache-path=" + folder.resolve("states"),
                 "--host=" + listen.host(),
                 "--port=" + listen.port());
-    }
-
-    private void awaitAnswer(Path log) {
-        long endNanos = System.nanoTime() + START_TIME.toNanos();
-        while (true) {
-            try {
-                call("eth_chainId");
-                return;
-            } catch (MorphogenException e) {
-                if (!guard.isAlive() || System.nanoTime() > endNanos) {
-                    throw FailureReason.UNAVAILABLE
-                            .because("anvil does not come up: " + lastLine(log))
-                            .causedBy(e);
-                }
-            }
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("Interrupted while anvil comes up.");
-        }
-    }
-
-    private static String lastLine(Path log) {
-        try (var lines = Files.lines(log, StandardCharsets.UTF_8)) {
-            return lines.filter(line -> !line.isBlank()).reduce("no answer", (_, last) -> last);
-        } catch (IOException e) {
-            return "no answer";
-        }
     }
 
     /**
@@ -163,7 +94,7 @@ public final class Anvil implements AutoCloseable {
 
     /** Returns the id of a process that ends when anvil has ended. */
     public long pid() {
-        return guard.pid();
+        return process.pid();
     }
 
     /** Returns the URL of anvil's JSON-RPC interface. */
@@ -227,21 +158,6 @@ public final class Anvil implements AutoCloseable {
     @Override
     public void close() {
         calls.close();
-        end(guard);
-    }
-
-    private static void end(Process guard) {
-        List<ProcessHandle> descendants = guard.descendants().toList();
-        guard.destroy();
-        try {
-            if (!guard.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                descendants.forEach(ProcessHandle::destroyForcibly);
-                guard.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            descendants.forEach(ProcessHandle::destroyForcibly);
-            guard.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        process.close();
     }
 }

@@ -23,7 +23,9 @@ import org.morphogen.settings.ByteSize;
  */
 class MissedBlocksIT {
     private static final GeneratedChain.Plan BLOCK = new GeneratedChain.Plan(3, 1, 1);
-    private static final int AT_A_TIME = 100;
+
+    /** Twice this is more than the node traces. */
+    private static final int AT_A_TIME = GeneratedChainServer.TRACEABLE_BLOCKS / 2 + 3;
 
     @TempDir
     private Path folder;

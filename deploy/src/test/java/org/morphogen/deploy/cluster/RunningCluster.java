@@ -150,12 +150,17 @@ final class RunningCluster implements AutoCloseable {
         for (int party = 0; party < 2; party++) {
             Files.writeString(
                     party(party).coordinatorSettings(), setting + ": \"" + chain + "\"\n", StandardOpenOption.APPEND);
-            if (party(party).coordinatorProcess().isEmpty()) {
-                inJvm.get(party).restartCoordinator();
-            } else {
-                Kill.coordinator(party(party));
-                party(party).startCoordinator();
-            }
+            restartCoordinator(party);
+        }
+    }
+
+    /** Lets a coordinator read its settings again. */
+    void restartCoordinator(int party) {
+        if (party(party).coordinatorProcess().isEmpty()) {
+            inJvm.get(party).restartCoordinator();
+        } else {
+            Kill.coordinator(party(party));
+            party(party).startCoordinator();
         }
     }
 
