@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             EndToEndLookupCommand.class,
             EpochCostCommand.class,
             FollowChainCommand.class,
+            GethCommand.class,
             WalletCommand.class,
             BrowserCommand.class,
             TransportCommand.class,

@@ -14,6 +14,9 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.deploy.ethereum.Geth;
 import picocli.CommandLine;
 
 /** Tests that each benchmark runs, with small sizes. It does not check the speed. */
@@ -103,6 +106,19 @@ class BenchCommandTest {
                 .contains("first read of a page")
                 .contains("goal at most 0.10")
                 .contains("without the client's pauses");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void gethFeedsAParty(boolean largeTrace) {
+        assumeTrue(Geth.program().isPresent(), "needs geth, which ./morphogen test --long installs where Go is");
+
+        int code = run("geth", "--transactions=20", "--warm-ups=0", "--iterations=1", "--large-trace=" + largeTrace);
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains(largeTrace ? "the large trace, 49 million gas" : "a block by its access list");
     }
 
     @Test

@@ -1,0 +1,99 @@
+package org.morphogen.bench.launch;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.morphogen.bench.geth.GethBench;
+import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.measure.Spread;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.WorkFolder;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code morphogen bench geth}. */
+@Command(
+        name = "geth",
+        description = "Full blocks from a real geth's head to a party's: by their access lists, against their traces.",
+        mixinStandardHelpOptions = true)
+final class GethCommand implements Callable<Integer> {
+    private static final double LARGE_GOAL_MILLIS = 12_000;
+
+    @Option(
+            names = "--geth",
+            paramLabel = "FILE",
+            description = "geth's program; default: the variable " + Geth.VARIABLE
+                    + ". 'sh .ci/geth.sh' builds it and prints its path.")
+    private Optional<Path> program = Optional.empty();
+
+    @Option(
+            names = "--transactions",
+            defaultValue = "600",
+            description = "Transactions in a block, of some 100,000 gas each (${DEFAULT-VALUE}).")
+    private int transactions;
+
+    @Option(
+            names = "--warm-ups",
+            defaultValue = "15",
+            description = "Blocks before the first that counts (${DEFAULT-VALUE}).")
+    private int warmUps;
+
+    @Option(
+            names = "--large-trace",
+            description = "Instead time a block whose trace with code has over 256 MiB, against a full block of Osaka.")
+    private boolean largeTrace;
+
+    @Mixin
+    private ReportOptions report = new ReportOptions();
+
+    @Override
+    public Integer call() throws Exception {
+        Path geth = program.or(Geth::program)
+                .filter(Files::isExecutable)
+                .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
+                        "--geth: name geth's program, such as --geth \"$(sh .ci/geth.sh)\"."));
+        if (transactions < 1 || warmUps < 0) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--transactions must be at least 1, and --warm-ups at least 0.");
+        }
+        Path folder = Files.createTempDirectory("morphogen-bench-");
+        try {
+            GethBench bench = new GethBench(geth, folder);
+            if (largeTrace) {
+                GethBench.Times times = bench.largeTrace(transactions, report.rounds());
+                Goal goal = Goal.atMost(
+                        LARGE_GOAL_MILLIS / times.iterations().baselineMillis().median());
+                report.show("an ordinary block by its trace", List.of(result("the large trace", times, goal)));
+            } else {
+                GethBench.Times times = bench.listsAgainstTraces(transactions, warmUps, report.rounds());
+                report.show(
+                        "the same block by its trace",
+                        List.of(result("a block by its access list", times, Goal.atMost(1))));
+            }
+        } finally {
+            WorkFolder.remove(folder);
+        }
+        return 0;
+    }
+
+    private static Result result(String name, GethBench.Times times, Goal goal) {
+        Spread millis = times.iterations().subjectMillis();
+        return Result.ratio(
+                "%s, %d million gas".formatted(name, Math.round(times.gas() / 1e6)),
+                times.iterations().subjectInBaselines(),
+                Optional.of(goal),
+                String.format(
+                        Locale.ROOT,
+                        "%.0f ms (%.0f to %.0f); the baseline %.0f ms",
+                        millis.median(),
+                        millis.least(),
+                        millis.most(),
+                        times.iterations().baselineMillis().median()));
+    }
+}
