@@ -99,6 +99,10 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
         if (!state.get().root().equals(block.block().stateRoot())) {
             return wrongState(block, state.get().root());
         }
+        Optional<Bytes32> untold = StatePlanners.untoldCode(manifest, state.get(), block);
+        if (untold.isPresent()) {
+            return codeUntold(block, untold.get());
+        }
         long neededBytes = PlanningHeap.bytesFor(tries.get(), state.get());
         if (neededBytes > heapBytes) {
             return heapLacking(block, neededBytes);
@@ -166,6 +170,15 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
                         + " comes from a recording, set ethereumNode too, so that it can be repaired. If this is the first"
                         + " block after a snapshot, check that with 'morphogen snapshot verify --ethereum-node'. Otherwise add an"
                         + " execution client of another make to spareEthereumNodes."));
+    }
+
+    /** A trace that hides a creation still reaches the root if a later transaction changes that account. */
+    private static BuiltDelta codeUntold(BlockChanges block, Bytes32 hash) {
+        return new BuiltDelta.Impossible(
+                new Stall(
+                        StallReason.WRONG_STATE,
+                        "Block " + block.block().number() + " brings code with the hash " + hash
+                                + ", which its source does not have. If the blocks come from a file, record them again, or set ethereumNode too."));
     }
 
     private BuiltDelta heapLacking(BlockChanges block, long neededBytes) {

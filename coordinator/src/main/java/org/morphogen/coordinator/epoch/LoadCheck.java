@@ -18,7 +18,7 @@ import org.morphogen.snapshot.TableManifest;
 
 /**
  * Estimates how full the tables of a state are, from a sample of their rows. It needs nothing but the rows of one epoch, so
- * both parties find the same whatever they went through. These rules are part of the protocol (docs/protocol.md).
+ * both parties find the same. These rules are part of the protocol (docs/protocol.md).
  */
 record LoadCheck(Manifest manifest) {
     /** Three-way cuckoo tables hold up to 0.918 keys a row; the rest is room for the hours that a renewal takes. */
@@ -36,9 +36,8 @@ record LoadCheck(Manifest manifest) {
     /** Returns the load at an epoch; empty unless a check is due at its block. */
     Optional<TableLoad> at(Epoch epoch, Function<TableManifest, RowReader> rows) {
         long block = epoch.block().number();
-        if (manifest.tries().isEmpty()
-                || epoch.number() == 0
-                || block % manifest.loadCheckBlocks().orElse(Manifest.DEFAULT_LOAD_CHECK_BLOCKS) != 0) {
+        long every = manifest.loadCheckBlocks().orElse(Manifest.DEFAULT_LOAD_CHECK_BLOCKS);
+        if (manifest.tries().isEmpty() || epoch.number() == 0 || block % every != 0) {
             return Optional.empty();
         }
         return manifest.tables().stream()
@@ -47,7 +46,11 @@ record LoadCheck(Manifest manifest) {
                         new Sampled(table, perMille(table, rows.apply(table).read(sample(table, epoch)))))
                 .max(Comparator.comparingInt(Sampled::aboveLimit))
                 .map(fullest -> new TableLoad(
-                        block, fullest.table().name(), fullest.perMille(), fullest.aboveLimit() >= 0 ? block : 0));
+                        block,
+                        fullest.table().name(),
+                        fullest.perMille(),
+                        fullest.aboveLimit() >= 0 ? block : 0,
+                        epoch.number() <= every));
     }
 
     private record Sampled(TableManifest table, int perMille) {

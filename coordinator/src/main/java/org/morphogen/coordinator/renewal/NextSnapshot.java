@@ -40,7 +40,7 @@ record NextSnapshot(Manifest now) {
 
     /** A renewal by load comes one check later, when no reorg can change what the check has found. */
     private Optional<Long> byLoad(Optional<TableLoad> load) {
-        return load.filter(TableLoad::needsRenewal)
+        return load.filter(found -> found.needsRenewal() && found.gapless())
                 .flatMap(found -> now.loadCheckBlocks().map(blocks -> found.filledAt() + blocks));
     }
 

@@ -1,15 +1,15 @@
 package org.morphogen.coordinator.tries;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.delta.TablePlanner;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.ContractCode;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.TableManifest;
@@ -21,8 +21,8 @@ public final class StatePlanners {
     private StatePlanners() {}
 
     /**
-     * Returns the planner of each table that holds pieces of tries or code, by the table's name. Fails with REQUEST_INVALID
-     * if the feed has not told new code.
+     * Returns the planner of each table that holds pieces of tries or code, by the table's name. No code may be
+     * {@linkplain #untoldCode untold}.
      */
     public static Map<String, TablePlanner> of(
             Manifest manifest, StateTries tries, ChangedState state, BlockChanges block) {
@@ -45,16 +45,18 @@ public final class StatePlanners {
         return pieces;
     }
 
+    /** Returns the hash of new code that the table of code needs and the feed has not told; empty if there is none. */
+    public static Optional<Bytes32> untoldCode(Manifest manifest, ChangedState state, BlockChanges block) {
+        Set<Bytes32> told = block.codes().stream().map(ContractCode::hash).collect(Collectors.toSet());
+        return manifest.table(StateTables.CODE)
+                .flatMap(_ -> state.codes().stream()
+                        .filter(hash -> !told.contains(hash))
+                        .findFirst());
+    }
+
     private static List<ContractCode> newCodes(ChangedState state, BlockChanges block) {
-        Map<Bytes32, ContractCode> known = new HashMap<>();
-        block.codes().forEach(code -> known.put(code.hash(), code));
-        List<ContractCode> codes = new ArrayList<>();
-        for (Bytes32 hash : state.codes()) {
-            codes.add(Optional.ofNullable(known.get(hash))
-                    .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("Block "
-                            + block.block().number() + " brings code with the hash " + hash
-                            + ", which its source does not have. If the blocks come from a file, record them again.")));
-        }
-        return codes;
+        return block.codes().stream()
+                .filter(code -> state.codes().contains(code.hash()))
+                .toList();
     }
 }

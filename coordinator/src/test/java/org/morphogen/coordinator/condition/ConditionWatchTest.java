@@ -160,7 +160,7 @@ class ConditionWatchTest {
 
     @Test
     void tablesThatFillAreAProblemUnlessARenewalComesSoon() {
-        Optional<TableLoad> load = Optional.of(new TableLoad(100, "slot-groups", 943, 100));
+        Optional<TableLoad> load = Optional.of(new TableLoad(100, "slot-groups", 943, 100, true));
         maintenance = new MaintenanceState(
                 RenewalStatus.newBuilder().setBlock(1_000_000).build(), "", List.of(), load, Optional.empty());
         party = party(true, "", 100);

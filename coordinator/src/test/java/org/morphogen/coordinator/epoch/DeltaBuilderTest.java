@@ -65,7 +65,7 @@ class DeltaBuilderTest {
     void slotsAreWantedForTriesOfSlots() {
         assertThat(new DeltaBuilder(manifest).wanted()).isEqualTo(ChangeScope.ACCOUNTS);
         assertThat(new DeltaBuilder(withTrieOf("account")).wanted()).isEqualTo(ChangeScope.ACCOUNTS);
-        assertThat(new DeltaBuilder(withTrieOf("slot")).wanted()).isEqualTo(ChangeScope.ACCOUNTS_AND_SLOTS);
+        assertThat(new DeltaBuilder(withTrieOf("slot")).wanted()).isEqualTo(ChangeScope.CHECKED_STATE);
     }
 
     private Manifest withTrieOf(String leaves) {

@@ -73,14 +73,25 @@ class LoadCheckTest {
     }
 
     @Test
-    void theFirstFindingStandsUnlessAReorgReplacesItsBlock() {
-        TableLoad filled = new TableLoad(2_000, "code", 901, 2_000);
+    void aFindingWithoutTheCheckBeforeItStaysUncertain() {
+        TableLoad first = new TableLoad(2_000, "code", 901, 2_000, false);
 
-        assertThat(new TableLoad(3_000, "code", 899, 0).after(filled).filledAt())
+        assertThat(first.after(new TableLoad(1_000, "code", 880, 0, false)).gapless())
+                .isTrue();
+        assertThat(first.after(first).gapless()).isFalse();
+        assertThat(new TableLoad(3_000, "code", 905, 3_000, false).after(first).gapless())
+                .isFalse();
+    }
+
+    @Test
+    void theFirstFindingStandsUnlessAReorgReplacesItsBlock() {
+        TableLoad filled = new TableLoad(2_000, "code", 901, 2_000, true);
+
+        assertThat(new TableLoad(3_000, "code", 899, 0, true).after(filled).filledAt())
                 .isEqualTo(2_000);
-        assertThat(new TableLoad(3_000, "code", 905, 3_000).after(filled).filledAt())
+        assertThat(new TableLoad(3_000, "code", 905, 3_000, true).after(filled).filledAt())
                 .isEqualTo(2_000);
-        assertThat(new TableLoad(2_000, "code", 899, 0).after(filled).needsRenewal())
+        assertThat(new TableLoad(2_000, "code", 899, 0, true).after(filled).needsRenewal())
                 .isFalse();
     }
 }

@@ -72,7 +72,7 @@ class NextSnapshotTest {
 
     @Test
     void onlyASnapshotThatAsksForItIsRenewedByLoad() {
-        Optional<TableLoad> filled = Optional.of(new TableLoad(800, "code", 905, 700));
+        Optional<TableLoad> filled = Optional.of(new TableLoad(800, "code", 905, 700, true));
         SnapshotPlan plain = NextSnapshot.plan(state);
         SnapshotDirectory byLoad = SnapshotBuilder.build(
                         new SnapshotPlan(
@@ -93,7 +93,10 @@ class NextSnapshotTest {
         assertThat(new String(ManifestCodec.encode(state.manifest()), StandardCharsets.UTF_8))
                 .doesNotContain("loadCheckBlocks");
         assertThat(next.block(0, true, filled)).hasValue(800);
-        assertThat(next.block(0, true, Optional.of(new TableLoad(800, "code", 850, 0))))
+        assertThat(next.block(0, true, Optional.of(new TableLoad(800, "code", 850, 0, true))))
+                .hasValue(BLOCK + RENEW_BLOCKS);
+        assertThat(next.block(0, true, Optional.of(new TableLoad(800, "code", 905, 700, false))))
+                .as("after a restore")
                 .hasValue(BLOCK + RENEW_BLOCKS);
         assertThat(next.block(0, false, filled)).isEmpty();
         assertThat(next.block(900, true, filled)).hasValue(900);

@@ -81,7 +81,8 @@ final class GeneratedChainServer implements AutoCloseable {
             case "debug_traceBlockByHash" ->
                 chain.block(subject)
                         .filter(this::isTraceable)
-                        .map(found -> "\"result\":" + trace(found))
+                        .map(found -> "\"result\":"
+                                + (call.toString().contains("callTracer") ? "[{\"type\":\"CALL\"}]" : trace(found)))
                         .orElse(NOT_FOUND);
             // No account of the chain has storage.
             case "eth_getStorageAt" -> EMPTY_WORD;

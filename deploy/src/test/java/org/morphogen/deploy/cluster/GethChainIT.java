@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ class GethChainIT {
         try (GethParties parties = new GethParties(folder, LargeTraceBlock.prepare(genesis)).follow()) {
             followLargeTrace(parties);
             followHardTransactions(parties, false);
+            followOverloadedTracers(parties);
             followPrograms(parties, FORK_BLOCK - 3);
             assertThat(parties.status(0).getView().getMaxCodeBytes()).isZero();
 
@@ -97,6 +99,16 @@ class GethChainIT {
         assertThat(found.get(1).balance()).isEqualTo(amsterdam ? 3 : 0);
         assertThat(found.get(2).balance().bitLength()).isGreaterThan(128);
         assertThat(parties.requireGethsCode(child)).isEqualTo("0x33ff");
+    }
+
+    private static void followOverloadedTracers(GethParties parties) {
+        long block = parties.geth()
+                .mine(List.of(Map.of("to", HardTransactions.OVERLOADS_TRACERS, "gas", Anvil.hex(16_000_000))));
+
+        assertThat(parties.requireGethsProofs(List.of(HardTransactions.createdBeyondMemory(block)))
+                        .getFirst()
+                        .nonce())
+                .isOne();
     }
 
     private void followPrograms(GethParties parties, long lastBlock) {

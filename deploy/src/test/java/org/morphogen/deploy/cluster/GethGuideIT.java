@@ -39,7 +39,7 @@ class GethGuideIT {
         Path gethFolder = folder.resolve("geth");
         try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, "", "")) {
             Endpoint listen = cluster.freeEndpoint();
-            Path party = cluster.party(0).coordinatorSettings().getParent();
+            Path party = folder.resolve("party-0");
             Files.writeString(
                     party.resolve("admin.yaml"),
                     "coordinators: [\"" + cluster.party(0).coordinator() + "\"]\n");

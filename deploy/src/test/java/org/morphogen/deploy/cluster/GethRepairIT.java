@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
@@ -21,6 +22,7 @@ import org.morphogen.coordinator.feed.Authority;
 import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.CompressedBlock;
+import org.morphogen.coordinator.feed.ContractCode;
 import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.JsonRpcFeed;
@@ -50,7 +52,10 @@ class GethRepairIT {
                 JsonRpcServer otherMake =
                         new JsonRpcServer((method, params) -> asOtherMake(parties.geth(), method, params))) {
             Geth geth = parties.geth();
-            geth.mine(List.of(HardTransactions.call(HardTransactions.HIDES_A_CHILD)));
+            // Once the child is paid, the bare trace reaches the state root, and lacks only its code.
+            Map<String, Object> pays =
+                    Map.of("data", "0x73" + CHILD.substring(2) + "ff", "value", "0x1", "gas", RandomPrograms.GAS);
+            geth.mine(List.of(HardTransactions.call(HardTransactions.HIDES_A_CHILD), pays));
             geth.mine(List.of(HardTransactions.call(HardTransactions.CREATES_BEYOND_MEMORY)));
             recordingsAreComplete(geth);
             keepAsTheLastReleaseDid(parties);
@@ -58,7 +63,7 @@ class GethRepairIT {
             parties.follow(otherMake.url()).awaitHead();
 
             assertThat(parties.requireGethsCode(CHILD)).isEqualTo("0x33ff");
-            assertThat(addresses(parties.archived(0, 1))).contains(CHILD);
+            assertThat(parties.archived(0, 1).codes()).contains(ContractCode.of(new byte[] {0x33, (byte) 0xff}));
             assertThat(addresses(parties.archived(0, 2))).contains(HardTransactions.createdBeyondMemory(2));
             assertThat(folder.resolve("party-1/snapshots/.blocks-coordinator-1/repaired"))
                     .isDirectoryContaining("glob:**/block-000000002-*");
@@ -87,7 +92,8 @@ class GethRepairIT {
                 BlockChanges traced = ((FeedStep.Append)
                                 feed.next(List.of(parties.block(parent)), ChangeScope.CHECKED_STATE, Waits.TIMEOUT))
                         .changes();
-                assertThat(addresses(traced)).doesNotContain(CHILD, HardTransactions.createdBeyondMemory(2));
+                assertThat(traced.codes()).isEmpty();
+                assertThat(addresses(traced)).doesNotContain(HardTransactions.createdBeyondMemory(2));
                 archive.writeBytes(CompressedBlock.of(new BlockChanges(
                                 traced.block(),
                                 traced.parentHash(),
@@ -145,7 +151,7 @@ class GethRepairIT {
             return spoilsLists ? Optional.of(JSON.getNodeFactory().textNode("0xc0")) : Optional.empty();
         }
         boolean traces = method.startsWith("debug_trace");
-        if (traces && !params.at("/1/tracer").asText().endsWith("Tracer")) {
+        if (traces && !params.findValue("tracer").asText().endsWith("Tracer")) {
             throw new IllegalArgumentException("Invalid Tracer Type");
         }
         JsonNode result = geth.call(method, params.valueStream().toArray());

@@ -20,6 +20,12 @@ final class HardTransactions {
     /** CREATE2 of no bytes, 2 MiB beyond its memory. */
     static final String CREATES_BEYOND_MEMORY = address(0x2002);
 
+    /**
+     * Makes some 100,000 calls with 1 MiB of input each, which geth copies for every tracer that sees frames. Then it calls
+     * {@link #CREATES_BEYOND_MEMORY}.
+     */
+    static final String OVERLOADS_TRACERS = address(0x2004);
+
     /** Self-destructs in its own favour while it is created. From Amsterdam on, it keeps its balance (EIP-8246). */
     static final Map<String, Object> KEEPS_ITS_BALANCE =
             Map.of("data", "0x30ff", "value", "0x3", "gas", RandomPrograms.GAS);
@@ -29,6 +35,7 @@ final class HardTransactions {
     static GethGenesis prepare(GethGenesis genesis) {
         return genesis.contract(REVERTER, "0x5f5f5f5f5f5f355af15f5ffd", 0)
                 .contract(HIDES_A_CHILD, "0x696133ff5f526002601ef35f52600a60165ff05f525f5f60205f5f6120035af100", 0)
+                .contract(OVERLOADS_TRACERS, "0x5b5f5f621000005f6177775afa50620800005a115f575f5f5f5f5f6120025af100", 0)
                 // The block's number is the salt, so that it works more than once.
                 .contract(CREATES_BEYOND_MEMORY, "0x435f622000005ff500", 0);
     }

@@ -102,10 +102,14 @@ class DeploymentFilesTest {
                 .getLast()
                 .at("/spec/template/spec/containers/0");
         Map<String, String> environment = new HashMap<>();
-        container.get("env").forEach(one -> environment.put(one.get("name").asText(), one.path("value").asText()));
-        String heap = environment.get("MORPHOGEN_JAVA_OPTS");
+        container
+                .get("env")
+                .forEach(one -> environment.put(
+                        one.get("name").asText(), one.path("value").asText()));
+        String heap = environment.getOrDefault("MORPHOGEN_JAVA_OPTS", "");
 
-        assertThat(Files.readString(Path.of("../docs/operating/sizing.md"))).contains("`MORPHOGEN_JAVA_OPTS=" + heap + "`");
+        assertThat(Files.readString(Path.of("../docs/operating/sizing.md")))
+                .contains("`MORPHOGEN_JAVA_OPTS=" + heap + "`");
         assertThat(gibibytes(container.at("/resources/limits/memory").asText()))
                 .isGreaterThan(gibibytes(heap) + gibibytes(environment.getOrDefault("CHUNK_MEMORY", "0")));
     }

@@ -24,16 +24,18 @@ public final class CatchUpFeed implements BlockFeed {
     private final NodeFeed nodes;
     /** Whether the nodes may have blocks that are too old for them to trace; not once they had no newer block. */
     private boolean behind = true;
-    /** The place that gave the last block; empty if the nodes did. */
-    private Optional<BlockSource> giver = Optional.empty();
+    /** The place that gave the last block, and what it said; empty if the nodes gave it. */
+    private Optional<Offer> giver = Optional.empty();
     /** What the last step said, while its state root is being checked. */
     private Optional<BlockChanges> unconfirmed = Optional.empty();
 
-    /** The last block that was rejected, and who gave it. */
+    /** The last block that was rejected, and who said what of it. A place may learn better. */
     private Optional<BlockInfo> rejected = Optional.empty();
 
-    private final Set<BlockSource> wrong = new HashSet<>();
+    private final Set<Offer> wrong = new HashSet<>();
     private String problem = "";
+
+    private record Offer(BlockSource place, BlockChanges changes) {}
 
     /**
      * Creates a feed that asks nobody yet.
@@ -99,7 +101,7 @@ public final class CatchUpFeed implements BlockFeed {
             if (found.isPresent()
                     && isUsable(found.get(), place, parent)
                     && isOnChain(found.get().block(), own)) {
-                giver = Optional.of(place);
+                giver = Optional.of(new Offer(place, found.get()));
                 return found;
             }
         }
@@ -119,7 +121,8 @@ public final class CatchUpFeed implements BlockFeed {
     }
 
     private boolean isUsable(BlockChanges found, BlockSource place, BlockInfo parent) {
-        boolean knownWrong = rejected.filter(found.block()::equals).isPresent() && wrong.contains(place);
+        boolean knownWrong =
+                rejected.filter(found.block()::equals).isPresent() && wrong.contains(new Offer(place, found));
         return found.isChildOf(parent) && !knownWrong;
     }
 
@@ -139,13 +142,19 @@ public final class CatchUpFeed implements BlockFeed {
             rejected = Optional.of(block);
             wrong.clear();
         }
-        giver.ifPresentOrElse(wrong::add, () -> nodes.reject(block));
+        giver.ifPresentOrElse(
+                offer -> {
+                    wrong.removeIf(earlier -> earlier.place().equals(offer.place()));
+                    wrong.add(offer);
+                },
+                () -> nodes.reject(block));
     }
 
     @Override
     public void confirm(BlockInfo block) {
         unconfirmed.filter(changes -> changes.block().equals(block)).ifPresent(changes -> {
-            if (rejected.equals(Optional.of(block)) && sources.near().stream().anyMatch(wrong::contains)) {
+            if (rejected.equals(Optional.of(block))
+                    && wrong.stream().map(Offer::place).anyMatch(sources.near()::contains)) {
                 sources.repaired().accept(changes);
             }
             if (giver.isEmpty()) {

@@ -1,66 +1,151 @@
 package org.morphogen.coordinator.feed;
 
+import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 
 /**
- * Finds the target of each creation in a block, whether it succeeded or not. geth's prestate tracer leaves some created
- * accounts out. Not thread-safe.
+ * Finds the target of each creation in a block; geth's prestate tracer leaves some created accounts out. The call tracer would
+ * tell them, but it repeats the input of every call, which a valid block can make larger than the client's memory. So it is
+ * only for clients that run no scripts. Not thread-safe.
  */
 final class CreationTracer {
-    /**
-     * Comes before the call tracer, which repeats the input of every call: a valid block can make that larger than the
-     * client's memory. Answers in the same form.
-     */
-    private static final String SCRIPT = "{\"tracer\":\"{made:[],fault:function(){},exit:function(){},"
-            + "enter:function(f){if(f.getType().indexOf('CREATE')==0)this.made.push({type:'CREATE',to:toHex(f.getTo())})},"
-            + "result:function(c){return {type:c.type,to:toHex(c.to),calls:this.made}}}\"," + RpcCall.TIMEOUT + "}";
+    private static final String RESULT =
+            "fault:function(){},result:function(c){return {type:c.type,to:toHex(c.to),calls:this.made}}";
+
+    /** Quick, unless a transaction makes many calls with long inputs: geth copies each for the script. */
+    private static final String BY_FRAMES =
+            "{\"timeout\":\"2s\",\"tracer\":\"{made:[],exit:function(){},enter:function(f){"
+                    + "if(f.getType().indexOf('CREATE')==0)this.made.push({type:'CREATE',to:toHex(f.getTo())})},"
+                    + RESULT + "}\"}";
+
+    /** Slow, but bounded by a transaction's gas. Reads each new address from the stack, at the next step of its creator. */
+    private static final String BY_STEPS =
+            "{" + RpcCall.TIMEOUT + ",\"tracer\":\"{made:[],open:[],step:function(l){var o=this.open;"
+                    + "while(o.length&&l.getDepth()<=o[o.length-1])if(o.pop()==l.getDepth()&&!l.stack.peek(0).isZero())"
+                    + "this.made.push({type:'CREATE',to:'0x'+(Array(40).join('0')+l.stack.peek(0).toString(16)).slice(-40)});"
+                    + "var p=l.op.toNumber();if(p==240||p==245)o.push(l.getDepth())},"
+                    + RESULT + "}\"}";
 
     private static final String CALLS = "{\"tracer\":\"callTracer\"," + RpcCall.TIMEOUT + "}";
 
+    private final EthereumNodeConnection node;
     private final BlockTracing tracing;
     private boolean runsScripts;
 
-    CreationTracer(BlockTracing tracing) {
+    CreationTracer(EthereumNodeConnection node, BlockTracing tracing) {
+        this.node = node;
         this.tracing = tracing;
     }
 
-    /** Returns the targets; empty if the client refuses to tell them. */
-    Optional<Set<AccountAddress>> created(BlockHeader header) throws InterruptedException {
-        Optional<Set<AccountAddress>> created = trace(header, SCRIPT);
-        runsScripts |= created.isPresent();
-        return runsScripts ? created : trace(header, CALLS);
+    /** Asks with a call that does nothing, so that no block can make a client seem to run none. */
+    boolean runsScripts() throws InterruptedException {
+        runsScripts = runsScripts
+                || node.ask(
+                                new RpcCall(
+                                        "debug_traceCall",
+                                        "[{\"to\":\"0x" + "0".repeat(2 * AccountAddress.LENGTH) + "\"},\"latest\","
+                                                + BY_FRAMES + "]"),
+                                Frames::ofTransaction)
+                        .result()
+                        .filter(Frames::isWhole)
+                        .isPresent();
+        return runsScripts;
     }
 
-    private Optional<Set<AccountAddress>> trace(BlockHeader header, String tracer) throws InterruptedException {
-        return tracing.trace(List.of(header), tracer, parser -> new Frames(parser).read())
-                .getFirst()
-                .result()
-                .flatMap(Function.identity());
+    /**
+     * Returns the targets, maybe with those of creations that failed; empty if the client runs no scripts and its call tracer
+     * fails. Fails with UNAVAILABLE if a script does.
+     */
+    Optional<Set<AccountAddress>> created(BlockHeader header) throws InterruptedException {
+        if (!runsScripts()) {
+            return trace(header, CALLS).filter(Frames::isWhole).map(frames -> frames.created);
+        }
+        Optional<Frames> quick = trace(header, BY_FRAMES)
+                .filter(frames -> frames.traced.size() == header.transactions().size());
+        Set<AccountAddress> created =
+                new HashSet<>(quick.map(frames -> frames.created).orElse(Set.of()));
+        for (int i = 0; i < header.transactions().size(); i++) {
+            if (quick.isEmpty() || !quick.get().traced.get(i)) {
+                created.addAll(stepByStep(header, header.transactions().get(i)));
+            }
+        }
+        return Optional.of(created);
+    }
+
+    /** Returns empty if the client refuses, or its reply is too long. */
+    private Optional<Frames> trace(BlockHeader header, String tracer) throws InterruptedException {
+        try {
+            return tracing.trace(List.of(header), tracer, Frames::ofBlock)
+                    .getFirst()
+                    .result();
+        } catch (MorphogenException e) {
+            if (e.getCause() instanceof InvalidJsonException || e.getCause() instanceof JacksonException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Set<AccountAddress> stepByStep(BlockHeader header, Bytes32 transaction) throws InterruptedException {
+        RpcAnswer<Frames> answer = node.ask(
+                new RpcCall("debug_traceTransaction", "[\"" + transaction + "\"," + BY_STEPS + "]"),
+                Frames::ofTransaction);
+        String why = answer instanceof RpcAnswer.Refusal<Frames> refusal ? ", with " + refusal.explained() : "";
+        return answer.result()
+                .filter(Frames::isWhole)
+                .map(frames -> frames.created)
+                .orElseThrow(() -> node.unavailable(
+                        "does not trace the creations of block "
+                                + header.block().number() + why,
+                        "If it took too long, raise geth's WriteTimeout to 60 s.",
+                        null));
     }
 
     /** Reads the call frames of a block's transactions. */
     private static final class Frames {
         private final JsonParser parser;
         private final Set<AccountAddress> created = new HashSet<>();
-        private boolean failed;
 
-        Frames(JsonParser parser) {
+        /** For each transaction, whether it was traced. */
+        private final List<Boolean> traced = new ArrayList<>();
+
+        private Frames(JsonParser parser) {
             this.parser = parser;
         }
 
-        Optional<Set<AccountAddress>> read() throws IOException {
-            Json.array("calls", parser, () -> failed |= !frame());
-            return failed ? Optional.empty() : Optional.of(created);
+        static Frames ofBlock(JsonParser parser) throws IOException {
+            Frames frames = new Frames(parser);
+            Json.array("calls", parser, frames::transaction);
+            return frames;
+        }
+
+        static Frames ofTransaction(JsonParser parser) throws IOException {
+            Frames frames = new Frames(parser);
+            frames.transaction();
+            return frames;
+        }
+
+        boolean isWhole() {
+            return !traced.contains(false);
+        }
+
+        private void transaction() throws IOException {
+            if (traced.size() == TransactionDiffReader.MAX_ENTRIES) {
+                throw new InvalidJsonException("calls: more than " + traced.size() + " transactions");
+            }
+            traced.add(frame());
         }
 
         /** Reads a frame, bare or as the {@code result} of a transaction; returns false for anything else. */

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -104,7 +105,7 @@ final class EthereumStateReader {
     /** Returns those of these slots that have another word after the block. */
     List<SlotKey> changedSlots(BlockHeader header, Map<SlotKey, Bytes32> before) throws InterruptedException {
         return words(header, before.keySet()).entrySet().stream()
-                .filter(after -> !after.getValue().equals(before.get(after.getKey())))
+                .filter(after -> !Objects.equals(after.getValue(), before.get(after.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
     }

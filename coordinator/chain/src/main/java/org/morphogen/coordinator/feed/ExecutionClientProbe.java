@@ -233,6 +233,11 @@ public final class ExecutionClientProbe implements AutoCloseable {
                         "It does not tell state at a block's hash (EIP-1898), which traces need. Upgrade it.");
             }
             facts.put("traces", tracing.isByHash() ? "by debug_traceBlockByHash" : "by debug_traceBlockByNumber");
+            facts.put(
+                    "repairs",
+                    new CreationTracer(node, tracing).runsScripts()
+                            ? "by a tracer script"
+                            : "by callTracer only, which a valid block can overload");
             return Optional.empty();
         }
 

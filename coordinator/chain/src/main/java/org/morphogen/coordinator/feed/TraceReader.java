@@ -1,10 +1,9 @@
 package org.morphogen.coordinator.feed;
 
 import com.google.common.collect.Maps;
-import java.util.HashMap;
+import com.google.common.collect.Sets;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,7 +39,7 @@ final class TraceReader {
         this.node = node;
         this.tracing = new BlockTracing(node);
         this.state = new EthereumStateReader(node);
-        this.creations = new CreationTracer(tracing);
+        this.creations = new CreationTracer(node, tracing);
     }
 
     /** Whether changes are always those of the block that was asked for, even after a reorg. */
@@ -55,23 +54,24 @@ final class TraceReader {
         for (int i = 0; i < headers.size(); i++) {
             BlockHeader header = headers.get(i);
             BlockTrace trace = result(header, traces.get(i));
-            boolean incomplete = scope != ChangeScope.CHECKED_STATE && hidesAnAccount(header, trace.diffs());
+            boolean unchecked =
+                    scope != ChangeScope.CHECKED_STATE && !header.transactions().isEmpty();
+            Optional<Set<AccountAddress>> created = unchecked ? created(header) : Optional.of(Set.of());
+            boolean incomplete = created.isEmpty() || hidesAnAccount(header, trace.diffs(), created.get());
             into.add(
                     incomplete
-                            ? repaired(header, trace, scope)
+                            ? repaired(header, trace, created.orElse(Set.of()), scope)
                             : merged(header, trace, unknown(trace.diffs(), withCode), scope));
         }
     }
 
     /** Returns what a block changed, without believing any value of a trace. Takes some calls for each touched account. */
     BlockChanges repaired(BlockHeader header, ChangeScope scope) throws InterruptedException {
-        return repaired(
+        BlockTrace trace = result(
                 header,
-                result(
-                        header,
-                        tracing.trace(List.of(header), RpcCall.diffTracer(false), BlockTrace::read)
-                                .getFirst()),
-                scope);
+                tracing.trace(List.of(header), RpcCall.diffTracer(false), BlockTrace::read)
+                        .getFirst());
+        return repaired(header, trace, created(header).orElse(Set.of()), scope);
     }
 
     private static boolean isSmall(BlockHeader header) {
@@ -94,37 +94,34 @@ final class TraceReader {
         return changes(header, trace, state.after(header, unknown, diffs::mayHaveNewCode, diffs.unknownSlots(), scope));
     }
 
-    /** Whether an account exists after the block that it has created, and whose creation the diffs do not show. */
-    private boolean hidesAnAccount(BlockHeader header, BlockDiffs diffs) throws InterruptedException {
-        if (header.transactions().isEmpty()) {
-            return false;
-        }
-        Map<AccountAddress, AccountValue> unseen = new HashMap<>();
-        created(header).stream()
-                .filter(address -> !diffs.showsCreationOf(address))
-                .forEach(address -> unseen.put(address, PartialAccount.NONE));
-        return !state.changed(header, unseen).isEmpty();
+    /** Whether one of the created accounts exists after the block, although the diffs do not show its creation. */
+    private boolean hidesAnAccount(BlockHeader header, BlockDiffs diffs, Set<AccountAddress> created)
+            throws InterruptedException {
+        Set<AccountAddress> unseen = Sets.filter(created, address -> !diffs.showsCreationOf(address));
+        return !state.changed(header, Maps.asMap(unseen, _ -> PartialAccount.NONE))
+                .isEmpty();
     }
 
-    private Set<AccountAddress> created(BlockHeader header) throws InterruptedException {
+    private Optional<Set<AccountAddress>> created(BlockHeader header) throws InterruptedException {
         Optional<Set<AccountAddress>> created = creations.created(header);
         if (created.isEmpty() && !warned) {
-            warned = true;
             LOG.warn(
-                    "Execution client {} does not trace the calls of block {}, so an account that its prestate tracer leaves out may be missed. Let it serve callTracer.",
+                    "Execution client {} traces the creations of block {} neither by a script nor with callTracer. The block is repaired without them, which may miss an account.",
                     node,
                     header.block().number());
         }
-        return created.orElse(Set.of());
+        warned = created.isEmpty();
+        return created;
     }
 
-    private BlockChanges repaired(BlockHeader header, BlockTrace trace, ChangeScope scope) throws InterruptedException {
+    private BlockChanges repaired(BlockHeader header, BlockTrace trace, Set<AccountAddress> created, ChangeScope scope)
+            throws InterruptedException {
         BlockDiffs diffs = trace.diffs();
         TouchedState touched = result(
                 header,
                 tracing.trace(List.of(header), RpcCall.TOUCH_TRACER, TouchedState::read)
                         .getFirst());
-        Set<AccountAddress> hidden = new HashSet<>(created(header));
+        Set<AccountAddress> hidden = new HashSet<>(created);
         hidden.addAll(new AuthorityReader(node).authorities(header));
 
         Set<AccountAddress> accounts = new TreeSet<>(hidden);
@@ -135,8 +132,10 @@ final class TraceReader {
         if (scope != ChangeScope.ACCOUNTS) {
             slots.addAll(state.changedSlots(header, Maps.filterKeys(touched.words(), slot -> !slots.contains(slot))));
         }
-        BiPredicate<AccountAddress, AccountValue> newCode =
-                (address, value) -> hidden.contains(address) || diffs.mayHaveNewCode(address, value);
+        BiPredicate<AccountAddress, AccountValue> newCode = (address, value) -> hidden.contains(address)
+                || value.nonce()
+                        != touched.accounts().getOrDefault(address, value).nonce()
+                || diffs.mayHaveNewCode(address, value);
         return changes(header, trace, state.after(header, accounts, newCode, slots, scope));
     }
 

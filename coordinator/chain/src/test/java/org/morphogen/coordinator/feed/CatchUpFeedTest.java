@@ -34,9 +34,11 @@ class CatchUpFeedTest {
     private final Shelf other = new Shelf("other");
     private final ForgetfulNode node = new ForgetfulNode(BASE, 4);
     private final List<BlockInfo> taken = new ArrayList<>();
+    private final List<BlockChanges> repaired = new ArrayList<>();
     private final List<String> givers = new ArrayList<>();
     private final CatchUpFeed feed = new CatchUpFeed(
-            new BlockSources(List.of(own), List.of(colleague), List.of(other), block -> taken.add(block.block())),
+            new BlockSources(
+                    List.of(own), List.of(colleague), List.of(other), block -> taken.add(block.block()), repaired::add),
             node);
 
     /** Some blocks, by their parent. */
@@ -74,6 +76,42 @@ class CatchUpFeedTest {
     @BeforeEach
     void growChain() {
         node.grow('a', 12);
+    }
+
+    private static BlockChanges incomplete(long number) {
+        return new BlockChanges(
+                Chains.info('a', number), Chains.info('a', number - 1).hash(), List.of(), List.of(), List.of());
+    }
+
+    private BlockChanges checked(long number) throws InterruptedException {
+        return ((FeedStep.Append)
+                        feed.next(List.of(Chains.info('a', number - 1)), ChangeScope.CHECKED_STATE, Duration.ZERO))
+                .changes();
+    }
+
+    @Test
+    void aBlockIsSharedAndReplacesAWrongOneOnlyOnceItIsConfirmed() throws InterruptedException {
+        own.put(incomplete(12));
+        feed.reject(checked(12).block());
+
+        BlockChanges right = checked(12);
+        assertThat(taken).isEmpty();
+        assertThat(repaired).isEmpty();
+        feed.confirm(right.block());
+
+        assertThat(taken).containsExactly(right.block());
+        assertThat(repaired).containsExactly(ForgetfulNode.block('a', 12, Chains.info('a', 11)));
+    }
+
+    @Test
+    void aPlaceThatWasWrongIsBelievedWhenItSaysSomethingElse() throws InterruptedException {
+        other.put(incomplete(2));
+        feed.reject(checked(2).block());
+        assertThatThrownBy(() -> checked(2)).hasMessageContaining("No archive");
+
+        other.put('a', 2, 2);
+
+        assertThat(checked(2)).isEqualTo(ForgetfulNode.block('a', 2, BASE));
     }
 
     @Test

@@ -116,8 +116,8 @@ class SlotsFeedTest {
         next();
 
         assertThat(node.callsOf("eth_getStorageAt")).isEqualTo(4 * SYSTEM_SLOTS);
-        // Headers and traces; then for each block its creations and its slots.
-        assertThat(node.requests()).isEqualTo(1 + 1 + 4 * 2);
+        // Headers, traces, and whether scripts run; then for each block its creations and its slots.
+        assertThat(node.requests()).isEqualTo(1 + 1 + 1 + 4 * 2);
     }
 
     @Test

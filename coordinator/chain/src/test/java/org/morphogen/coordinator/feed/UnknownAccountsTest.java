@@ -198,8 +198,8 @@ class UnknownAccountsTest {
                 .isEqualTo(IntStream.range(0, 25)
                         .mapToObj(i -> Optional.of(new AccountValue(BigInteger.valueOf(i), 6, AccountLeaf.NO_CODE)))
                         .toList());
-        // Headers, the trace, the creations, and the accounts.
-        assertThat(node.requests()).isEqualTo(1 + 1 + 1 + 3);
+        // Headers, the trace, whether scripts run, the creations, and the accounts.
+        assertThat(node.requests()).isEqualTo(1 + 1 + 1 + 1 + 3);
     }
 
     @Test
