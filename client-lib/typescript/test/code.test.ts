@@ -14,7 +14,7 @@ function state(...maxCodeBytes: number[]): void {
   both.parties.forEach(({ behaviour }, party) => (behaviour.maxCodeBytes = maxCodeBytes[party]));
 }
 
-await test('long code is read if both parties state its length, and what is sent does not tell it', async () => {
+void test('long code is read if both parties state its length, and what is sent does not tell it', async () => {
   state(65_536, 65_536);
   const client = await both.connect();
   await client.account(CONTRACT);
@@ -32,7 +32,7 @@ await test('long code is read if both parties state its length, and what is sent
   assert.deepEqual(none, { code: '0x', lengths: long.lengths });
 });
 
-await test('otherwise the setting decides, and code beyond it is no lie', async () => {
+void test('otherwise the setting decides, and code beyond it is no lie', async () => {
   for (const stated of [
     [65_536, 0],
     [65_537, 65_537],

@@ -43,7 +43,9 @@ final class StateOptions {
             description = "Execution client that reports which block the state belongs to, and code that no file has.")
     private Optional<URI> node = Optional.empty();
 
-    @Option(names = "--accounts", description = "Also build the small table of accounts, without proofs.")
+    @Option(
+            names = "--accounts",
+            description = "Also build the small table of accounts, without proofs; it holds balances below 2^96 wei.")
     private boolean accounts;
 
     @Option(

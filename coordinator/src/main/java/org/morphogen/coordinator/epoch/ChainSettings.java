@@ -16,6 +16,7 @@ import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.JsonRpcFeed;
 import org.morphogen.coordinator.feed.NodeFeed;
 import org.morphogen.coordinator.feed.RecordedFeed;
+import org.morphogen.server.ethereum.EthereumNodeUrl;
 
 /**
  * Settings for the source of the chain's blocks: Ethereum nodes, a file, or both. A class, not a record, so that
@@ -108,12 +109,16 @@ public final class ChainSettings {
         try {
             URI address = new URI(text);
             boolean web = "http".equals(address.getScheme()) || "https".equals(address.getScheme());
+            if (EthereumNodeUrl.hasBrokenPassword(address)) {
+                throw new IllegalArgumentException(setting + ": " + EthereumNodeUrl.ENCODING_ADVICE);
+            }
             if (web && address.getHost() != null) {
                 return address;
             }
         } catch (URISyntaxException ignored) {
             // The exception below reports the invalid address without quoting it, because it may contain a password.
         }
-        throw new IllegalArgumentException(setting + ": not an address such as http://127.0.0.1:8545");
+        throw new IllegalArgumentException(
+                setting + ": not an address such as http://127.0.0.1:8545; WebSocket and IPC are not supported");
     }
 }

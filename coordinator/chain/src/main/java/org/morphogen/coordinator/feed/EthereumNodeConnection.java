@@ -3,6 +3,7 @@ package org.morphogen.coordinator.feed;
 import com.fasterxml.jackson.core.JacksonException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -27,6 +28,8 @@ import org.morphogen.server.ethereum.PrintableText;
 final class EthereumNodeConnection implements AutoCloseable {
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
+    private static final String PORT_ADVICE =
+            "Check that it runs, and that the URL names its port for JSON-RPC, usually 8545.";
 
     private final EthereumNodeUrl url;
     private final FeedLimits limits;
@@ -71,7 +74,8 @@ final class EthereumNodeConnection implements AutoCloseable {
         return unavailable(
                 did,
                 "Check that it runs and can be reached, and that it accepts batches of "
-                        + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3).",
+                        + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3, and a --rpc.batch-request-limit of "
+                        + RpcCall.MOST_IN_A_BATCH + " or more).",
                 cause);
     }
 
@@ -100,12 +104,12 @@ final class EthereumNodeConnection implements AutoCloseable {
             if (response.statusCode() == FORBIDDEN) {
                 throw unavailable(
                         "answered with HTTP status " + FORBIDDEN,
-                        "geth does so to a host name that it was not told: start it with --http.vhosts "
+                        "geth does so to a host name that it was not told: add the name to its list, as in --http.vhosts localhost,"
                                 + url.target().getHost() + ".",
                         null);
             }
             if (response.statusCode() != OK) {
-                throw unavailable("answered with HTTP status " + response.statusCode(), null);
+                throw unavailable("answered with HTTP status " + response.statusCode(), PORT_ADVICE, null);
             }
             return RpcReplyReader.read(body, calls.size(), results);
         }
@@ -122,7 +126,12 @@ final class EthereumNodeConnection implements AutoCloseable {
             case MorphogenException known -> known;
             case InvalidJsonException bad -> unavailable("sent an unusable reply: " + bad.getMessage(), bad);
             case JacksonException broken ->
-                unavailable("sent broken JSON: " + PrintableText.of(broken.getOriginalMessage()), broken);
+                unavailable("sent broken JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
+            case ConnectException refused ->
+                unavailable(
+                        "did not complete the request: there is no connection",
+                        "Check that it runs and can be reached at that host and port (geth: --http).",
+                        refused);
             case IOException io -> unavailable("did not complete the request: " + reason(io), io);
             case null, default -> unavailable("sent a reply that could not be processed", failed);
         };
