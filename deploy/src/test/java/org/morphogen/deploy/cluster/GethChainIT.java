@@ -41,7 +41,7 @@ class GethChainIT {
         try (GethParties parties = new GethParties(folder, LargeTraceBlock.prepare(genesis)).follow()) {
             followLargeTrace(parties);
             followHardTransactions(parties, false);
-            followOverloadedTracers(parties);
+            followOverloadedTracers(parties, HardTransactions.OVERLOADS_TRACERS);
             followPrograms(parties, FORK_BLOCK - 3);
             assertThat(parties.status(0).getView().getMaxCodeBytes()).isZero();
 
@@ -68,6 +68,7 @@ class GethChainIT {
         try (GethParties parties = new GethParties(folder, LargeTraceBlock.prepare(genesis)).follow()) {
             followLargeTrace(parties);
             followHardTransactions(parties, amsterdam);
+            followOverloadedTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
             followPrograms(parties, parties.geth().head() + LONG_RUN);
         }
     }
@@ -101,9 +102,8 @@ class GethChainIT {
         assertThat(parties.requireGethsCode(child)).isEqualTo("0x33ff");
     }
 
-    private static void followOverloadedTracers(GethParties parties) {
-        long block = parties.geth()
-                .mine(List.of(Map.of("to", HardTransactions.OVERLOADS_TRACERS, "gas", Anvil.hex(16_000_000))));
+    private static void followOverloadedTracers(GethParties parties, String contract) {
+        long block = parties.geth().mine(List.of(Map.of("to", contract, "gas", Anvil.hex(16_000_000))));
 
         assertThat(parties.requireGethsProofs(List.of(HardTransactions.createdBeyondMemory(block)))
                         .getFirst()

@@ -26,6 +26,9 @@ final class HardTransactions {
      */
     static final String OVERLOADS_TRACERS = address(0x2004);
 
+    /** Makes some 15,000 such calls, spends 12 million gas on the cheapest opcode, and then calls the same contract. */
+    static final String OVERLOADS_ALL_TRACERS = address(0x2005);
+
     /** Self-destructs in its own favour while it is created. From Amsterdam on, it keeps its balance (EIP-8246). */
     static final Map<String, Object> KEEPS_ITS_BALANCE =
             Map.of("data", "0x30ff", "value", "0x3", "gas", RandomPrograms.GAS);
@@ -36,6 +39,11 @@ final class HardTransactions {
         return genesis.contract(REVERTER, "0x5f5f5f5f5f5f355af15f5ffd", 0)
                 .contract(HIDES_A_CHILD, "0x696133ff5f526002601ef35f52600a60165ff05f525f5f60205f5f6120035af100", 0)
                 .contract(OVERLOADS_TRACERS, "0x5b5f5f621000005f6177775afa50620800005a115f575f5f5f5f5f6120025af100", 0)
+                .contract(
+                        OVERLOADS_ALL_TRACERS,
+                        "0x5b5f5f621000005f6177775afa5062b700005a115f57" + "5b".repeat(2000)
+                                + "620800005a116016575f5f5f5f5f6120025af100",
+                        0)
                 // The block's number is the salt, so that it works more than once.
                 .contract(CREATES_BEYOND_MEMORY, "0x435f622000005ff500", 0);
     }

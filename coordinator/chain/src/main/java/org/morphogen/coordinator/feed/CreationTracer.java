@@ -25,18 +25,23 @@ final class CreationTracer {
             "fault:function(){},result:function(c){return {type:c.type,to:toHex(c.to),calls:this.made}}";
 
     /** Quick, unless a transaction makes many calls with long inputs: geth copies each for the script. */
-    private static final String BY_FRAMES =
-            "{\"timeout\":\"2s\",\"tracer\":\"{made:[],exit:function(){},enter:function(f){"
-                    + "if(f.getType().indexOf('CREATE')==0)this.made.push({type:'CREATE',to:toHex(f.getTo())})},"
-                    + RESULT + "}\"}";
+    private static final String BY_FRAMES = "{made:[],exit:function(){},enter:function(f){"
+            + "if(f.getType().indexOf('CREATE')==0)this.made.push({type:'CREATE',to:toHex(f.getTo())})}," + RESULT
+            + "}";
 
-    /** Slow, but bounded by a transaction's gas. Reads each new address from the stack, at the next step of its creator. */
-    private static final String BY_STEPS =
-            "{" + RpcCall.TIMEOUT + ",\"tracer\":\"{made:[],open:[],step:function(l){var o=this.open;"
-                    + "while(o.length&&l.getDepth()<=o[o.length-1])if(o.pop()==l.getDepth()&&!l.stack.peek(0).isZero())"
-                    + "this.made.push({type:'CREATE',to:'0x'+(Array(40).join('0')+l.stack.peek(0).toString(16)).slice(-40)});"
-                    + "var p=l.op.toNumber();if(p==240||p==245)o.push(l.getDepth())},"
-                    + RESULT + "}\"}";
+    /** Slow for a transaction of many cheap opcodes. Reads each new address from the stack, at its creator's next step. */
+    private static final String BY_STEPS = "{made:[],open:[],step:function(l){var o=this.open;"
+            + "while(o.length&&l.getDepth()<=o[o.length-1])if(o.pop()==l.getDepth()&&!l.stack.peek(0).isZero())"
+            + "this.made.push({type:'CREATE',to:'0x'+(Array(40).join('0')+l.stack.peek(0).toString(16)).slice(-40)});"
+            + "var p=l.op.toNumber();if(p==240||p==245)o.push(l.getDepth())}," + RESULT + "}";
+
+    private static final String QUICK = script(BY_FRAMES, 2);
+
+    /**
+     * For a transaction that is too slow for that. Its gas (EIP-7825) can make either of these take 40 s, but not both half as
+     * long. The first ends before geth would end the request.
+     */
+    private static final List<String> PATIENT = List.of(script(BY_STEPS, 25), script(BY_FRAMES, 60));
 
     private static final String CALLS = "{\"tracer\":\"callTracer\"," + RpcCall.TIMEOUT + "}";
 
@@ -49,6 +54,10 @@ final class CreationTracer {
         this.tracing = tracing;
     }
 
+    private static String script(String source, int secondsForATransaction) {
+        return "{\"timeout\":\"" + secondsForATransaction + "s\",\"tracer\":\"" + source + "\"}";
+    }
+
     /** Asks with a call that does nothing, so that no block can make a client seem to run none. */
     boolean runsScripts() throws InterruptedException {
         runsScripts = runsScripts
@@ -56,7 +65,7 @@ final class CreationTracer {
                                 new RpcCall(
                                         "debug_traceCall",
                                         "[{\"to\":\"0x" + "0".repeat(2 * AccountAddress.LENGTH) + "\"},\"latest\","
-                                                + BY_FRAMES + "]"),
+                                                + QUICK + "]"),
                                 Frames::ofTransaction)
                         .result()
                         .filter(Frames::isWhole)
@@ -72,13 +81,13 @@ final class CreationTracer {
         if (!runsScripts()) {
             return trace(header, CALLS).filter(Frames::isWhole).map(frames -> frames.created);
         }
-        Optional<Frames> quick = trace(header, BY_FRAMES)
+        Optional<Frames> quick = trace(header, QUICK)
                 .filter(frames -> frames.traced.size() == header.transactions().size());
         Set<AccountAddress> created =
                 new HashSet<>(quick.map(frames -> frames.created).orElse(Set.of()));
         for (int i = 0; i < header.transactions().size(); i++) {
             if (quick.isEmpty() || !quick.get().traced.get(i)) {
-                created.addAll(stepByStep(header, header.transactions().get(i)));
+                created.addAll(patiently(header, header.transactions().get(i)));
             }
         }
         return Optional.of(created);
@@ -98,19 +107,24 @@ final class CreationTracer {
         }
     }
 
-    private Set<AccountAddress> stepByStep(BlockHeader header, Bytes32 transaction) throws InterruptedException {
-        RpcAnswer<Frames> answer = node.ask(
-                new RpcCall("debug_traceTransaction", "[\"" + transaction + "\"," + BY_STEPS + "]"),
-                Frames::ofTransaction);
-        String why = answer instanceof RpcAnswer.Refusal<Frames> refusal ? ", with " + refusal.explained() : "";
-        return answer.result()
-                .filter(Frames::isWhole)
-                .map(frames -> frames.created)
-                .orElseThrow(() -> node.unavailable(
-                        "does not trace the creations of block "
-                                + header.block().number() + why,
-                        "If it took too long, raise geth's WriteTimeout to 60 s.",
-                        null));
+    private Set<AccountAddress> patiently(BlockHeader header, Bytes32 transaction) throws InterruptedException {
+        String why = "";
+        for (String tracer : PATIENT) {
+            switch (node.ask(
+                    new RpcCall("debug_traceTransaction", "[\"" + transaction + "\"," + tracer + "]"),
+                    Frames::ofTransaction)) {
+                case RpcAnswer.Result<Frames>(Frames frames)
+                when frames.isWhole() -> {
+                    return frames.created;
+                }
+                case RpcAnswer.Result<Frames> _ -> why = "";
+                case RpcAnswer.Refusal<Frames> refusal -> why = ", with " + refusal.explained();
+            }
+        }
+        throw node.unavailable(
+                "does not trace the creations of block " + header.block().number() + why,
+                "If it took too long, raise geth's WriteTimeout to 60 s.",
+                null);
     }
 
     /** Reads the call frames of a block's transactions. */
