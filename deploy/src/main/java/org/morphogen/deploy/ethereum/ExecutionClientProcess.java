@@ -69,7 +69,10 @@ final class ExecutionClientProcess implements AutoCloseable {
 
     /** Waits until the client answers calls; fails with UNAVAILABLE if it ends before. */
     void awaitAnswer(EthereumNodeClient calls) {
-        await("does not come up", () -> calls.call("eth_chainId").isTextual());
+        await("does not come up", () -> {
+            var _ = calls.call("eth_chainId");
+            return true;
+        });
     }
 
     /** Waits until a condition holds, which may fail meanwhile; fails with UNAVAILABLE if the client ends, or after minutes. */
