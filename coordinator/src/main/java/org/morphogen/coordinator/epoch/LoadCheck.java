@@ -24,7 +24,7 @@ record LoadCheck(Manifest manifest) {
     /** Three-way cuckoo tables hold up to 0.918 keys a row; the rest is room for the hours that a renewal takes. */
     private static final int ROWS_LIMIT = 900;
 
-    /** Rows of several items took them until 98% of their bytes, in a table of a thousand rows. */
+    /** Rows of several items can be filled further; LoadCheckTest shows that every item still finds a row here. */
     private static final int BINS_LIMIT = 940;
 
     /** So many rows of each way give the load within some 0.4%. */

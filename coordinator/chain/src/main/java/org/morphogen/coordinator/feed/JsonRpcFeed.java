@@ -26,7 +26,7 @@ import org.morphogen.snapshot.BlockInfo;
 public final class JsonRpcFeed implements NodeFeed {
     /**
      * While it waits, the feed asks for the newest applied block only with every so many polls. That answer lists the block's
-     * transactions, and took a third of a coordinator's CPU time; it shows only a reorg that adds no block.
+     * transactions, which is costly, and matters only for a reorg that adds no block.
      */
     private static final int POLLS_PER_FULL_POLL = 20;
 
