@@ -18,6 +18,7 @@ import org.morphogen.client.internal.state.StateReader;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.CommonViewFollower;
 import org.morphogen.client.internal.view.Coordinators;
+import org.morphogen.client.internal.view.HeaderFetcher;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.LookupKey;
@@ -25,6 +26,7 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.lookup.QueryObserver;
 import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
@@ -36,6 +38,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.row.RowSchema;
+import org.morphogen.snapshot.BlockInfo;
 
 /**
  * A light client: looks keys up at two parties, neither of which learns the keys.
@@ -67,6 +70,7 @@ public final class MorphogenClient implements AutoCloseable {
     private static final int SECRET_BYTES = 32;
 
     private final CommonViewFollower views;
+    private final HeaderFetcher headerFetcher;
     private final List<NodeStreams> streams;
     private final Lookups lookups;
     private final StateReader state;
@@ -85,6 +89,8 @@ public final class MorphogenClient implements AutoCloseable {
         this.settings = settings;
         this.views = views;
         this.executor = executor;
+        this.headerFetcher = new HeaderFetcher(
+                List.of(coordinators(0, settings.party0(), executor), coordinators(1, settings.party1(), executor)));
         this.streams = List.of(
                 new NodeStreams(0, settings.party0().tls(), executor, observer),
                 new NodeStreams(1, settings.party1().tls(), executor, observer));
@@ -147,6 +153,29 @@ public final class MorphogenClient implements AutoCloseable {
     /** Returns the newest state that each party claims to answer; a party may be ahead of {@link #newest()}. */
     public List<PartyHead> heads() {
         return view().heads();
+    }
+
+    /**
+     * Returns a sentence for each party that is not all there: its coordinators do not answer, or it has no node ready for
+     * a part of the state. Lookups may work for a while without coordinators. Asks nobody.
+     */
+    public List<String> outages() {
+        return views.outages();
+    }
+
+    /** Returns the blocks whose state can be looked up now, oldest first; at least one. Asks nobody. */
+    public List<BlockInfo> blocks() {
+        return view().blocks();
+    }
+
+    /**
+     * Fetches the headers of some of the {@link #blocks}, and checks each against its block's hash. Both parties may see which
+     * ones. Returns them in the same order, without those that no party has: those of earlier releases have none.
+     *
+     * @throws MorphogenException PARTY_MISBEHAVES if a header contradicts the state root or number that the parties state
+     */
+    public List<BlockHeader> headers(List<BlockInfo> blocks) {
+        return headerFetcher.fetch(List.copyOf(blocks));
     }
 
     /** Returns how many lookups came to which end. */

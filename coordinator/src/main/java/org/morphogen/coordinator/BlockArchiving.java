@@ -64,20 +64,25 @@ final class BlockArchiving implements AutoCloseable {
      * other party's coordinators cannot be called with these settings.
      */
     BlockSources sources() {
+        List<Endpoint> others =
+                settings.otherParty().map(OtherPartySettings::blockArchives).orElse(List.of());
+        return new BlockSources(
+                near(),
+                List.of(this::fromParty),
+                otherParty.of(others),
+                block -> archive.ifPresent(own -> own.share(block)),
+                block -> archive.ifPresent(own -> replace(own, block)));
+    }
+
+    /** Returns the places in this process that keep blocks. */
+    List<BlockSource> near() {
         List<BlockSource> near = new ArrayList<>();
         settings.blockFile()
                 .map(RecordedFile::new)
                 .ifPresent(file -> near.add(parent -> file.after(parent)
                         .map(found -> archive.map(own -> own.orRepaired(found)).orElse(found))));
         archive.ifPresent(near::add);
-        List<Endpoint> others =
-                settings.otherParty().map(OtherPartySettings::blockArchives).orElse(List.of());
-        return new BlockSources(
-                near,
-                List.of(this::fromParty),
-                otherParty.of(others),
-                block -> archive.ifPresent(own -> own.share(block)),
-                block -> archive.ifPresent(own -> replace(own, block)));
+        return near;
     }
 
     /** The party has the block already, so a full disk must not stop it here. */

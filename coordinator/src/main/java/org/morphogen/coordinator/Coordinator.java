@@ -49,6 +49,7 @@ import org.morphogen.coordinator.transfer.SnapshotParts;
 import org.morphogen.coordinator.view.ClusterViewEndpoint;
 import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.ServedView;
+import org.morphogen.coordinator.view.WindowHeaders;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -220,8 +221,10 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private List<BindableService> publicServices() {
+        WindowHeaders headers =
+                parts.add(new WindowHeaders(settings.chain().openNodes(), archiving.near(), InstantSource.system()));
         List<BindableService> open = new ArrayList<>(List.of(
-                PartyHeader.withParty(settings.party(), new ClusterViewEndpoint(cluster.view())),
+                PartyHeader.withParty(settings.party(), new ClusterViewEndpoint(cluster.view(), headers)),
                 PartyHeader.withParty(settings.party(), new SnapshotEndpoint(library)),
                 new HealthEndpoint(health())));
         BindableService rounds = settings.rounds().isOn()

@@ -211,9 +211,9 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                         + (leads ? "None since the start." : "The leader's page shows them.") + "</p>"
                 : table(
                         "Last blocks",
-                        "<th>Block<th>Taken in<th>Took<th>Generation",
+                        "<th>Block<th>Taken in (UTC)<th>Took<th>Generation",
                         blocks.stream()
-                                .map(block -> "<tr><th scope=\"row\">%d<td>%s UTC<td>%d ms<td>%d"
+                                .map(block -> "<tr><th scope=\"row\">%d<td><time>%s</time><td>%d&nbsp;ms<td>%d"
                                         .formatted(
                                                 block.number(),
                                                 TIME.format(block.at()),

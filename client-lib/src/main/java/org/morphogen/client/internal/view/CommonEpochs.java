@@ -2,10 +2,12 @@ package org.morphogen.client.internal.view;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -23,6 +25,14 @@ record CommonEpochs(Window party0, Window party1) {
 
     boolean anyInCommon() {
         return first(lastListed(), number -> number - 1).isPresent();
+    }
+
+    /** Returns the common epochs, oldest first. */
+    List<Epoch> all() {
+        return LongStream.rangeClosed(firstListed(), lastListed())
+                .filter(this::isCommon)
+                .mapToObj(number -> party0.numbered(number).orElseThrow())
+                .toList();
     }
 
     /** Returns the newest common epoch; fails with PARTY_LAGS or PARTIES_DISAGREE if there is none. */

@@ -6,6 +6,7 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.snapshot.BlockInfo;
 
 /**
  * What both parties serve according to their cluster views, and the generations on which they agree. Immutable: a
@@ -46,6 +47,13 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
      */
     public Epoch epoch(BlockChoice choice) {
         return CommonEpochs.of(served(0), served(1)).chosen(choice);
+    }
+
+    /** Returns the blocks that both parties answer for, oldest first. */
+    public List<BlockInfo> blocks() {
+        return CommonEpochs.of(served(0), served(1)).all().stream()
+                .map(Epoch::block)
+                .toList();
     }
 
     /** Returns the length of the longest code if both parties state the same, else 0. */

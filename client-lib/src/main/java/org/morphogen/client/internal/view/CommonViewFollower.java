@@ -97,6 +97,20 @@ public final class CommonViewFollower implements AutoCloseable {
                 .orElse(newest);
     }
 
+    /** Returns a sentence for each party whose coordinators do not answer, or which lacks a node for a shard. */
+    public List<String> outages() {
+        List<String> outages = new ArrayList<>();
+        for (int party = 0; party < followers.size(); party++) {
+            if (followers.get(party).isCutOff()) {
+                outages.add("No coordinator of party " + party + " answers.");
+            } else if (last.served(party).shards().stream()
+                    .anyMatch(shard -> shard.replicas().stream().noneMatch(ShardReplica::ready))) {
+                outages.add("Party " + party + " has no node ready for a part of the state.");
+            }
+        }
+        return outages;
+    }
+
     /** Stops following the views. */
     @Override
     public void close() {

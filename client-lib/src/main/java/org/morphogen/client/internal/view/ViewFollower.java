@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -64,6 +65,8 @@ final class ViewFollower implements AutoCloseable {
     /** The last view of another cluster than the present one, if some coordinator has sent one. */
     private volatile Optional<PartyView> otherCluster = Optional.empty();
 
+    private final AtomicInteger failedWatches = new AtomicInteger();
+
     private volatile boolean closed;
     // Only the follower's own thread uses the next two fields.
     private int attempt;
@@ -98,6 +101,11 @@ final class ViewFollower implements AutoCloseable {
                     .causedBy(broken);
         }
         return now.newest();
+    }
+
+    /** Returns whether every coordinator has failed since one last sent a view. */
+    boolean isCutOff() {
+        return failedWatches.get() >= coordinators.endpoints().size();
     }
 
     /** Returns the newest cluster view, and the last one of another cluster if some coordinator has sent one. */
@@ -148,6 +156,7 @@ final class ViewFollower implements AutoCloseable {
                 latest = new LatestView(latest.newest(), Optional.of(e));
             }
             if (!closed && e.reason() != FailureReason.DEADLINE_PASSED) {
+                failedWatches.incrementAndGet();
                 LOG.warn("Lost the view of party {}: {}", coordinators.party(), e.getMessage());
             }
         }
@@ -186,6 +195,7 @@ final class ViewFollower implements AutoCloseable {
 
     /** Accepts the view if it is the newest; returns false if the other coordinators should be asked first. */
     private boolean accept(PartyView view) {
+        failedWatches.set(0);
         PartyView newest = latest.newest();
         boolean lower = Long.compareUnsigned(view.version(), newest.version()) < 0
                 || !view.cluster().equals(newest.cluster());

@@ -1,11 +1,14 @@
 package org.morphogen.coordinator.feed;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -55,6 +58,16 @@ public final class AnyNodeFeed implements NodeFeed {
     @Override
     public Optional<BlockInfo> block(long number, Duration wait) throws InterruptedException {
         return ask(node -> node.block(number, wait));
+    }
+
+    @Override
+    public Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
+        Map<Bytes32, ByteString> headers = ask(node -> node.rawHeaders(numbers));
+        if (headers.size() < numbers.size()) {
+            // This one may lag.
+            current++;
+        }
+        return headers;
     }
 
     @Override

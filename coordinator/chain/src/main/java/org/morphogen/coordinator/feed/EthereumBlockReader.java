@@ -180,7 +180,7 @@ final class EthereumBlockReader implements AutoCloseable {
     }
 
     /** Returns the header's RLP. Asks the node for it only if the header has fields that this release does not know. */
-    private Optional<ByteString> rawHeader(BlockHeader header) throws InterruptedException {
+    Optional<ByteString> rawHeader(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         Optional<ByteString> encoded = HeaderRlp.encode(header.fields(), hash);
         if (encoded.isPresent() || !HeaderRlp.isHeader(header.fields())) {

@@ -5,55 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
+import org.morphogen.server.ethereum.HeaderFields;
 
 /** The RLP of a block's header, whose hash is the block's. */
 final class HeaderRlp {
-    static final String ACCESS_LIST_HASH = "blockAccessListHash";
-
-    /** JSON names of the fields, in their order. Each fork has appended its own. */
-    static final List<String> FIELDS = List.of(
-            "parentHash",
-            "sha3Uncles",
-            "miner",
-            "stateRoot",
-            "transactionsRoot",
-            "receiptsRoot",
-            "logsBloom",
-            "difficulty",
-            "number",
-            "gasLimit",
-            "gasUsed",
-            "timestamp",
-            "extraData",
-            "mixHash",
-            "nonce",
-            "baseFeePerGas",
-            "withdrawalsRoot",
-            "blobGasUsed",
-            "excessBlobGas",
-            "parentBeaconBlockRoot",
-            "requestsHash",
-            ACCESS_LIST_HASH,
-            "slotNumber");
+    static final String ACCESS_LIST_HASH = HeaderFields.ACCESS_LIST_HASH;
+    static final List<String> FIELDS = HeaderFields.NAMES;
 
     private static final int FRONTIER_FIELDS = 15;
-
-    private static final Set<String> NUMBERS = Set.of(
-            "difficulty",
-            "number",
-            "gasLimit",
-            "gasUsed",
-            "timestamp",
-            "baseFeePerGas",
-            "blobGasUsed",
-            "excessBlobGas",
-            "slotNumber");
 
     private HeaderRlp() {}
 
@@ -70,7 +34,7 @@ final class HeaderRlp {
                 @Nullable String text = fields.get(name);
                 if (text != null) {
                     items.add(
-                            NUMBERS.contains(name)
+                            HeaderFields.NUMBERS.contains(name)
                                     ? Rlp.number(Hex.word(name, text).bytes())
                                     : Rlp.string(Hex.bytes(name, text)));
                 }

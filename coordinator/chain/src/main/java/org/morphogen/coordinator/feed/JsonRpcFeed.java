@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.feed;
 
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -108,6 +111,17 @@ public final class JsonRpcFeed implements NodeFeed {
         return new RetryBudget(wait)
                 .retry(() -> Optional.ofNullable(chain.headers(List.of(number)).get(number)))
                 .map(BlockHeader::block);
+    }
+
+    @Override
+    public Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
+        Map<Bytes32, ByteString> raw = new HashMap<>();
+        for (List<Long> batch : Lists.partition(numbers, RpcCall.MOST_IN_A_BATCH)) {
+            for (BlockHeader header : chain.headers(batch).values()) {
+                chain.rawHeader(header).ifPresent(rlp -> raw.put(header.block().hash(), rlp));
+            }
+        }
+        return raw;
     }
 
     @Override

@@ -1,7 +1,11 @@
 package org.morphogen.coordinator.feed;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A feed from an Ethereum node, which also knows which blocks are on the chain. */
@@ -13,4 +17,13 @@ public interface NodeFeed extends BlockFeed {
      * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the node still fails after that time
      */
     Optional<BlockInfo> block(long number, Duration wait) throws InterruptedException;
+
+    /**
+     * Returns the RLP of the headers with these numbers on the node's chain, by block hash, as far as the node has them.
+     *
+     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the node fails
+     */
+    default Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
+        return Map.of();
+    }
 }
