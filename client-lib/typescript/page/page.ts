@@ -95,8 +95,11 @@ function amount({ address, accountProof, balance, storageProof: [slot] }: Accoun
   return explained(address, accountProof).at(-1)?.fits ? `${ether(balance)} ETH` : 'No such account';
 }
 
-function whatItIs({ nonce, storageProof: [slot] }: Account): string {
-  return slot === undefined ? `Nonce ${nonce}` : `Of ${demo.token.holder}, in the storage of the token’s contract`;
+function whatItIs({ address, accountProof, nonce, storageProof: [slot] }: Account): string {
+  if (slot !== undefined) {
+    return `Of ${demo.token.holder}, in the storage of the token’s contract`;
+  }
+  return explained(address, accountProof).at(-1)?.fits ? `Nonce ${nonce}` : 'The state has no leaf for it';
 }
 
 /** Returns the steps from a trie's root to an address or a slot. */

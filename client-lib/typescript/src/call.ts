@@ -2,10 +2,17 @@ import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { asFailure, misbehaves, MorphogenError, reported } from './failure.js';
 
 /** As much of a WebSocket as a client needs. Browsers have it; in Node.js, the package `ws` does. */
-export type WebSocketClass = new (
-  url: string,
-  protocols: string[],
-) => Pick<WebSocket, 'binaryType' | 'close' | 'onclose' | 'onerror' | 'onmessage' | 'send'>;
+export type WebSocketClass = new (url: string, protocols: string[]) => Socket;
+
+/** The two kinds of WebSocket have events of different types. */
+interface Socket {
+  binaryType: string;
+  onclose: ((event: any) => void) | null;
+  onerror: ((event: any) => void) | null;
+  onmessage: ((event: any) => void) | null;
+  send(data: Uint8Array<ArrayBuffer>): void;
+  close(): void;
+}
 
 /** How to reach the processes of one party. */
 export interface Door {

@@ -1,10 +1,11 @@
 import type { Account, Block } from './account.js';
 import { type BlockChoice, epochOf } from './agreement.js';
+import type { BlockHeader } from './block-header.js';
 import type { Door, WebSocketClass } from './call.js';
 import { CommonViews } from './common.js';
 import { CorruptionLimit, type Notes, usualNotes } from './corruption.js';
 import { MorphogenError } from './failure.js';
-import type { Headers } from './headers.js';
+import { contradicted, type Headers, Vouching } from './headers.js';
 import { digitsOf, type Hex } from './hex.js';
 import { type EpochLookups, Lookups } from './lookup.js';
 import { Nodes } from './nodes.js';
@@ -12,12 +13,14 @@ import { Overflows } from './overflows.js';
 import { Party } from './party.js';
 import { askForAccounts, askForCode, type Wanted } from './question.js';
 import { rehearse } from './rehearsal.js';
-import { requireSeparate } from './separation.js';
+import { isExposed, requireSeparate } from './separation.js';
 import { invalidProof } from './trie/verifier.js';
+import type { BlockInfo } from './view.js';
+import { warnOnce } from './warning.js';
 
 export interface Settings {
   /** The URLs of party 0's coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`. */
-  readonly parties: readonly [readonly string[], readonly string[]];
+  readonly parties: readonly (readonly string[])[];
   /** Which state roots to trust. Without this, both parties together could lie. */
   readonly headers?: Headers | undefined;
   /** What the operators of party 0 and party 1 have given to this client, if they want to know who asks. */
@@ -37,7 +40,7 @@ export interface AccountSlots {
   readonly slots?: readonly (Hex | bigint)[];
 }
 
-/** Reads the state after one block, or after the newest one that both parties answer at that moment. */
+/** Reads the state after one block, or after the newest that both parties answer and the source of headers has. */
 export interface Reader {
   /** Looks an account up. */
   account(address: Hex): Promise<Account>;
@@ -67,6 +70,7 @@ export class Client implements Reader {
   private readonly nodes: readonly [Nodes, Nodes];
   private readonly views: CommonViews;
   private readonly lookups: Lookups;
+  private readonly vouching: Vouching;
   private readonly corruption: CorruptionLimit;
   private readonly maxCodeBytes: number;
   private readonly latest = this.atBlock('latest');
@@ -74,12 +78,16 @@ export class Client implements Reader {
   private readonly asked = new AbortController();
 
   /** Use `connect`. */
-  constructor(private readonly settings: Settings) {
+  constructor(settings: Settings) {
     const coordinators = settings.parties.map((urls) => urls.map(webSocketUrl)) as [string[], string[]];
-    if (coordinators.some((urls) => urls.length === 0)) {
+    if (coordinators.length !== 2 || coordinators.some((urls) => urls.length === 0)) {
       throw new MorphogenError('REQUEST_INVALID', 'parties: name a coordinator of each party.');
     }
     requireSeparate(coordinators);
+    if (coordinators.flat().some(isExposed)) {
+      warnOnce('a party is reached in plain text. Who reads both connections learns what is looked up: use https://.');
+    }
+    this.vouching = new Vouching(settings.headers);
     this.maxCodeBytes = settings.maxCodeBytes ?? 24_576;
     if (!Number.isInteger(this.maxCodeBytes) || this.maxCodeBytes < 1 || this.maxCodeBytes > 131_072) {
       throw new MorphogenError('REQUEST_INVALID', 'maxCodeBytes: must be 1 to 131072.');
@@ -119,6 +127,39 @@ export class Client implements Reader {
   }
 
   /**
+   * Returns the blocks whose state both parties answer, oldest first, up to the newest that the source of headers has
+   * too; and since when, in seconds since 1970, one of the parties has had no new block.
+   */
+  async window(): Promise<{ readonly blocks: readonly Block[]; readonly headSince: number }> {
+    const { epochs, generations } = (await this.views.current()).agreement;
+    const blocks = epochs.map(({ block }) => block);
+    const newest = await this.vouching.newestOf(blocks);
+    return {
+      blocks: blocks.slice(0, blocks.indexOf(newest) + 1).map(blockOf),
+      headSince: Math.min(...generations.map(({ headSince }) => headSince)),
+    };
+  }
+
+  /**
+   * Fetches the headers of blocks in the window, and checks each against its block's hash. Both parties may see which.
+   * Leaves out those that no party has. Fails with PARTY_MISBEHAVES if one contradicts what the parties state.
+   */
+  async headers(blocks: readonly Block[]): Promise<BlockHeader[]> {
+    const found = new Map<Hex, BlockHeader>();
+    for (const party of this.parties) {
+      const headers = await party.headers(blocks.filter(({ hash }) => !found.has(hash)));
+      headers.forEach((header) => found.set(header.hash, header));
+    }
+    return blocks.flatMap(({ number, hash, stateRoot }) => {
+      const header = found.get(hash);
+      if (header !== undefined && (header.number !== number || header.stateRoot !== stateRoot)) {
+        throw contradicted(number);
+      }
+      return header ?? [];
+    });
+  }
+
+  /**
    * Waits until both parties answer for a block that they may not have yet. Fails with EPOCH_OUTSIDE_WINDOW after 12
    * seconds.
    */
@@ -126,8 +167,7 @@ export class Client implements Reader {
     for (let patience = 12; ; patience--) {
       const { agreement } = await this.views.current();
       try {
-        const { number, hash, stateRoot } = epochOf(agreement, choiceOf(block)).block;
-        return { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` };
+        return blockOf(epochOf(agreement, choiceOf(block)).block);
       } catch (error) {
         const isPast = typeof block === 'number' && block <= epochOf(agreement, 'latest').block.number;
         if (patience === 0 || isPast) {
@@ -183,7 +223,7 @@ export class Client implements Reader {
       return [];
     }
     return this.ask(block, async (at) => {
-      const accounts = await askForAccounts(at, this.settings.headers, wanted);
+      const accounts = await askForAccounts(at, this.vouching, wanted);
       return accounts ?? this.corrupted();
     });
   }
@@ -191,7 +231,7 @@ export class Client implements Reader {
   /** Asks for the code after the account, whatever the account's proof says. */
   private codeAt(block: BlockChoice, wanted: Wanted): Promise<Account & { readonly code: Hex }> {
     return this.ask(block, async (at) => {
-      const [account] = (await askForAccounts(at, this.settings.headers, [wanted])) ?? [];
+      const [account] = (await askForAccounts(at, this.vouching, [wanted])) ?? [];
       const code = await askForCode(at, account?.codeHash.slice(2) ?? '', this.maxCodeBytes);
       return account === undefined || code === undefined ? this.corrupted() : { ...account, code: `0x${code}` };
     });
@@ -210,9 +250,10 @@ export class Client implements Reader {
     this.asked.abort();
     for (let attempt = 1; ; attempt++) {
       this.corruption.check();
-      const at = await this.lookups.at(block);
+      const isLatest = block === 'latest' && this.vouching.root === 'header';
+      const vouched = isLatest ? (await this.window()).blocks.at(-1)!.hash.slice(2) : block;
       try {
-        return await question(at);
+        return await question(await this.lookups.at(vouched));
       } catch (error) {
         const hasMovedOn = error instanceof MorphogenError && /^EPOCH_(OUTSIDE_WINDOW|REPLACED)$/.test(error.reason);
         if (!hasMovedOn || block !== 'latest' || attempt === MOST_ATTEMPTS) {
@@ -233,6 +274,10 @@ export async function connect(settings: Settings): Promise<Client> {
     client.close();
     throw error;
   }
+}
+
+function blockOf({ number, hash, stateRoot }: BlockInfo): Block {
+  return { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` };
 }
 
 function choiceOf(block: number | Hex | 'latest'): BlockChoice {

@@ -1,8 +1,10 @@
 export type { Account, Block, Slot } from './account.js';
+export type { BlockHeader } from './block-header.js';
 export { type AccountSlots, type Client, connect, type Reader, type Settings } from './client.js';
 export type { Notes } from './corruption.js';
 export { urlOf } from './execution.js';
 export { MorphogenError, type Reason } from './failure.js';
 export type { Headers, KnownBlock, Requests } from './headers.js';
 export type { Hex } from './hex.js';
-export { type Events, provider, ProviderError, type ProviderSettings } from './provider.js';
+export { type Events, provider, type ProviderSettings } from './provider.js';
+export { ProviderError } from './rpc/error.js';

@@ -1,13 +1,20 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes } from '@noble/hashes/utils.js';
+import type { Block } from './account.js';
+import { type BlockHeader, readHeader } from './block-header.js';
 import { ask, Call, type Door } from './call.js';
 import { asFailure, misbehaves, MorphogenError } from './failure.js';
+import { BlockHeadersSchema, GetHeadersRequestSchema } from './generated/morphogen/v1/cluster_view_pb.js';
 import { fetchRequest, readPiece } from './messages.js';
 import { type PartyView, readView } from './view.js';
 
 const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
 const FETCH = 'morphogen.v1.SnapshotService/Fetch';
+const HEADERS = 'morphogen.v1.ClusterViewService/GetHeaders';
+const HEADERS_MILLIS = 3_000;
+const MOST_HEADERS = 100;
 const EMPTY_REQUEST = new Uint8Array(0);
 const PATIENCE_MILLIS = 10_000;
 const MANIFEST_MILLIS = 30_000;
@@ -94,6 +101,24 @@ export class Party {
       }
     }
     throw last;
+  }
+
+  /** Returns the headers of these blocks, as far as the party's coordinators have them. Earlier releases have none. */
+  async headers(blocks: readonly Block[]): Promise<BlockHeader[]> {
+    const lacking = new Map(blocks.map(({ hash, number }) => [hash, BigInt(number)]));
+    const found: BlockHeader[] = [];
+    for (const url of this.coordinators) {
+      for (const asked = [...lacking.values()]; asked.length > 0 && !this.isClosed;) {
+        const blockNumbers = asked.splice(0, MOST_HEADERS);
+        const request = toBinary(GetHeadersRequestSchema, create(GetHeadersRequestSchema, { blockNumbers }));
+        const read = (message: Uint8Array) =>
+          fromBinary(BlockHeadersSchema, message).headers.slice(0, 2 * MOST_HEADERS);
+        const sent = await ask(this.door, url, HEADERS, request, HEADERS_MILLIS, read).catch(() => []);
+        const headers = sent.flatMap((rlp) => readHeader(`0x${bytesToHex(rlp)}`) ?? []);
+        found.push(...headers.filter(({ hash }) => lacking.delete(hash)));
+      }
+    }
+    return found;
   }
 
   close(): void {

@@ -1,7 +1,7 @@
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import type { Account } from './account.js';
 import { MorphogenError } from './failure.js';
-import { type Headers, requireHeader } from './headers.js';
+import type { Vouching } from './headers.js';
 import type { Hex } from './hex.js';
 import type { EpochLookups } from './lookup.js';
 import { pauseAfter } from './pause.js';
@@ -30,12 +30,12 @@ const hex = (digits: string): Hex => `0x${digits}`;
  */
 export async function askForAccounts(
   at: EpochLookups,
-  headers: Headers | undefined,
+  headers: Vouching,
   wanted: readonly Wanted[],
 ): Promise<Account[] | undefined> {
   const accounts = wanted.map(({ address }) => ({ trie: '', key: keccak(address) }));
   const slots = wanted.flatMap(({ slots }, i) => slots.map((slot) => ({ trie: accounts[i].key, key: keccak(slot) })));
-  const [found] = await Promise.all([askForPieces(at, accounts, slots), requireHeader(headers, at.epoch.block)]);
+  const [found] = await Promise.all([askForPieces(at, accounts, slots), headers.require(at.epoch.block)]);
   const proven = orNothing(() => {
     require(found.isIntact, 'a row has a wrong seal');
     return wanted.map((one) => prove(at, headers, one, found));
@@ -74,12 +74,7 @@ export async function askForCode(at: EpochLookups, hash: string, maxCodeBytes: n
   return isIntact && isWhole ? code : undefined;
 }
 
-function prove(
-  at: EpochLookups,
-  headers: Headers | undefined,
-  { address, slots }: Wanted,
-  found: FoundPieces,
-): Account {
+function prove(at: EpochLookups, headers: Vouching, { address, slots }: Wanted, found: FoundPieces): Account {
   const { branches, groups } = found;
   const { number, hash, stateRoot } = at.epoch.block;
   const account = keccak(address);
@@ -101,7 +96,7 @@ function prove(
     accountProof: accountProof.map(hex),
     storageProof,
     block: { number, hash: hex(hash), stateRoot: hex(stateRoot) },
-    root: headers === undefined ? 'both parties' : 'header',
+    root: headers.root,
   };
 }
 

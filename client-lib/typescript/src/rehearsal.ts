@@ -3,6 +3,7 @@ import { bytesToHex, hexToBytes, randomBytes } from '@noble/hashes/utils.js';
 import type { WebSocketClass } from './call.js';
 import type { CommonView } from './common.js';
 import { QueryAnswerSchema, QueryRequestSchema } from './generated/morphogen/v1/query_pb.js';
+import { Vouching } from './headers.js';
 import { Lookups } from './lookup.js';
 import type { Manifest } from './manifest.js';
 import { Nodes } from './nodes.js';
@@ -38,7 +39,7 @@ export async function rehearse({ agreement, manifest, views }: CommonView, asked
     const at = await lookups.at('latest');
     for (let i = 0; i < TIMES && !asked.aborted; i++) {
       rehearseProof();
-      await askForAccounts(at, undefined, [{ address: bytesToHex(randomBytes(20)), slots: [] }]);
+      await askForAccounts(at, new Vouching(undefined), [{ address: bytesToHex(randomBytes(20)), slots: [] }]);
     }
   } finally {
     close();

@@ -23,6 +23,12 @@ export function requireSeparate(coordinators: readonly [string[], string[]], vie
   }
 }
 
+/** Returns whether others on the network could read what is sent to this URL. */
+export function isExposed(address: string): boolean {
+  const { protocol, hostname } = new URL(address);
+  return !/^(https|wss):$/.test(protocol) && !/^(localhost\.?|127(\.\d+){3}|\[::1\])$/.test(hostname);
+}
+
 /** Returns host and port as all spellings of them have it. */
 function placeOf(address: string): string {
   const url = new URL(address);

@@ -49,6 +49,8 @@ export interface Generation {
   readonly base: Epoch;
   /** The epochs that can be looked up, oldest first. */
   readonly window: readonly Epoch[];
+  /** When its newest epoch came, in seconds since 1970, as the party says. */
+  readonly headSince: number;
   readonly shards: readonly Shard[];
 }
 
@@ -106,7 +108,8 @@ function readGeneration(served: wire.ServedGeneration): Generation {
   const shards = served.shards.map(readShard);
   require(shards.length <= MOST_SHARDS, 'it has too many shards');
   require(new Set(shards.map((shard) => shard.id)).size === shards.length, 'a shard stands twice');
-  return { number: safeNumber(served.generation), snapshot: hash(served.snapshotDigest), base, window, shards };
+  const [number, headSince] = [safeNumber(served.generation), Number(served.headSince)];
+  return { number, snapshot: hash(served.snapshotDigest), base, window, headSince, shards };
 }
 
 /** Returns whether two epochs are equal in everything. */

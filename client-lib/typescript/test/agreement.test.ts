@@ -15,7 +15,7 @@ function epoch(number: number, branch = 'a'): Epoch {
 
 function generation(number: number, snapshot: string, window: Epoch[], endpoint = ''): Generation {
   const replicas = endpoint === '' ? [] : [{ endpoint, web: '', isReady: true }];
-  return { number, snapshot, base: epoch(0, snapshot), window, shards: [{ id: 0, ways: [], replicas }] };
+  return { number, snapshot, headSince: 0, base: epoch(0, snapshot), window, shards: [{ id: 0, ways: [], replicas }] };
 }
 
 function views(zero: Generation[], one: Generation[], paused = ''): [PartyView, PartyView] {

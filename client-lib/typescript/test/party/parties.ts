@@ -1,15 +1,15 @@
 import { once } from 'node:events';
 import { after, afterEach, before } from 'node:test';
 import { WebSocket } from 'ws';
-import type { WebSocketClass } from '../../src/call.js';
 import { type Client, connect, type Settings } from '../../src/index.js';
+import { connectProvider, type WalletProvider, type WalletSettings } from '../../src/wallet/index.js';
 import { FakeParty } from './party.js';
 import type { FakeState } from './state.js';
 
 /** Two parties that serve a state during all tests of a file, and clients that are closed after each test. */
 export class TwoParties {
   readonly parties: FakeParty[] = [];
-  private readonly clients: Client[] = [];
+  private readonly clients: { close(): void }[] = [];
   private readonly sockets = new Set<WebSocket>();
   /** The methods of all calls that clients have begun, in order. */
   readonly calls: string[] = [];
@@ -26,6 +26,18 @@ export class TwoParties {
   }
 
   async connect(settings: Partial<Settings> = {}): Promise<Client> {
+    const client = await connect({ ...this.settings(), ...settings });
+    this.clients.push(client);
+    return client;
+  }
+
+  async provider(settings: Partial<WalletSettings> = {}): Promise<WalletProvider> {
+    const provider = await connectProvider({ ...this.settings(), ...settings });
+    this.clients.push(provider);
+    return provider;
+  }
+
+  private settings(): Settings {
     const [zero, one] = this.parties;
     const { sockets, calls } = this;
     class Counted extends WebSocket {
@@ -36,10 +48,7 @@ export class TwoParties {
         this.on('close', () => sockets.delete(this));
       }
     }
-    const webSocket = Counted as unknown as WebSocketClass;
-    const client = await connect({ parties: [[zero.url], [one.url]], webSocket, ...settings });
-    this.clients.push(client);
-    return client;
+    return { parties: [[zero.url], [one.url]], webSocket: Counted };
   }
 
   /** Breaks all connections, and returns when the clients have noticed. */

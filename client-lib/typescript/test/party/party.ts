@@ -4,7 +4,7 @@ import { create, type DescMessage, fromBinary, type MessageInitShape, toBinary }
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { ClusterViewSchema } from '../../src/generated/morphogen/v1/cluster_view_pb.js';
+import { BlockHeadersSchema, ClusterViewSchema } from '../../src/generated/morphogen/v1/cluster_view_pb.js';
 import {
   OverflowResponseSchema,
   QueryAnswerSchema,
@@ -13,6 +13,7 @@ import {
   type WayKeys,
 } from '../../src/generated/morphogen/v1/query_pb.js';
 import { FilePieceSchema } from '../../src/generated/morphogen/v1/snapshot_pb.js';
+import { keccak } from '../../src/trie/keccak.js';
 import { expand } from './expansion.js';
 import type { FakeState } from './state.js';
 import { CHUNK_ROWS } from './table.js';
@@ -34,6 +35,8 @@ export interface Behaviour {
   version?: number;
   /** The length of the longest code, as the view states it. */
   maxCodeBytes?: number;
+  /** Sent in place of the blocks' headers. */
+  headers?: string[];
 }
 
 /** A party: a coordinator, and two shards of two nodes each, all in this process. */
@@ -98,6 +101,10 @@ export class FakeParty {
       case 'morphogen.v1.ClusterViewService/Get':
       case 'morphogen.v1.ClusterViewService/Watch':
         return socket.send(this.view());
+      case 'morphogen.v1.ClusterViewService/GetHeaders': {
+        const headers = (this.behaviour.headers ?? this.state.headers).map((header) => hexToBytes(header));
+        return socket.send(encode(BlockHeadersSchema, { headers }));
+      }
       case 'morphogen.v1.SnapshotService/Fetch':
         return this.sendManifest(socket);
       case 'morphogen.v1.QueryService/Overflow':
@@ -192,11 +199,10 @@ export class FakeParty {
 
   private epoch(number: number, digest: string) {
     const { block } = this.state;
-    const hash = number === 0 ? block.hash : bytesToHex(sha256(Uint8Array.of(number, 1)));
     return {
       epoch: BigInt(number),
       blockNumber: BigInt(block.number + number),
-      blockHash: hexToBytes(hash),
+      blockHash: hexToBytes(keccak(this.state.headers[number])),
       stateRoot: hexToBytes(block.stateRoot),
       digest: hexToBytes(digest),
       overflow: number === 0 ? new Uint8Array(32) : sha256(this.overflow),

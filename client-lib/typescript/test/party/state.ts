@@ -10,6 +10,9 @@ const LIMIT = 512;
 const PAGE_DIGITS = 2 * 2028;
 /** Returns the word in slot 0. */
 const READ_SLOT_0 = '5f545f5260205ff3';
+const BLOCKS = 4;
+/** In the year 2100, so that no block is too old by any test's clock. */
+const TIME = 4_102_444_800;
 
 export interface FakeAccount {
   readonly balance: bigint;
@@ -23,6 +26,8 @@ export class FakeState {
   readonly accounts = new Map<string, FakeAccount>();
   readonly tables: FakeTable[];
   readonly block: { readonly number: number; readonly hash: string; readonly stateRoot: string };
+  /** Of that block and the following ones, which change nothing. */
+  readonly headers: string[] = [];
   readonly manifest: Uint8Array;
   private readonly pieces = { account: newPieces(), slot: newPieces() };
 
@@ -49,7 +54,10 @@ export class FakeState {
       stored: this.stored(address, account),
     }));
     const stateRoot = cut(this.pieces.account, '', LIMIT, leaves.sort(byKey));
-    this.block = { number: 20_000_000, hash: random.hex(32), stateRoot };
+    for (let [i, parent] = [0, random.hex(32)]; i < BLOCKS; parent = keccak(this.headers[i++])) {
+      this.headers.push(headerOf(parent, stateRoot, 20_000_000 + i, TIME + 12 * i));
+    }
+    this.block = { number: 20_000_000, hash: keccak(this.headers[0]), stateRoot };
     this.tables = [this.codeTable(code), ...(['account', 'slot'] as const).flatMap((leaf) => this.trieTables(leaf))];
     this.tables.forEach((table) => table.sealAll());
     this.manifest = new TextEncoder().encode(JSON.stringify(this.describe()));
@@ -113,6 +121,15 @@ export class FakeState {
     }
     return table;
   }
+}
+
+/** Returns the RLP of an empty block's header under Osaka's rules, with `more` fields of a later fork. */
+export function headerOf(parent: string, stateRoot: string, number: number, time: number, more = 0): string {
+  const zeros = (bytes: number) => '00'.repeat(bytes);
+  const roots = [parent, keccak('c0'), zeros(20), stateRoot, EMPTY_ROOT, EMPTY_ROOT, zeros(256)];
+  const numbers = [0, number, 30_000_000, 0, time].map((value) => digits(BigInt(value)));
+  const later = ['', zeros(32), zeros(8), '07', EMPTY_ROOT, '', '', zeros(32), zeros(32), ...Array(more).fill('01')];
+  return list(...[...roots, ...numbers, ...later].map(string));
 }
 
 function newPieces(): Pieces {

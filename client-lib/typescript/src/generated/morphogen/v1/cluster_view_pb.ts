@@ -14,9 +14,45 @@ import type { Message } from '@bufbuild/protobuf';
 export const file_morphogen_v1_cluster_view: GenFile =
   /*@__PURE__*/
   fileDesc(
-    'Ch9tb3JwaG9nZW4vdjEvY2x1c3Rlcl92aWV3LnByb3RvEgxtb3JwaG9nZW4udjEiywEKC0NsdXN0ZXJWaWV3Eg0KBXBhcnR5GAEgASgNEg8KB3ZlcnNpb24YAiABKAQSLwoHc2VydmluZxgDIAEoCzIeLm1vcnBob2dlbi52MS5TZXJ2ZWRHZW5lcmF0aW9uEi8KB2VhcmxpZXIYBCADKAsyHi5tb3JwaG9nZW4udjEuU2VydmVkR2VuZXJhdGlvbhISCgpjbHVzdGVyX2lkGAUgASgJEg4KBnBhdXNlZBgGIAEoCRIWCg5tYXhfY29kZV9ieXRlcxgHIAEoDSKrAgoQU2VydmVkR2VuZXJhdGlvbhISCgpnZW5lcmF0aW9uGAEgASgEEhcKD3NuYXBzaG90X2RpZ2VzdBgCIAEoDBIuCgpiYXNlX2Vwb2NoGAMgASgLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIoCgRoZWFkGAQgASgLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIaChJhc3NpZ25tZW50X3ZlcnNpb24YBSABKAQSIwoGc2hhcmRzGAYgAygLMhMubW9ycGhvZ2VuLnYxLlNoYXJkEioKBndpbmRvdxgHIAMoCzIaLm1vcnBob2dlbi52MS5FcG9jaEJpbmRpbmcSDwoHc3RhbGxlZBgIIAEoCRISCgpoZWFkX3NpbmNlGAkgASgEIn0KDEVwb2NoQmluZGluZxINCgVlcG9jaBgBIAEoBBIUCgxibG9ja19udW1iZXIYAiABKAQSEgoKYmxvY2tfaGFzaBgDIAEoDBISCgpzdGF0ZV9yb290GAQgASgMEg4KBmRpZ2VzdBgFIAEoDBIQCghvdmVyZmxvdxgGIAEoDCJlCgVTaGFyZBIKCgJpZBgBIAEoDRInCgZjaHVua3MYAiADKAsyFy5tb3JwaG9nZW4udjEuV2F5Q2h1bmtzEicKCHJlcGxpY2FzGAMgAygLMhUubW9ycGhvZ2VuLnYxLlJlcGxpY2EiUQoJV2F5Q2h1bmtzEg0KBXRhYmxlGAEgASgJEgsKA3dheRgCIAEoDRIoCgZyYW5nZXMYAyADKAsyGC5tb3JwaG9nZW4udjEuQ2h1bmtSYW5nZSJRCgdSZXBsaWNhEg8KB25vZGVfaWQYASABKAkSEAoIZW5kcG9pbnQYAiABKAkSDQoFcmVhZHkYAyABKAgSFAoMd2ViX2VuZHBvaW50GAQgASgJQh0KGW9yZy5tb3JwaG9nZW4ucHJvdG9jb2wudjFQAWIGcHJvdG8z',
+    'Ch9tb3JwaG9nZW4vdjEvY2x1c3Rlcl92aWV3LnByb3RvEgxtb3JwaG9nZW4udjEiKgoRR2V0SGVhZGVyc1JlcXVlc3QSFQoNYmxvY2tfbnVtYmVycxgBIAMoBCIfCgxCbG9ja0hlYWRlcnMSDwoHaGVhZGVycxgBIAMoDCLLAQoLQ2x1c3RlclZpZXcSDQoFcGFydHkYASABKA0SDwoHdmVyc2lvbhgCIAEoBBIvCgdzZXJ2aW5nGAMgASgLMh4ubW9ycGhvZ2VuLnYxLlNlcnZlZEdlbmVyYXRpb24SLwoHZWFybGllchgEIAMoCzIeLm1vcnBob2dlbi52MS5TZXJ2ZWRHZW5lcmF0aW9uEhIKCmNsdXN0ZXJfaWQYBSABKAkSDgoGcGF1c2VkGAYgASgJEhYKDm1heF9jb2RlX2J5dGVzGAcgASgNIqsCChBTZXJ2ZWRHZW5lcmF0aW9uEhIKCmdlbmVyYXRpb24YASABKAQSFwoPc25hcHNob3RfZGlnZXN0GAIgASgMEi4KCmJhc2VfZXBvY2gYAyABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEigKBGhlYWQYBCABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEhoKEmFzc2lnbm1lbnRfdmVyc2lvbhgFIAEoBBIjCgZzaGFyZHMYBiADKAsyEy5tb3JwaG9nZW4udjEuU2hhcmQSKgoGd2luZG93GAcgAygLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIPCgdzdGFsbGVkGAggASgJEhIKCmhlYWRfc2luY2UYCSABKAQifQoMRXBvY2hCaW5kaW5nEg0KBWVwb2NoGAEgASgEEhQKDGJsb2NrX251bWJlchgCIAEoBBISCgpibG9ja19oYXNoGAMgASgMEhIKCnN0YXRlX3Jvb3QYBCABKAwSDgoGZGlnZXN0GAUgASgMEhAKCG92ZXJmbG93GAYgASgMImUKBVNoYXJkEgoKAmlkGAEgASgNEicKBmNodW5rcxgCIAMoCzIXLm1vcnBob2dlbi52MS5XYXlDaHVua3MSJwoIcmVwbGljYXMYAyADKAsyFS5tb3JwaG9nZW4udjEuUmVwbGljYSJRCglXYXlDaHVua3MSDQoFdGFibGUYASABKAkSCwoDd2F5GAIgASgNEigKBnJhbmdlcxgDIAMoCzIYLm1vcnBob2dlbi52MS5DaHVua1JhbmdlIlEKB1JlcGxpY2ESDwoHbm9kZV9pZBgBIAEoCRIQCghlbmRwb2ludBgCIAEoCRINCgVyZWFkeRgDIAEoCBIUCgx3ZWJfZW5kcG9pbnQYBCABKAlCHQoZb3JnLm1vcnBob2dlbi5wcm90b2NvbC52MVABYgZwcm90bzM',
     [file_morphogen_v1_query],
   );
+
+/**
+ * @generated from message morphogen.v1.GetHeadersRequest
+ */
+export type GetHeadersRequest = Message<'morphogen.v1.GetHeadersRequest'> & {
+  /**
+   * @generated from field: repeated uint64 block_numbers = 1;
+   */
+  blockNumbers: bigint[];
+};
+
+/**
+ * Describes the message morphogen.v1.GetHeadersRequest.
+ * Use `create(GetHeadersRequestSchema)` to create a new message.
+ */
+export const GetHeadersRequestSchema: GenMessage<GetHeadersRequest> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 0);
+
+/**
+ * @generated from message morphogen.v1.BlockHeaders
+ */
+export type BlockHeaders = Message<'morphogen.v1.BlockHeaders'> & {
+  /**
+   * @generated from field: repeated bytes headers = 1;
+   */
+  headers: Uint8Array[];
+};
+
+/**
+ * Describes the message morphogen.v1.BlockHeaders.
+ * Use `create(BlockHeadersSchema)` to create a new message.
+ */
+export const BlockHeadersSchema: GenMessage<BlockHeaders> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 1);
 
 /**
  * @generated from message morphogen.v1.ClusterView
@@ -62,7 +98,7 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
  * Describes the message morphogen.v1.ClusterView.
  * Use `create(ClusterViewSchema)` to create a new message.
  */
-export const ClusterViewSchema: GenMessage<ClusterView> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 0);
+export const ClusterViewSchema: GenMessage<ClusterView> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 2);
 
 /**
  * @generated from message morphogen.v1.ServedGeneration
@@ -120,7 +156,7 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
  */
 export const ServedGenerationSchema: GenMessage<ServedGeneration> =
   /*@__PURE__*/
-  messageDesc(file_morphogen_v1_cluster_view, 1);
+  messageDesc(file_morphogen_v1_cluster_view, 3);
 
 /**
  * @generated from message morphogen.v1.EpochBinding
@@ -163,7 +199,7 @@ export type EpochBinding = Message<'morphogen.v1.EpochBinding'> & {
  */
 export const EpochBindingSchema: GenMessage<EpochBinding> =
   /*@__PURE__*/
-  messageDesc(file_morphogen_v1_cluster_view, 2);
+  messageDesc(file_morphogen_v1_cluster_view, 4);
 
 /**
  * @generated from message morphogen.v1.Shard
@@ -189,7 +225,7 @@ export type Shard = Message<'morphogen.v1.Shard'> & {
  * Describes the message morphogen.v1.Shard.
  * Use `create(ShardSchema)` to create a new message.
  */
-export const ShardSchema: GenMessage<Shard> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 3);
+export const ShardSchema: GenMessage<Shard> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 5);
 
 /**
  * @generated from message morphogen.v1.WayChunks
@@ -215,7 +251,7 @@ export type WayChunks = Message<'morphogen.v1.WayChunks'> & {
  * Describes the message morphogen.v1.WayChunks.
  * Use `create(WayChunksSchema)` to create a new message.
  */
-export const WayChunksSchema: GenMessage<WayChunks> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 4);
+export const WayChunksSchema: GenMessage<WayChunks> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 6);
 
 /**
  * @generated from message morphogen.v1.Replica
@@ -246,4 +282,4 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
  * Describes the message morphogen.v1.Replica.
  * Use `create(ReplicaSchema)` to create a new message.
  */
-export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 5);
+export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 7);

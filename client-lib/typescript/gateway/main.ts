@@ -1,0 +1,63 @@
+// The EVM in the gateway's child process. Each line of input and output is a JSON object:
+//   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
+//   in    {"id", "method", "params", "header", "ancestors"}    a request
+//   out   {"id", "lacks"}                                      answered by {"id", "found"}, or {"id"} to give up
+//   out   {"id", "result"} or {"id", "error"}                  its end
+// The process ends with its input.
+import { createInterface } from 'node:readline';
+import { readHeader } from '../src/block-header.js';
+import { Evm, type EvmMethod, type EvmSettings } from '../src/evm/evm.js';
+import type { Found, Lacks } from '../src/evm/leaves.js';
+import type { Hex } from '../src/hex.js';
+import { failed, ProviderError } from '../src/rpc/error.js';
+
+interface Request {
+  readonly id: number;
+  readonly method: EvmMethod;
+  readonly params: unknown[];
+  readonly header: Hex;
+  readonly ancestors: Hex[];
+}
+
+const reading = new Map<number, (found: Found | undefined) => void>();
+
+function send(message: object): void {
+  process.stdout.write(`${JSON.stringify(message)}\n`);
+}
+
+async function read(id: number, lacks: Lacks): Promise<Found> {
+  const found = await new Promise<Found | undefined>((resolve) => {
+    reading.set(id, resolve);
+    send({ id, lacks });
+  });
+  reading.delete(id);
+  if (found === undefined) {
+    throw failed('The gateway has given up.');
+  }
+  return found;
+}
+
+async function answer(evm: Evm, { id, method, params, header, ancestors }: Request): Promise<void> {
+  try {
+    const block = { header: readHeader(header)!, ancestors };
+    send({ id, result: await evm.answer(method, params, block, (lacks) => read(id, lacks)) });
+  } catch (error) {
+    const { code, message, data } = error instanceof ProviderError ? error : failed('The EVM cannot run this call.');
+    send({ id, error: { code, message, data } });
+  }
+}
+
+let evm: Evm | undefined;
+for await (const line of createInterface({ input: process.stdin })) {
+  const message: unknown = JSON.parse(line);
+  if (evm === undefined) {
+    evm = new Evm(message as EvmSettings);
+    send({ ready: true });
+  } else if ('method' in (message as object)) {
+    void answer(evm, message as Request);
+  } else {
+    const { id, found } = message as { id: number; found?: Found };
+    reading.get(id)?.(found);
+  }
+}
+process.exit(0);

@@ -1,0 +1,79 @@
+import { hexToBytes } from '@ethereumjs/util';
+import type { Hex } from '../hex.js';
+import { word } from '../rpc/values.js';
+import type { AccountLeaf, Lacks, Leaves } from './leaves.js';
+
+/** On zeros, Uniswap V3 walks through hundreds of empty words. */
+const MOST_GUESSES_OF_A_CONTRACT = 40;
+const MOST_GUESSES = 512;
+
+/** Rich and with code and storage, so that a run gets as far as it can. */
+const UNKNOWN_ACCOUNT: AccountLeaf = {
+  nonce: '0x0',
+  balance: `0x1${'0'.repeat(40)}`,
+  storageHash: word(1n),
+  codeHash: word(1n),
+};
+
+/** Returns 256 zero bytes, which decode as most results. */
+const UNKNOWN_CODE = hexToBytes('0x6101006000f3');
+
+/** Ends a run that has guessed enough. */
+export class EnoughGuesses extends Error {}
+
+/**
+ * What one attempt reads. It never waits: where a leaf is not proven it notes the lack, and goes on with the value that
+ * the leaf had last, or else with zero. Secret.
+ */
+export class Reads {
+  readonly lacks: Lacks = { accounts: [], slots: [], codes: [] };
+  private readonly noted = new Set<string>();
+  private readonly guessedSlots = new Map<Hex, number>();
+
+  constructor(private readonly leaves: Leaves) {}
+
+  /** Whether all that was read is proven. */
+  get isProven(): boolean {
+    return this.noted.size === 0;
+  }
+
+  account(address: Hex): AccountLeaf | null {
+    const { value, isProven } = this.leaves.account(address);
+    if (!isProven && this.isNew(address)) {
+      this.lacks.accounts.push(address);
+    }
+    return value === undefined ? UNKNOWN_ACCOUNT : value;
+  }
+
+  slot(address: Hex, slot: Hex): bigint {
+    const { value, isProven } = this.leaves.slot(address, slot);
+    if (!isProven && this.isNew(address + slot)) {
+      this.lacks.slots.push({ address, slot });
+      const guessed = (this.guessedSlots.get(address) ?? 0) + (value === undefined ? 1 : 0);
+      this.guessedSlots.set(address, guessed);
+      if (guessed >= MOST_GUESSES_OF_A_CONTRACT) {
+        throw new EnoughGuesses();
+      }
+    }
+    return value ?? 0n;
+  }
+
+  code(address: Hex, hash: Hex): Uint8Array {
+    const code = this.leaves.code(hash);
+    if (code === undefined && this.isNew(`code ${address}`)) {
+      this.lacks.codes.push(address);
+    }
+    return code ?? UNKNOWN_CODE;
+  }
+
+  private isNew(key: string): boolean {
+    if (this.noted.has(key)) {
+      return false;
+    }
+    if (this.noted.size === MOST_GUESSES) {
+      throw new EnoughGuesses();
+    }
+    this.noted.add(key);
+    return true;
+  }
+}

@@ -1,0 +1,79 @@
+import type { Block } from '../account.js';
+import type { BlockHeader } from '../block-header.js';
+import { ALIGNED, piecesOf } from '../chain/range.js';
+import type { Json } from '../chain/shapes.js';
+import { invalid } from '../rpc/error.js';
+import { Turns } from '../turns.js';
+import type { Blocks } from './blocks.js';
+import type { LogFilter } from './log-filter.js';
+import type { NamedBlocks } from './named-blocks.js';
+
+/** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
+const MOST_BLOCKS = 2 * ALIGNED;
+
+/** Returns the items of each of these blocks, which lie in one aligned range. */
+type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<unknown[][]>;
+
+/** What is new on the chain since a filter or a subscription was last told. Secret. */
+export class Feed {
+  private readonly polling = new Turns(1);
+  private told: readonly { readonly block: Block; readonly logs: readonly Json[] }[];
+
+  private constructor(
+    private readonly names: NamedBlocks,
+    start: Block,
+    private readonly content: Content,
+    readonly filter?: LogFilter,
+  ) {
+    this.told = [{ block: start, logs: [] }];
+  }
+
+  static async ofHeaders(names: NamedBlocks, item: (header: BlockHeader) => unknown): Promise<Feed> {
+    return new Feed(names, await names.latest(), async (_, headers) => headers.map((header) => [item(header)]));
+  }
+
+  static async ofLogs(blocks: Blocks, filter: LogFilter): Promise<Feed> {
+    if (filter.block !== undefined) {
+      throw invalid("A filter of new logs cannot name a block's hash.");
+    }
+    const start = await blocks.names.latest();
+    blocks.keepFollowing(start);
+    const content: Content = async (latest, headers) => {
+      blocks.keepFollowing(latest);
+      const range = { first: headers[0].number, last: headers[headers.length - 1].number };
+      const found = await blocks.store.withReceipts(latest, range);
+      return found.map((block) => (filter.covers(block.header.number) ? filter.select(block) : []));
+    };
+    return new Feed(blocks.names, start, content, filter);
+  }
+
+  /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
+  changes(): Promise<unknown[]> {
+    return this.polling.run(async () => {
+      const latest = await this.names.latest();
+      const kept = [...this.told];
+      let changes: unknown[] = [];
+      let first = kept[kept.length - 1].block.number + 1;
+      while (kept.length > 0 && !(await this.isOnChain(kept[kept.length - 1].block, latest))) {
+        const { block, logs } = kept.pop()!;
+        first = Math.min(block.number, latest.number);
+        changes = [...logs.map((log) => ({ ...log, removed: true })), ...changes];
+      }
+      for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MOST_BLOCKS - 1) })) {
+        const headers = await this.names.chain.headers(latest, piece);
+        const items = await this.content(latest, headers);
+        changes = changes.concat(items.flat());
+        kept.push(
+          ...headers.map((block, i) => ({ block, logs: this.filter ? structuredClone(items[i] as Json[]) : [] })),
+        );
+      }
+      this.told = kept.slice(-MOST_BLOCKS);
+      return changes;
+    });
+  }
+
+  private async isOnChain({ number, hash }: Block, latest: Block): Promise<boolean> {
+    const next = number < latest.number ? await this.names.chain.header(latest, number + 1) : undefined;
+    return hash === (next?.parentHash ?? latest.hash);
+  }
+}

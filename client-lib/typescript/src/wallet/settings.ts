@@ -1,0 +1,67 @@
+import type { Settings } from '../client.js';
+import type { Fork } from '../evm/forks.js';
+import { MorphogenError } from '../failure.js';
+import type { Requests } from '../headers.js';
+import type { Events } from '../provider.js';
+import { ProviderError } from '../rpc/error.js';
+import { isExposed } from '../separation.js';
+
+export interface WalletSettings extends Settings {
+  /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */
+  readonly chainId?: number | undefined;
+  /** A wallet, or a node or its URL. It gets the user's transactions and what is to be signed, and tells the accounts. */
+  readonly fallback?: (Requests & Partial<Events>) | string | undefined;
+  /** Has blocks, receipts and fees, none of which is believed; `fallback` unless you say otherwise. */
+  readonly upstream?: Requests | string | undefined;
+  /** Further methods that `fallback` gets, with all that they tell. */
+  readonly forward?: readonly string[] | undefined;
+  /** Refuses a latest block that is older: 120 unless you say otherwise. 0, no limit, is for test chains. */
+  readonly maxAgeSeconds?: number | undefined;
+  /** Blocks searched for logs, or for a transaction that was sent elsewhere: 256 unless you say otherwise. */
+  readonly searchBlocks?: number | undefined;
+  /** How far back blocks are verified by their parents' hashes: 8192 unless you say otherwise. */
+  readonly historyBlocks?: number | undefined;
+  /** Whose rules calls run by; unless you say so, the newest fork that fits a block's header and time. */
+  readonly fork?: Fork | undefined;
+}
+
+const DEADLINE_MILLIS = 30_000;
+
+export function requireValid({ parties, chainId = 1, searchBlocks = 1, historyBlocks = 1 }: WalletSettings): void {
+  if (parties.flat().some(isExposed)) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      'parties: use https://. Who reads both connections in plain text learns what is looked up.',
+    );
+  }
+  for (const [name, value] of Object.entries({ chainId, searchBlocks, historyBlocks })) {
+    if (!Number.isSafeInteger(value) || value < 1) {
+      throw new MorphogenError('REQUEST_INVALID', `${name}: must be a whole number above 0.`);
+    }
+  }
+}
+
+/** Returns what sends requests to a node, if that is named by its URL. */
+export function requestsOf<T extends Requests>(node: T | string | undefined): T | Requests | undefined {
+  if (typeof node !== 'string') {
+    return node;
+  }
+  if (!URL.canParse(node) || !/^https?:/i.test(node)) {
+    throw new MorphogenError('REQUEST_INVALID', 'A node must be named by a URL such as http://127.0.0.1:8545.');
+  }
+  return {
+    async request({ method, params }) {
+      const response = await fetch(node, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
+        signal: AbortSignal.timeout(DEADLINE_MILLIS),
+      });
+      const { result, error } = (await response.json()) as { result?: unknown; error?: ProviderError };
+      if (error) {
+        throw new ProviderError(error.code, error.message, error.data);
+      }
+      return result;
+    },
+  };
+}

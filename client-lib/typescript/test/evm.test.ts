@@ -1,0 +1,106 @@
+// How calls run ahead, and their bounds. That they give geth's results is shown by deploy/src/test/javascript/wallets.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readHeader } from '../src/block-header.js';
+import { Evm, type EvmSettings } from '../src/evm/evm.js';
+import type { Found, Lacks } from '../src/evm/leaves.js';
+import type { Hex } from '../src/index.js';
+import { word } from '../src/rpc/values.js';
+import { keccak } from '../src/trie/keccak.js';
+import { headerOf } from './party/state.js';
+
+const CONTRACT: Hex = `0x${'c0'.repeat(20)}`;
+const RETURN_WORD = '5f5260205ff3';
+/** Adds the slots 1, 2 and 3. */
+const SUM = `6001546002540160035401${RETURN_WORD}`;
+/** Returns the slot whose number is in slot 1. */
+const INDIRECT = `60015454${RETURN_WORD}`;
+/** Walks through the slots until one is not zero, and returns the next number. */
+const WALK = `5f5b8054906001019015600157${RETURN_WORD}`;
+const LOOP = '5b5f56';
+
+/** One contract, and a list of what was read of it. */
+class State {
+  readonly asked: Lacks[] = [];
+
+  constructor(
+    private readonly code: string,
+    public slots: Record<number, bigint> = {},
+  ) {}
+
+  readonly read = async (lacks: Lacks): Promise<Found> => {
+    this.asked.push(lacks);
+    const leaf = { nonce: '0x1', balance: '0x0', storageHash: word(2n), codeHash: `0x${keccak(this.code)}` } as const;
+    return {
+      accounts: lacks.accounts.map((address) => ({ address, leaf: address === CONTRACT ? leaf : null })),
+      slots: lacks.slots.map((one) => ({ ...one, value: word(this.slots[Number(one.slot)] ?? 0n) })),
+      codes: lacks.codes.includes(CONTRACT) ? [`0x${this.code}`] : [],
+    };
+  };
+
+  /** Returns the slots of each read that had any, and forgets them. */
+  slotsAsked(): number[][] {
+    const all = this.asked.splice(0).map(({ slots }) => slots.map(({ slot }) => Number(slot)));
+    return all.filter((slots) => slots.length > 0);
+  }
+}
+
+function evmWith(settings: Partial<EvmSettings> = {}): Evm {
+  return new Evm({ chainId: 1, now: () => 0, ...settings });
+}
+
+async function call(evm: Evm, state: State, root = 1n, moreFields = 0): Promise<bigint> {
+  const header = readHeader(`0x${headerOf('00'.repeat(32), word(root).slice(2), 5, 1_800_000_000, moreFields)}`)!;
+  return BigInt((await evm.answer('eth_call', [{ to: CONTRACT }], { header, ancestors: [] }, state.read)) as Hex);
+}
+
+test('a call names all slots at once that do not depend on each other', async () => {
+  const state = new State(SUM, { 1: 10n, 2: 20n, 3: 30n });
+
+  assert.equal(await call(evmWith(), state), 60n);
+  assert.deepEqual(state.slotsAsked(), [[1, 2, 3]]);
+});
+
+test('a wrong guess gives no result, and the values of an earlier block make better guesses', async () => {
+  const [evm, state] = [evmWith(), new State(INDIRECT, { 0: 1n, 1: 7n, 7: 42n })];
+
+  assert.equal(await call(evm, state), 42n);
+  assert.deepEqual(state.slotsAsked(), [[1, 0], [7]]);
+  assert.equal(await call(evm, state), 42n);
+  assert.deepEqual(state.slotsAsked(), []);
+  state.slots[7] = 43n;
+  assert.equal(await call(evm, state, 2n), 43n);
+  assert.deepEqual(state.slotsAsked(), [[1, 7]]);
+});
+
+test('a run guesses at most 40 slots of a contract', async () => {
+  const state = new State(WALK, { 90: 1n });
+
+  assert.equal(await call(evmWith(), state), 91n);
+  assert.deepEqual(
+    state.slotsAsked().map((slots) => slots.length),
+    [40, 40, 40],
+  );
+});
+
+test('a call that loops holds up no other, and ends when its time is over', async () => {
+  let millis = 0;
+  const evm = evmWith({ now: () => millis++ });
+  const ended: unknown[] = [];
+  const loop = new State(LOOP);
+  const looping = call(evm, loop, 9n).catch(({ message }) => ended.push(message));
+  while (millis < 1000) {
+    await new Promise(setImmediate);
+  }
+
+  ended.push(await call(evm, new State(SUM, { 1: 5n })));
+  await looping;
+
+  assert.deepEqual(ended, [5n, 'execution aborted (timeout = 20s)']);
+});
+
+test('calls are refused where the rules are unknown, or not the ones that are set', async () => {
+  await assert.rejects(call(evmWith(), new State(SUM), 1n, 3), /24 fields.*upgrade Morphogen/);
+  await assert.rejects(call(evmWith({ fork: 'cancun' }), new State(SUM)), /set to cancun.*prague or osaka/);
+  await assert.rejects(call(evmWith({ chainId: 11155111 }), new State(SUM)), /does not fit the forks of chain/);
+});

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { WebSocket } from 'ws';
+import { consensusOn, skip } from './party/consensus.js';
+import { TwoParties } from './party/parties.js';
+import { Random } from './party/random.js';
+import { FakeState } from './party/state.js';
+
+const STATE = new FakeState(Random.printed());
+const both = new TwoParties(STATE);
+const [HOLDER, CONTRACT] = [STATE.addressWith(0), STATE.addressWith(3)];
+const { balance, nonce } = STATE.accounts.get(HOLDER)!;
+const { code, slots } = STATE.accounts.get(CONTRACT)!;
+const WORD = slots.get('0'.repeat(64))!;
+
+const EXAMPLES = [...readFileSync('README.md', 'utf8').matchAll(/```ts\n(.*?)```/gs)].map(([, text]) => text);
+const FOLDER = 'build/readme';
+/** What the examples leave to the reader. */
+const GIVEN = `declare const parties: string[][];
+  declare const fallback: import('viem').EIP1193Provider;
+  declare const address: \`0x\${string}\`, contract: \`0x\${string}\`;
+  declare const executionRpc: string, consensusRpc: string, checkpoint: string;`;
+
+/** Compiles an example against the package's own exports, runs it, and returns what it prints. */
+async function printedBy(t: TestContext, index: number, given: object = {}): Promise<unknown[]> {
+  const parties = both.parties.map(({ url }) => [url]);
+  const example = EXAMPLES[index].replace(/https:\/\/coordinator.party-(\d).example:8443/g, (_, i) => parties[i][0]);
+  const compilerOptions = { strict: true, module: 'nodenext', target: 'es2022', skipLibCheck: true, rootDir: '.' };
+  mkdirSync(FOLDER, { recursive: true });
+  writeFileSync(`${FOLDER}/given.d.ts`, GIVEN);
+  writeFileSync(`${FOLDER}/${index}.ts`, example);
+  writeFileSync(`${FOLDER}/tsconfig.json`, JSON.stringify({ compilerOptions, files: ['given.d.ts', `${index}.ts`] }));
+  for (const project of ['.', FOLDER]) {
+    execFileSync('node_modules/.bin/tsc', ['-p', project], { stdio: 'inherit' });
+  }
+  const fallback = { request: async () => [] };
+  Object.assign(globalThis, { WebSocket, parties, fallback, address: `0x${HOLDER}`, contract: `0x${CONTRACT}` }, given);
+  const log = t.mock.method(console, 'log', () => {});
+  await import(resolve(FOLDER, `${index}.js`));
+  return log.mock.calls.flatMap((call) => call.arguments);
+}
+
+test('viem and ethers take the provider', async (t) => {
+  assert.equal(EXAMPLES.length, 3);
+  assert.deepEqual(await printedBy(t, 0), [balance, `0x${WORD.toString(16).padStart(64, '0')}`]);
+});
+
+test('Helios vouches for blocks', { skip }, async (t) => {
+  const printed = await printedBy(t, 1, await consensusOn(await (await both.connect()).newest()));
+
+  assert.equal(printed.at(-1), `0x${balance.toString(16)}`);
+});
+
+test('the client reads without a provider', async (t) => {
+  assert.deepEqual(await printedBy(t, 2), [balance, WORD, 2, 2 + code.length, nonce]);
+});
