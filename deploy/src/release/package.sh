@@ -24,7 +24,7 @@ fail() {
 [ -d "$jars" ] || fail "nothing is built; run ./morphogen --version first"
 command -v busybox >/dev/null || fail "busybox is missing; install it (package busybox-static)"
 [ -n "$version" ] && [ -n "$time" ] || fail "cannot read the version from $root/pom.xml"
-command -v node >/dev/null || fail "the SBOM and the demo's page need Node.js 20 or newer with npm"
+command -v node >/dev/null || fail "the SBOM, the gateway's EVM and the demo's page need Node.js 20 or newer with npm"
 
 rm -rf "$out"
 mkdir -p "$stage/lib" "$stage/licences" "$stage/share/man/man1" "$stage/share/bash-completion/completions"
@@ -56,21 +56,27 @@ for jar in "$stage"/lib/*.jar; do
     [ -n "$(ls "$folder")" ] || fail "$jar_name has no licence: put its text into $here/licences"
 done
 
-# The demo's page, for people without npm. The packages in it are listed, and bring their licences, as jars do.
+# The demo's page and the gateway's EVM, for people without npm. The packages in them are listed, and bring their licences, as jars do.
 sh "$root/client-lib/typescript/page/build.sh" "$out/page" >&2 || fail "the demo's page needs Node.js 20 or newer with npm"
 cp -r "$out/page/finished" "$stage/lib/page"
-npm ls --prefix "$out/page" --all --omit=dev --parseable | sed 1d >"$out/packages"
+sh "$root/client-lib/typescript/gateway/build.sh" "$out/evm" >&2 || fail "the gateway's EVM needs Node.js 20 or newer with npm"
+cp "$out/evm/evm.mjs" "$stage/lib"
+for made in page evm; do
+    npm ls --prefix "$out/$made" --all --omit=dev --parseable | sed 1d
+done | awk -F /node_modules/ '!seen[$NF]++' >"$out/packages"
 while read -r package; do
     folder=$stage/licences/${package##*/node_modules/}
     mkdir -p "$folder"
     case $package in
     # It has no text of its licences: Apache-2.0, and Google's for the varint code.
     */@bufbuild/protobuf) cp "$root/LICENSE" "$here/licences/protobuf.txt" "$folder" ;;
-    *) cp "$package"/LICENSE* "$folder" ;;
+    # Some have no text of their licence, which is the same for all.
+    */@ethereumjs/mpt) cp "$out/evm/node_modules/@ethereumjs/vm"/LICENSE* "$folder" ;;
+    *) cp "$package"/[Ll][Ii][Cc][Ee][Nn][Ss][Ee]* "$folder" ;;
     esac
 done <"$out/packages"
 xargs -d '\n' node "$here/sbom.mjs" add-npm "$stage/sbom.json" <"$out/packages"
-rm -rf "$out/page" "$out/packages"
+rm -rf "$out/page" "$out/evm" "$out/packages"
 
 export MORPHOGEN_JAVA_HOME="$JAVA_HOME"
 "$stage/bin/morphogen" manual --man "$stage/share/man/man1" \

@@ -215,7 +215,7 @@ public final class FollowChainBench implements AutoCloseable {
      *
      * @param folder keeps what the gateway installs
      */
-    public TokenBalances tokenBalances(Path folder) throws IOException {
+    public TokenBalances tokenBalances(Path folder) throws InterruptedException {
         return new TokenBalances(chain, ethereum, clientSettings(), folder);
     }
 

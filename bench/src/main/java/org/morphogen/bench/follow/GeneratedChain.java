@@ -30,9 +30,11 @@ import org.morphogen.coordinator.tries.ChangedState;
 import org.morphogen.coordinator.tries.StateTries;
 import org.morphogen.coordinator.tries.TablePieces;
 import org.morphogen.epoch.Overflow;
+import org.morphogen.gateway.blocks.HeaderJson;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
+import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.PieceReader;
 
@@ -162,8 +164,11 @@ final class GeneratedChain implements AutoCloseable {
                 .apply(changes.block(unknown), head.stateRoot())
                 .orElseThrow();
         now.pieces().forEach((key, change) -> changed.put(key, change.after()));
-        BlockInfo info = new BlockInfo(unknown.number(), unknown.hash(), now.root());
-        Block block = new Block(info, header(info, head.hash(), changes.transactions), changes.trace.toString());
+        ObjectNode header =
+                header(new BlockInfo(unknown.number(), unknown.hash(), now.root()), head.hash(), changes.transactions);
+        // The gateway runs calls only under a header that has the block's hash.
+        BlockInfo info = HeaderJson.parse(header).orElseThrow().block();
+        Block block = new Block(info, header.put("hash", info.hash().toString()), changes.trace.toString());
         head = info;
         return block;
     }
@@ -202,7 +207,13 @@ final class GeneratedChain implements AutoCloseable {
                 .put("extraData", "0x")
                 .put("gasLimit", hex(GAS_LIMIT))
                 .put("gasUsed", hex(0))
-                .put("baseFeePerGas", hex(0));
+                .put("baseFeePerGas", hex(0))
+                .put("sha3Uncles", Bytes32.ZERO.toString())
+                .put("transactionsRoot", Bytes32.ZERO.toString())
+                .put("difficulty", hex(0))
+                .put("mixHash", Bytes32.ZERO.toString())
+                .put("nonce", "0x" + "00".repeat(Long.BYTES))
+                .put("withdrawalsRoot", AccountLeaf.EMPTY_ROOT.toString());
         header.set("transactions", transactions);
         header.putArray("withdrawals");
         return header;

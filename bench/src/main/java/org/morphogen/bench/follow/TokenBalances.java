@@ -1,40 +1,31 @@
 package org.morphogen.bench.follow;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
+import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
-import org.morphogen.gateway.Helios;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.transport.Endpoint;
 
-/**
- * Reads a token's balance as a wallet does: the light client Helios runs the contract, and gets its proofs from both parties.
- * A second Helios gets the same proofs from the gateway's memory, as from an Ethereum node that answers at once. Not
- * thread-safe.
- */
+/** Reads a token's balance as a wallet does: the gateway runs the contract on state from both parties. Not thread-safe. */
 public final class TokenBalances implements AutoCloseable {
     private static final String BALANCE_OF = "0x70a08231";
     private static final int WORD_DIGITS = 64;
     private static final int CHANGED_ACCOUNTS = 100;
     private static final int CHANGED_SLOTS = 200;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final GeneratedChain chain;
     private final SimulatedEthereumNode ethereum;
-    private final ConsensusProcess consensus;
-    private final MorphogenClient client;
     private final Gateway gateway;
     private final EthereumNodeClient wallet;
-    private final Helios atNode;
     private final int token;
 
     /**
@@ -42,93 +33,65 @@ public final class TokenBalances implements AutoCloseable {
      *
      * @param parties read from both parties
      * @param disturbed the same while another program sends bad requests
-     * @param node read from a node that has the proofs
+     * @param again the same call at the same block, which needs no lookup
      */
-    public record Times(long parties, long disturbed, long node) {}
-
-    private interface Call {
-        JsonNode run(ArrayNode parameters) throws InterruptedException;
-    }
+    public record Times(long parties, long disturbed, long again) {}
 
     TokenBalances(GeneratedChain chain, SimulatedEthereumNode ethereum, ClientSettings parties, Path folder)
-            throws IOException {
+            throws InterruptedException {
         this.chain = chain;
         this.ethereum = ethereum;
         this.token = chain.anyContract();
-        this.consensus = new ConsensusProcess(ethereum.url());
-        this.client = MorphogenClient.connect(parties);
         this.gateway = Gateway.start(
-                client,
-                new GatewaySettings(
+                () -> MorphogenClient.connect(parties),
+                GatewaySettings.forTestChain(
                         Endpoint.parse("127.0.0.1:0"),
                         1,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(consensus.settings()),
-                        folder,
-                        GatewaySettings.PACE,
-                        Duration.ZERO));
+                        GatewaySettings.Peers.NONE,
+                        ClusterPlan.ownLauncher(),
+                        folder));
         this.wallet = new EthereumNodeClient(gateway.url());
-        this.atNode = Helios.start(consensus.settings(), 1, folder.resolve("helios"), gateway.url());
     }
 
     /** Adds two blocks, and reads a balance at each. Fails if it is wrong. */
     public Times atNextBlocks() throws IOException, InterruptedException {
         long disturbed;
         try (BadRequests _ = new BadRequests(gateway.url())) {
-            disturbed = fromParties(nextHolder());
+            disturbed = timed(nextHolder());
         }
         GeneratedChain.Slot holder = nextHolder();
-        long parties = fromParties(holder);
-        return new Times(parties, disturbed, untilNewest(holder, parameters -> atNode.call("eth_call", parameters)));
+        return new Times(timed(holder), disturbed, timed(holder));
     }
 
-    private GeneratedChain.Slot nextHolder() {
+    /** Adds a block, and waits until it is the gateway's latest. */
+    private GeneratedChain.Slot nextHolder() throws InterruptedException {
         ethereum.publish(chain.next(CHANGED_ACCOUNTS, CHANGED_SLOTS));
+        long begin = System.nanoTime();
+        while (Long.decode(wallet.call("eth_blockNumber").asText())
+                != chain.head().number()) {
+            if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+                throw new IllegalStateException("the gateway does not hear of the newest block");
+            }
+            Thread.sleep(PAUSE);
+        }
         return chain.anySlot(token);
     }
 
-    private long fromParties(GeneratedChain.Slot holder) throws InterruptedException {
-        return untilNewest(holder, parameters -> wallet.call("eth_call", parameters.get(0), parameters.get(1)));
-    }
-
-    /**
-     * Asks until the answer is of the newest block, which light clients hear of within 12 seconds. Returns how long that answer
-     * took: nothing of its block was known before.
-     */
-    private long untilNewest(GeneratedChain.Slot holder, Call call) throws InterruptedException {
+    private long timed(GeneratedChain.Slot holder) {
         String number = Integer.toHexString(holder.number());
-        ArrayNode parameters = JsonNodeFactory.instance.arrayNode();
-        parameters
-                .addObject()
-                .put("to", GeneratedState.address(holder.contract()).toString())
-                .put("data", BALANCE_OF + "0".repeat(WORD_DIGITS - number.length()) + number);
-        parameters.add("latest");
-        long first = System.nanoTime();
-        while (System.nanoTime() - first < PATIENCE.toNanos()) {
-            long begin = System.nanoTime();
-            Optional<String> answer = answer(call, parameters);
-            long nanos = System.nanoTime() - begin;
-            if (answer.isPresent()
-                    && word(answer.get(), 1).longValueExact() == chain.head().number()) {
-                if (!word(answer.get(), 0)
-                        .equals(new BigInteger(1, chain.word(holder).bytes()))) {
-                    throw new IllegalStateException("a token's balance is not what the chain has");
-                }
-                return nanos;
-            }
-            Thread.sleep(Duration.ofMillis(20));
+        Map<String, String> call = Map.of(
+                "to",
+                GeneratedState.address(holder.contract()).toString(),
+                "data",
+                BALANCE_OF + "0".repeat(WORD_DIGITS - number.length()) + number);
+        long begin = System.nanoTime();
+        String answer = wallet.call("eth_call", call, "latest").asText();
+        long nanos = System.nanoTime() - begin;
+        if (word(answer, 1).longValueExact() != chain.head().number()
+                || !word(answer, 0).equals(new BigInteger(1, chain.word(holder).bytes()))) {
+            throw new IllegalStateException("a token's balance is not what the chain has");
         }
-        throw new IllegalStateException("Helios does not hear of the newest block");
-    }
-
-    private static Optional<String> answer(Call call, ArrayNode parameters) throws InterruptedException {
-        try {
-            return Optional.of(call.run(parameters).asText());
-        } catch (RuntimeException e) {
-            // Helios has no block yet. If that does not change, the caller says so.
-            return Optional.empty();
-        }
+        return nanos;
     }
 
     private static BigInteger word(String answer, int index) {
@@ -138,10 +101,7 @@ public final class TokenBalances implements AutoCloseable {
 
     @Override
     public void close() {
-        atNode.close();
         wallet.close();
         gateway.close();
-        client.close();
-        consensus.close();
     }
 }

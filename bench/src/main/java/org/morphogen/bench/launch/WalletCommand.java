@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "wallet",
         description = {
-            "A token's balance through the gateway and the light client Helios, from two parties of real processes.",
+            "A token's balance through the gateway and its EVM, from two parties of real processes.",
             "Each iteration is the first call at a new block, of a contract that was called before.",
             "Both parties run on this machine, so the baseline scans the tables of both.",
-            "Needs Node.js, and: npm ci --prefix deploy/src/test/javascript"
+            "Needs Node.js 20 or newer."
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {
@@ -65,11 +65,7 @@ final class WalletCommand implements Callable<Integer> {
                                 scans,
                                 times,
                                 TokenBalances.Times::disturbed),
-                        result(
-                                "the same from an execution client that has the proofs",
-                                scans,
-                                times,
-                                TokenBalances.Times::node)));
+                        result("the same call again, without a lookup", scans, times, TokenBalances.Times::again)));
         return 0;
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.RpcError;
 
 /**
  * Remembers what came of the questions that were used last, at most {@value #MOST}. Answers that prove nothing stay too: asking
@@ -32,14 +33,15 @@ final class AnswerMemory<K, V> {
         return asked;
     }
 
-    /** Remembers an answer that is still to come, unless there is one; returns whether it is remembered. */
-    synchronized boolean expect(K question, Future<V> answer) {
+    /** Returns whether a question has an answer, or one is to come. */
+    synchronized boolean has(K question) {
         Future<V> known = answers.get(question);
-        if (known != null && !hasFailedForNow(known)) {
-            return false;
-        }
-        answers.put(question, answer);
-        return true;
+        return known != null && !hasFailedForNow(known);
+    }
+
+    /** Remembers an answer that is still to come, unless there is one. */
+    synchronized void expect(K question, Future<V> answer) {
+        var _ = find(question, () -> answer);
     }
 
     private static boolean hasFailedForNow(Future<?> answer) {

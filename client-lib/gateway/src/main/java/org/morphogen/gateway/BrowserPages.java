@@ -2,12 +2,11 @@ package org.morphogen.gateway;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.URI;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.morphogen.client.lookup.PartyHead;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.metrics.Health;
 import org.morphogen.server.metrics.MonitoringPage;
 
@@ -18,26 +17,17 @@ import org.morphogen.server.metrics.MonitoringPage;
 final class BrowserPages {
     private static final int OK = 200;
 
-    private final Supplier<List<PartyHead>> heads;
+    private final GatewayStatus status;
     private final Supplier<URI> url;
-    private final List<String> lacks;
     private final PrometheusMeterRegistry registry;
-    /** A gateway listens only once it has reached the parties, so whoever asks finds it started. */
-    private final Health health = new Health(List::of, this::problems);
+    private final Health health;
 
-    /**
-     * Creates the pages.
-     *
-     * @param heads how far both parties are
-     * @param url the address for wallets
-     * @param lacks what wallets cannot do, a sentence for each thing
-     */
-    BrowserPages(
-            Supplier<List<PartyHead>> heads, Supplier<URI> url, List<String> lacks, PrometheusMeterRegistry registry) {
-        this.heads = heads;
+    /** @param url the address for wallets */
+    BrowserPages(GatewayStatus status, Supplier<URI> url, PrometheusMeterRegistry registry) {
+        this.status = status;
         this.url = url;
-        this.lacks = lacks;
         this.registry = registry;
+        this.health = new Health(List::of, () -> List.copyOf(status.problems().values()));
     }
 
     /** Returns the page at a path, or empty if there is none. */
@@ -50,32 +40,8 @@ final class BrowserPages {
         };
     }
 
-    /** Returns why the gateway cannot answer; nothing while both parties do. */
-    private List<String> problems() {
-        try {
-            var _ = heads.get();
-            return List.of();
-        } catch (MorphogenException e) {
-            return List.of(e.explain());
-        }
-    }
-
-    private String state() {
-        try {
-            return "Both parties answer. " + blocks(heads.get());
-        } catch (MorphogenException e) {
-            return e.explain();
-        }
-    }
-
-    private static String blocks(List<PartyHead> heads) {
-        return heads.stream()
-                .map(head -> "Party " + head.party() + " is at block "
-                        + head.epoch().block().number() + ".")
-                .collect(Collectors.joining(" "));
-    }
-
     private String welcome() {
+        Collection<String> problems = status.problems().values();
         return """
                 <!doctype html>
                 <html lang="en">
@@ -86,20 +52,38 @@ final class BrowserPages {
                 <style>
                   :root { color-scheme: light dark; }
                   body { max-width: 40rem; margin: 3rem auto; padding: 0 1rem; font: 1rem/1.5 system-ui, sans-serif; }
+                  p { overflow-wrap: anywhere; }
                   code { font-size: 1.1em; }
+                  .state { border-left: .3rem solid #2a9d4a; padding-left: 1rem; }
+                  .state.problem { border-color: #d4442e; }
                 </style>
                 <h1>Morphogen gateway</h1>
                 <p>Wallets on this computer read Ethereum here. Nobody learns which accounts and tokens they look at.</p>
-                <p><strong>%s</strong></p>
-                <h2>Use it</h2>
-                <p>In your wallet, add a network or change the RPC URL of Ethereum to <code>%s</code>.</p>
+                <div class="state %s">
+                <p><strong>%s</strong> %s</p>
                 %s
-                <p>What this hides, and what it cannot hide, is in Morphogen's documentation, docs/wallets.md.</p>
+                </div>
+                %s
+                <h2>Use it</h2>
+                <p>In your wallet, add a network or change the RPC URL of this chain to <code>%s</code>.</p>
+                <h2>Who learns what</h2>
+                <ul>
+                <li>Each party: your IP address, when you read, and roughly how much. Not what.</li>
+                <li>The upstream: which ranges of blocks you look at.</li>
+                <li>The relay: your transactions.</li>
+                </ul>
                 </html>
                 """.formatted(
-                        escaped(state()),
-                        escaped(url.get().toString()),
-                        lacks.stream().map(one -> "<p>" + escaped(one) + "</p>").collect(Collectors.joining("\n")));
+                        problems.isEmpty() ? "" : "problem",
+                        problems.isEmpty() ? "Ready. Both parties answer." : "Not ready.",
+                        escaped(status.progress()),
+                        paragraphs(problems),
+                        paragraphs(status.description()),
+                        escaped(url.get().toString()));
+    }
+
+    private static String paragraphs(Collection<String> texts) {
+        return texts.stream().map(one -> "<p>" + escaped(one) + "</p>").collect(Collectors.joining("\n"));
     }
 
     private static String escaped(String text) {

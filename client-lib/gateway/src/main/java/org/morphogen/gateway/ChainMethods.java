@@ -1,95 +1,163 @@
 package org.morphogen.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.math.BigInteger;
+import java.util.List;
 import java.util.Optional;
-import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.Block;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.head.NamedBlocks;
+import org.morphogen.gateway.history.Feed;
+import org.morphogen.gateway.history.Feeds;
+import org.morphogen.gateway.history.Filters;
+import org.morphogen.gateway.history.History;
+import org.morphogen.gateway.history.LogFilter;
+import org.morphogen.gateway.history.Relay;
+import org.morphogen.gateway.rpc.BlockName;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The methods about the chain as such, which an Ethereum node may see because they tell nothing of the user: blocks and fees.
- * Transactions, receipts and logs are searched here in whole blocks, so the node learns a block, not what was looked for. A
- * node gets only what is listed here, with parameters that were checked. Thread-safe.
+ * The methods about blocks, transactions, logs and fees. The upstream is asked for whole blocks alone, so it does not learn
+ * what is looked for. Thread-safe.
  */
 final class ChainMethods implements RpcMethods {
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MOST_FEE_BLOCKS = 1024;
 
-    private final Optional<EthereumNodeClient> node;
-    private final Optional<BlockSearch> search;
-    private final Optional<EthereumNodeClient> relay;
-    private final LatestBlock latest;
+    private final NamedBlocks names;
+    private final Optional<History> history;
+    private final Optional<Relay> relay;
+    private final Filters filters = new Filters();
 
-    /**
-     * Creates the methods.
-     *
-     * @param node answers them; without one, they are refused
-     * @param relay gets transactions; without one, they are refused
-     * @param latest hears what the wallet learns here
-     */
-    ChainMethods(Optional<EthereumNodeClient> node, Optional<EthereumNodeClient> relay, LatestBlock latest) {
-        this.node = node;
-        this.search = node.map(BlockSearch::new);
+    /** Without a history or a relay, their methods are refused. */
+    ChainMethods(NamedBlocks names, Optional<History> history, Optional<Relay> relay) {
+        this.names = names;
+        this.history = history;
         this.relay = relay;
-        this.latest = latest;
     }
 
     @Override
-    public JsonNode answer(String method, Parameters parameters) {
+    public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
         return switch (method) {
-            case "eth_gasPrice", "eth_maxPriorityFeePerGas", "eth_blobBaseFee" ->
-                node(method).call(method);
-            case "eth_feeHistory" ->
-                node(method)
-                        .call(
-                                method,
-                                parameters.count(0, MOST_FEE_BLOCKS),
-                                parameters.blockName(1),
-                                parameters.percentiles(2));
+            case "eth_gasPrice" -> number(history(method).fees().gasPrice(latestHeader()));
+            case "eth_maxPriorityFeePerGas" -> number(history(method).fees().tip(latestHeader()));
+            case "eth_blobBaseFee" -> number(history(method).fees().blobPrice(latestHeader()));
+            case "eth_feeHistory" -> feeHistory(history(method), parameters);
             case "eth_getBlockByNumber", "eth_getBlockByHash" ->
-                node(method).call(method, parameters.blockName(0), parameters.flag(1));
-            case "eth_getBlockReceipts" -> node(method).call(method, parameters.blockName(0));
-            case "eth_getTransactionByHash" -> search(method).transaction(parameters.hash(0));
-            case "eth_getTransactionReceipt" -> expected(search(method).receipt(parameters.hash(0)));
-            case "eth_getLogs" -> search(method).logs(parameters.values().path(0));
-            case "eth_sendRawTransaction" -> send(parameters);
-            default ->
-                throw RpcError.refused("This gateway does not answer " + known(method)
-                        + ": it answers only what it can ask for without telling anybody. Instead of a subscription or a filter, ask"
-                        + " again from time to time.");
+                ofBlock(method, parameters, block -> block.json(parameters.flag(1)));
+            case "eth_getBlockTransactionCountByNumber", "eth_getBlockTransactionCountByHash" ->
+                ofBlock(
+                        method,
+                        parameters,
+                        block -> JSON.textNode(Hex.of(block.transactions().size())));
+            case "eth_getUncleCountByBlockNumber", "eth_getUncleCountByBlockHash" ->
+                ofBlock(method, parameters, _ -> number(BigInteger.ZERO));
+            case "eth_getTransactionByBlockNumberAndIndex", "eth_getTransactionByBlockHashAndIndex" -> {
+                int index = parameters.count(1, 0, Integer.MAX_VALUE);
+                yield ofBlock(
+                        method,
+                        parameters,
+                        block -> index < block.transactions().size() ? block.transaction(index) : JSON.nullNode());
+            }
+            case "eth_getBlockReceipts" ->
+                history(method)
+                        .receipts(parameters.block(0))
+                        .map(ChainMethods::receipts)
+                        .orElse(JSON.nullNode());
+            case "eth_getTransactionByHash" -> history(method).transactions().transaction(parameters.hash(0));
+            case "eth_getTransactionReceipt" -> history(method).transactions().receipt(parameters.hash(0));
+            case "eth_getLogs" ->
+                list(history(method).logs(LogFilter.of(parameters.values().path(0))));
+            case "eth_sendRawTransaction" ->
+                relay.orElseThrow(() -> RpcError.refused(
+                                method,
+                                "a transaction reveals who sends it, and from where, to the execution client that gets"
+                                        + " it. Name that client: start the gateway with --relay URL."))
+                        .send(parameters.data(0));
+            default -> filter(method, parameters);
         };
     }
 
-    private JsonNode send(Parameters parameters) {
-        JsonNode hash = relay.orElseThrow(() ->
-                        RpcError.refused("A transaction reveals to the execution client that gets it who sends it,"
-                                + " and from where. Name that client: start the gateway with --relay URL."))
-                .call("eth_sendRawTransaction", parameters.data(0));
-        latest.transactionSent();
-        return hash;
+    private JsonNode filter(String method, Parameters parameters) throws InterruptedException {
+        JsonNode first = parameters.values().path(0);
+        return switch (method) {
+            case "eth_newBlockFilter" ->
+                JSON.textNode(filters.install(new Feeds(names).ofBlockHashes(), Optional.empty()));
+            case "eth_newFilter" -> {
+                LogFilter logs = LogFilter.of(first);
+                yield JSON.textNode(filters.install(history(method).feedOf(logs), Optional.of(logs)));
+            }
+            case "eth_getFilterChanges" ->
+                list(filters.find(first.asText()).feed().changes(names.head()));
+            case "eth_getFilterLogs" ->
+                list(history(method).logs(filters.find(first.asText()).logs().orElseThrow(Filters::notFound)));
+            case "eth_uninstallFilter" -> JSON.booleanNode(filters.uninstall(first.asText()));
+            case "eth_subscribe", "eth_unsubscribe" -> throw RpcError.refused(method, "it needs a WebSocket.");
+            case "eth_sendTransaction", "eth_sign", "eth_signTransaction" ->
+                throw RpcError.refused(method, "the gateway has no keys. Sign in the wallet.");
+            default ->
+                throw RpcError.refused(method, "the gateway answers only what it can verify without telling anybody.");
+        };
     }
 
-    /** Lets the state that the wallet reads next be no older than a receipt that it gets. */
-    private JsonNode expected(JsonNode receipt) {
-        if (receipt.path("blockNumber").asText().matches("0x[0-9a-fA-F]{1,15}")) {
-            latest.expect(Long.decode(receipt.path("blockNumber").asText()));
+    /** Opens the feed that eth_subscribe names. */
+    Feed feed(Parameters parameters) throws InterruptedException {
+        JsonNode filter = parameters.values().path(1);
+        return switch (parameters.values().path(0).asText()) {
+            case "newHeads" -> new Feeds(names).ofHeaders();
+            case "logs" ->
+                history("eth_subscribe").feedOf(LogFilter.of(filter.isContainerNode() ? filter : JSON.objectNode()));
+            default -> throw RpcError.refused("eth_subscribe", "there are subscriptions to newHeads and logs alone.");
+        };
+    }
+
+    private JsonNode ofBlock(String method, Parameters parameters, Function<Block, JsonNode> answer)
+            throws InterruptedException {
+        BlockName name = method.contains("Hash") ? new BlockName.OfHash(parameters.hash(0)) : parameters.block(0);
+        return history(method).block(name).map(answer).orElse(JSON.nullNode());
+    }
+
+    private static JsonNode receipts(BlockReceipts block) {
+        return list(IntStream.range(0, block.block().transactions().size())
+                .<JsonNode>mapToObj(block::receipt)
+                .toList());
+    }
+
+    private JsonNode feeHistory(History of, Parameters parameters) throws InterruptedException {
+        int count = Math.min(parameters.count(0, 1, Integer.MAX_VALUE), MOST_FEE_BLOCKS);
+        BlockInfo latest = names.head().latest();
+        long last = of.blocks().number(parameters.block(1), latest);
+        if (last > latest.number()) {
+            throw RpcError.failed("request beyond head block: requested " + last + ", head " + latest.number());
         }
-        return receipt;
+        BlockRange range = new BlockRange(Math.max(0, last - count + 1), last);
+        of.blocks().requireReach(latest, range.first());
+        return of.fees().history(latest, range, parameters.percentiles(2));
     }
 
-    private EthereumNodeClient node(String method) {
-        return node.orElseThrow(() -> withoutNode(method));
+    private BlockHeader latestHeader() throws InterruptedException {
+        return names.header(names.head().latest());
     }
 
-    private BlockSearch search(String method) {
-        return search.orElseThrow(() -> withoutNode(method));
+    private History history(String method) {
+        return history.orElseThrow(
+                () -> RpcError.refused(
+                        method,
+                        "it needs an execution client, which will learn nothing but blocks. Start the gateway with --upstream URL."));
     }
 
-    private static RpcError withoutNode(String method) {
-        return RpcError.refused(
-                method + " needs an execution client, which will learn nothing but blocks: start the gateway"
-                        + " with --upstream URL.");
+    private static JsonNode list(List<JsonNode> items) {
+        return JSON.arrayNode().addAll(items);
     }
 
-    /** Returns a method's name if it looks like one, so that no other text of the caller comes back. */
-    private static String known(String method) {
-        return method.matches("[a-z0-9]{1,16}_[A-Za-z0-9]{1,48}") ? method : "this method";
+    private static JsonNode number(BigInteger number) {
+        return JSON.textNode(Hex.of(number));
     }
 }

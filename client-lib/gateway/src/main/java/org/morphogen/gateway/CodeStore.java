@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.server.disk.DurableFile;
@@ -19,6 +20,17 @@ final class CodeStore {
 
     CodeStore(Path folder) {
         this.folder = folder;
+        try {
+            // Earlier releases left it open.
+            if (Files.exists(folder)) {
+                PrivateFolder.create(folder);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} cannot be closed to other users: {}",
+                    folder,
+                    e.getClass().getSimpleName());
+        }
     }
 
     /** Returns the code with this hash, if it is at hand. */
@@ -40,7 +52,7 @@ final class CodeStore {
     /** Keeps code. If that fails, it is looked up again next time. */
     void add(byte[] code) {
         try {
-            Files.createDirectories(folder);
+            PrivateFolder.create(folder);
             Path written = Files.createTempFile(folder, "new", ".code");
             Files.write(written, code);
             DurableFile.moveUnsynced(written, file(Keccak256.of(code)));

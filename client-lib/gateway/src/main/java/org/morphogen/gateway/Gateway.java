@@ -9,9 +9,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -21,9 +18,7 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.morphogen.client.ClientMetrics;
 import org.morphogen.client.MorphogenClient;
-import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -37,11 +32,18 @@ public final class Gateway implements AutoCloseable {
 
     private final Server server = new Server(new VirtualThreadPool());
     private final ServerConnector connector;
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    /** What to close after the server, in this order. */
-    private final Queue<Runnable> closing = new ConcurrentLinkedQueue<>();
+    private final GatewayStatus status;
+    private final String path;
+    /** What to close after the server. */
+    private final Runnable closing;
 
-    private Gateway(RpcMethods methods, Supplier<List<PartyHead>> heads, List<String> lacks, Endpoint listen) {
+    /** What a gateway serves. */
+    record Services(RpcMethods methods, Subscriptions.Source feeds, GatewayStatus status, Runnable closing) {}
+
+    private Gateway(Services services, PrometheusMeterRegistry registry, Endpoint listen, Optional<String> secret) {
+        this.status = services.status();
+        this.closing = services.closing();
+        this.path = secret.map(one -> "/" + one).orElse("");
         new JvmMemoryMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         HttpConfiguration http = new HttpConfiguration();
@@ -52,41 +54,40 @@ public final class Gateway implements AutoCloseable {
         connector.setIdleTimeout(SILENCE.toMillis());
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(MOST_CONNECTIONS, server));
-        JsonRpc rpc = new JsonRpc(new RpcCounts(methods, registry));
+        JsonRpc rpc = new JsonRpc(new RpcCounts(services.methods(), registry));
         server.setHandler(new HttpDoor(
                 rpc,
-                new BrowserPages(heads, this::url, lacks, registry),
+                new BrowserPages(status, this::url, registry),
                 listen.host(),
-                WebSocketDoor.handler(server, rpc, HttpDoor.MOST_BYTES)));
+                path,
+                WebSocketDoor.handler(server, rpc, services.feeds(), HttpDoor.MOST_BYTES)));
     }
 
     /**
-     * Starts a gateway.
+     * Starts a gateway. If the parties, the source of headers or the EVM are not there, it says so and waits for them.
      *
-     * @param client asks the parties; the caller closes it after the gateway
+     * @param connect connects to both parties; called again until it succeeds. The gateway closes the client
      */
-    public static Gateway start(MorphogenClient client, GatewaySettings settings) {
-        LatestBlock latest = new LatestBlock(client, settings.refresh());
-        PrivateState state = new PrivateState(client, latest, settings);
-        Optional<EthereumNodeClient> node = settings.upstream().map(EthereumNodeClient::new);
-        Optional<EthereumNodeClient> relay = settings.relay().map(EthereumNodeClient::new);
-        AtomicReference<Optional<Helios>> helios = new AtomicReference<>(Optional.empty());
-        RpcMethods methods =
-                new EthereumMethods(state, settings.chainId(), helios::get, new ChainMethods(node, relay, latest));
-        Gateway gateway = start(methods, client::heads, settings.lacks(), settings.listen());
-        new ClientMetrics(client).bindTo(gateway.registry);
-        Gauge.builder("morphogen.gateway.asking", state, asked -> asked.isAsking() ? 1 : 0)
+    public static Gateway start(Supplier<MorphogenClient> connect, GatewaySettings settings)
+            throws InterruptedException {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        WalletNode node = new WalletNode(
+                () -> {
+                    MorphogenClient client = connect.get();
+                    new ClientMetrics(client).bindTo(registry);
+                    return client;
+                },
+                settings);
+        Gauge.builder("morphogen.gateway.asking", node, asked -> asked.isAsking() ? 1 : 0)
                 .description("1 while a burst of reads is sent to the parties.")
-                .register(gateway.registry);
-        gateway.closing.addAll(List.of(
-                () -> helios.get().ifPresent(Helios::close),
-                state::close,
-                () -> node.ifPresent(EthereumNodeClient::close),
-                () -> relay.ifPresent(EthereumNodeClient::close)));
+                .register(registry);
+        Gateway gateway = start(
+                new Services(node.methods(), node::subscribe, node, node::close),
+                registry,
+                settings.listen(),
+                settings.secret());
         try {
-            helios.set(settings.helios()
-                    .map(from -> Helios.start(
-                            from, settings.chainId(), settings.folder().resolve("helios"), gateway.url())));
+            node.start();
             return gateway;
         } catch (RuntimeException e) {
             gateway.close();
@@ -94,8 +95,9 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    static Gateway start(RpcMethods methods, Supplier<List<PartyHead>> heads, List<String> lacks, Endpoint listen) {
-        Gateway gateway = new Gateway(methods, heads, lacks, listen);
+    static Gateway start(
+            Services services, PrometheusMeterRegistry registry, Endpoint listen, Optional<String> secret) {
+        Gateway gateway = new Gateway(services, registry, listen, secret);
         try {
             gateway.server.start();
             return gateway;
@@ -117,7 +119,12 @@ public final class Gateway implements AutoCloseable {
     public URI url() {
         boolean everywhere =
                 connector.getHost().equals("0.0.0.0") || connector.getHost().equals("::");
-        return URI.create("http://" + new Endpoint(everywhere ? "127.0.0.1" : connector.getHost(), port()));
+        return URI.create("http://" + new Endpoint(everywhere ? "127.0.0.1" : connector.getHost(), port()) + path);
+    }
+
+    /** Returns which chain this is and whose word answers are, then what wallets cannot do; a sentence each. */
+    public List<String> description() {
+        return status.description();
     }
 
     /** Waits until the gateway is closed. */
@@ -132,7 +139,7 @@ public final class Gateway implements AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException("the gateway did not stop", e);
         } finally {
-            closing.forEach(Runnable::run);
+            closing.run();
         }
     }
 }

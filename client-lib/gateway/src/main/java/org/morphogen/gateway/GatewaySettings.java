@@ -6,44 +6,90 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.helios.HeliosSettings;
+import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.transport.Endpoint;
 
 /**
  * How a gateway serves wallets.
  *
  * @param listen where it listens
+ * @param secret the path of its URL, if only those who know it may call
  * @param chainId the id of the chain that the parties follow
- * @param upstream an Ethereum node that may see which blocks and fees the user asks for
- * @param relay an Ethereum node that gets the user's transactions
- * @param helios the light client that runs contracts
- * @param folder keeps what need not be fetched again: code of contracts, and Helios itself
+ * @param peers whom it asks beside the parties
+ * @param evm runs contracts
+ * @param folder keeps contracts' code, relayed transactions, and Helios
  * @param pace the least time between two questions of a series
- * @param refresh for how long "latest" stands for the same block
  */
 public record GatewaySettings(
         Endpoint listen,
+        Optional<String> secret,
         long chainId,
-        Optional<URI> upstream,
-        Optional<URI> relay,
-        Optional<HeliosSettings> helios,
+        Peers peers,
+        Optional<Evm> evm,
         Path folder,
         Duration pace,
-        Duration refresh) {
+        HeadSettings head,
+        HistoryLimits limits) {
     /** The pace that users get: lookups take about as long. */
     public static final Duration PACE = Duration.ofMillis(100);
+
+    /**
+     * @param upstream an execution client that may see which blocks and fees the user asks for
+     * @param relay one that gets the user's transactions
+     * @param headers one that is believed about the chain
+     * @param helios a light client that is believed about the chain
+     */
+    public record Peers(
+            Optional<URI> upstream, Optional<URI> relay, Optional<URI> headers, Optional<HeliosSettings> helios) {
+        public static final Peers NONE =
+                new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+        /** Omits the URLs, which may hold passwords. */
+        @Override
+        public String toString() {
+            return "Peers[hidden]";
+        }
+    }
+
+    /**
+     * @param launcher the script that started this program, beside which the EVM or its sources lie
+     * @param fork whose rules it runs by, unless the headers are to tell
+     */
+    public record Evm(Path launcher, Optional<String> fork) {}
+
+    /** Returns the settings of a gateway for a test chain, which may stand still. */
+    public static GatewaySettings forTestChain(Endpoint listen, long chainId, Peers peers, Path launcher, Path folder) {
+        return new GatewaySettings(
+                listen,
+                Optional.empty(),
+                chainId,
+                peers,
+                Optional.of(new Evm(launcher, Optional.empty())),
+                folder,
+                PACE,
+                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.patience()),
+                HistoryLimits.USUAL);
+    }
 
     /** Returns a sentence for each thing that wallets cannot do with these settings, and how to change that. */
     public List<String> lacks() {
         List<String> lacks = new ArrayList<>();
-        if (helios.isEmpty()) {
-            lacks.add("Contracts do not run, so wallets show no tokens: add --consensus URL.");
+        if (evm.isEmpty()) {
+            lacks.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
         }
-        if (upstream.isEmpty()) {
+        if (peers.upstream().isEmpty()) {
             lacks.add("Fees, blocks and past transactions are missing: add --upstream URL.");
         }
-        if (relay.isEmpty()) {
+        if (peers.relay().isEmpty()) {
             lacks.add("Transactions cannot be sent: add --relay URL.");
         }
         return lacks;
+    }
+
+    @Override
+    public String toString() {
+        return "GatewaySettings[hidden]";
     }
 }

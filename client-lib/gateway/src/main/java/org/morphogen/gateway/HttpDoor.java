@@ -6,8 +6,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Optional;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
@@ -45,18 +47,21 @@ final class HttpDoor extends Handler.Wrapper {
     private final JsonRpc rpc;
     private final BrowserPages pages;
     private final String host;
+    private final String secretPath;
 
     /**
      * Creates a handler.
      *
      * @param host where the server listens
+     * @param secretPath what callers must know; empty if nothing
      * @param webSockets handles requests for a WebSocket
      */
-    HttpDoor(JsonRpc rpc, BrowserPages pages, String host, Handler webSockets) {
+    HttpDoor(JsonRpc rpc, BrowserPages pages, String host, String secretPath, Handler webSockets) {
         super(webSockets);
         this.rpc = rpc;
         this.pages = pages;
         this.host = host;
+        this.secretPath = secretPath;
     }
 
     @Override
@@ -64,12 +69,25 @@ final class HttpDoor extends Handler.Wrapper {
         String origin =
                 Optional.ofNullable(request.getHeaders().get(HttpHeader.ORIGIN)).orElse("");
         String name = Request.getServerName(request);
-        if (!(origin.isEmpty() || origin.matches(EXTENSION)) || !(name.matches(NO_PAGE) || host.equals(name))) {
+        String path = Request.getPathInContext(request);
+        boolean knowsSecret =
+                secretPath.isEmpty() || MessageDigest.isEqual(text(path.replaceFirst("/$", "")), text(secretPath));
+        boolean isUpgrade = request.getHeaders().contains(HttpHeader.UPGRADE, "websocket");
+        boolean isMonitoring = request.getMethod().equals("GET") && !isUpgrade && !path.equals("/");
+        if (!(origin.isEmpty() ? !isEmbedded(request) : origin.matches(EXTENSION))
+                || !(name.matches(NO_PAGE) || host.equals(name))) {
             refuse(request, response, callback, HttpStatus.FORBIDDEN_403, REFUSED);
-        } else if (request.getHeaders().contains(HttpHeader.UPGRADE, "websocket")) {
+        } else if (!knowsSecret && !isMonitoring) {
+            refuse(
+                    request,
+                    response,
+                    callback,
+                    HttpStatus.FORBIDDEN_403,
+                    "Use the whole URL that the gateway has printed.\n");
+        } else if (isUpgrade) {
             return super.handle(request, response, callback);
         } else if (request.getMethod().equals("GET")) {
-            MonitoringPage page = pages.find(Request.getPathInContext(request))
+            MonitoringPage page = pages.find(knowsSecret && !secretPath.isEmpty() ? "/" : path)
                     .orElseGet(() ->
                             new MonitoringPage(HttpStatus.NOT_FOUND_404, "text/plain", "There is a page at /.\n"));
             send(response, callback, page.status(), page.type(), text(page.text()));
@@ -86,6 +104,14 @@ final class HttpDoor extends Handler.Wrapper {
             answer(request, response, callback);
         }
         return true;
+    }
+
+    /** A page's image or script comes without an origin, and would tell the page that there is a gateway. */
+    private static boolean isEmbedded(Request request) {
+        HttpFields headers = request.getHeaders();
+        return request.getMethod().equals("GET")
+                && (headers.contains("Sec-Fetch-Site", "cross-site") || headers.contains("Sec-Fetch-Site", "same-site"))
+                && !headers.contains("Sec-Fetch-Dest", "document");
     }
 
     private static String type(Request request) {

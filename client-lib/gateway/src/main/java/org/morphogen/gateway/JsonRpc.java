@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.RpcError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,10 @@ final class JsonRpc {
 
     JsonRpc(RpcMethods methods) {
         this.methods = methods;
+    }
+
+    RpcMethods methods() {
+        return methods;
     }
 
     /** Returns the answer to a request; empty for one that wants none. */
@@ -109,7 +114,7 @@ final class JsonRpc {
 
     private static ObjectNode failed(ObjectNode reply, RpcError error) {
         ObjectNode told = reply.putObject("error").put("code", error.code()).put("message", error.text());
-        error.data().ifPresent(data -> told.put("data", data));
+        error.data().ifPresent(data -> told.set("data", data));
         return reply;
     }
 }

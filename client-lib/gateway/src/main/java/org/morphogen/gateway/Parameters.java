@@ -1,27 +1,40 @@
 package org.morphogen.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.BlockName;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /** Reads the parameters of a call. Secret. */
 record Parameters(JsonNode values) {
     private static final int MOST_SLOTS = 64;
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
-    private static final int MOST_NUMBER_DIGITS = 15;
+    private static final int ADDRESS_DIGITS = 40;
+    private static final int MOST_PERCENTILES = 100;
 
     /** Returns an account's address. */
     Address address(int index) {
+        return address(values.path(index));
+    }
+
+    static Address address(JsonNode text) {
         try {
-            return Address.parse(values.path(index).asText());
+            return Address.parse(text.asText());
         } catch (MorphogenException | IllegalArgumentException e) {
-            throw RpcError.parameters("Parameter " + (index + 1) + " must be an address: 0x and 40 hex digits.");
+            throw RpcError.parameters("An address must be 0x and 40 hex digits.");
         }
+    }
+
+    /** Writes an address as callers do, in lower case. */
+    static String text(Address address) {
+        return "0x" + address.secretWord().hex().substring(WORD_DIGITS - ADDRESS_DIGITS);
     }
 
     /** Returns the number of a slot, which callers may write without leading zeros. */
@@ -31,14 +44,28 @@ record Parameters(JsonNode values) {
 
     /** Returns a list of slots. */
     List<Bytes32> slots(int index) {
-        JsonNode list = values.path(index);
+        return slots(values.path(index));
+    }
+
+    private static List<Bytes32> slots(JsonNode list) {
         if (!list.isArray() || list.size() > MOST_SLOTS) {
-            throw RpcError.parameters(
-                    "Parameter " + (index + 1) + " must be a list of at most " + MOST_SLOTS + " storage slots.");
+            throw RpcError.parameters("Storage slots must be a list of at most " + MOST_SLOTS + ".");
         }
-        List<Bytes32> slots = new ArrayList<>();
-        list.forEach(slot -> slots.add(slot(slot)));
-        return slots;
+        return list.valueStream().map(Parameters::slot).toList();
+    }
+
+    /** Returns an object's lists of slots, by address. */
+    List<AccountSlots> accountSlots(int index) {
+        List<AccountSlots> all = values.path(index)
+                .propertyStream()
+                .map(entry -> new AccountSlots(address(TextNode.valueOf(entry.getKey())), slots(entry.getValue())))
+                .toList();
+        int count = all.stream().mapToInt(one -> one.slots().size()).sum();
+        if (count == 0 || count > MOST_SLOTS) {
+            throw RpcError.parameters(
+                    "Parameter " + (index + 1) + " must list 1 to " + MOST_SLOTS + " slots, by address.");
+        }
+        return all;
     }
 
     private static Bytes32 slot(JsonNode slot) {
@@ -49,42 +76,23 @@ record Parameters(JsonNode values) {
         return Bytes32.parse("0".repeat(WORD_DIGITS + 2 - text.length()) + text.substring(2));
     }
 
-    /** Returns the block: a tag, a number, a hash, or an object with one of the last two. The newest if there is none. */
-    BlockChoice block(int index) {
-        JsonNode block = values.path(index);
-        if (block.isMissingNode() || block.isNull()) {
-            return BlockChoice.LATEST;
-        }
-        String text = block.isObject()
-                ? block.path("blockHash").asText(block.path("blockNumber").asText())
-                : block.asText();
-        if (text.equals("latest") || text.equals("pending")) {
-            return BlockChoice.LATEST;
-        }
-        if (text.matches("0x[0-9a-fA-F]{" + WORD_DIGITS + "}")) {
-            return new BlockChoice.OfHash(Bytes32.parse(text));
-        }
-        if (text.matches("0x[0-9a-fA-F]{1," + MOST_NUMBER_DIGITS + "}")) {
-            return new BlockChoice.OfNumber(Long.parseLong(text.substring(2), 16));
-        }
-        throw RpcError.parameters(
-                "Parameter " + (index + 1) + " must be 'latest', or the number or hash of one of the newest blocks.");
+    /** Returns the block; the latest if there is none. */
+    BlockName block(int index) {
+        return BlockName.parse(values.path(index));
     }
 
-    /** Returns the name of a block as nodes take it: a tag, a number or a hash. */
-    String blockName(int index) {
-        return text(index, "latest|earliest|pending|safe|finalized|0x[0-9a-fA-F]{1,64}", "name a block");
+    /** Returns the hash of a transaction or block. */
+    Bytes32 hash(int index) {
+        return Bytes32.parse(text(index, "0x[0-9a-fA-F]{64}", "be a hash: 0x and 64 hex digits"));
     }
 
-    /** Returns the hash of a transaction or block, in lower case. */
-    String hash(int index) {
-        return text(index, "0x[0-9a-fA-F]{64}", "be a hash: 0x and 64 hex digits")
-                .toLowerCase(Locale.ROOT);
-    }
-
-    /** Returns bytes in hex. */
-    String data(int index) {
-        return text(index, "0x[0-9a-fA-F]*", "be bytes in hex");
+    /** Returns bytes that are given in hex. */
+    byte[] data(int index) {
+        try {
+            return Hex.bytes(values.path(index));
+        } catch (IllegalArgumentException e) {
+            throw RpcError.parameters("Parameter " + (index + 1) + " must be bytes in hex.");
+        }
     }
 
     private String text(int index, String pattern, String must) {
@@ -100,14 +108,15 @@ record Parameters(JsonNode values) {
         return values.path(index).asBoolean();
     }
 
-    /** Returns a number from 1 to {@code most}, which callers may write in hex. */
-    int count(int index, int most) {
+    /** Returns a number within bounds, which callers may write in hex. */
+    int count(int index, int least, int most) {
         String text = values.path(index).asText();
         int count = text.matches("0x[0-9a-fA-F]{1,7}")
                 ? Integer.parseInt(text.substring(2), 16)
-                : values.path(index).asInt();
-        if (count < 1 || count > most) {
-            throw RpcError.parameters("Parameter " + (index + 1) + " must be a number from 1 to " + most + ".");
+                : values.path(index).asInt(-1);
+        if (count < least || count > most) {
+            throw RpcError.parameters(
+                    "Parameter " + (index + 1) + " must be a number from " + least + " to " + most + ".");
         }
         return count;
     }
@@ -116,7 +125,7 @@ record Parameters(JsonNode values) {
     List<Double> percentiles(int index) {
         List<Double> percentiles = new ArrayList<>();
         values.path(index).forEach(value -> percentiles.add(value.asDouble()));
-        if (percentiles.size() > MOST_SLOTS) {
+        if (percentiles.size() > MOST_PERCENTILES) {
             throw RpcError.parameters("Parameter " + (index + 1) + " has too many percentiles.");
         }
         return percentiles;

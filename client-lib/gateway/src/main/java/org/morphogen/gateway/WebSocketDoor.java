@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
@@ -20,19 +21,22 @@ public final class WebSocketDoor implements Session.Listener.AutoDemanding {
     private static final Duration SILENCE = Duration.ofMinutes(10);
 
     private final JsonRpc rpc;
+    private final Subscriptions subscriptions;
     private final Semaphore free = new Semaphore(MOST_AT_ONCE);
-    private Optional<Session> session = Optional.empty();
+    private volatile Optional<Session> session = Optional.empty();
 
-    private WebSocketDoor(JsonRpc rpc) {
+    private WebSocketDoor(JsonRpc rpc, Subscriptions.Source feeds) {
         this.rpc = rpc;
+        this.subscriptions =
+                new Subscriptions(feeds, message -> send(message.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns a handler that turns requests for a WebSocket into one, and passes all others on. */
-    static Handler.Wrapper handler(Server server, JsonRpc rpc, int mostBytes) {
+    static Handler.Wrapper handler(Server server, JsonRpc rpc, Subscriptions.Source feeds, int mostBytes) {
         return WebSocketUpgradeHandler.from(server, container -> {
             container.setMaxTextMessageSize(mostBytes);
             container.setIdleTimeout(SILENCE);
-            container.addMapping("/*", (request, response, callback) -> new WebSocketDoor(rpc));
+            container.addMapping("/*", (request, response, callback) -> new WebSocketDoor(rpc, feeds));
         });
     }
 
@@ -41,16 +45,31 @@ public final class WebSocketDoor implements Session.Listener.AutoDemanding {
         session = Optional.of(opened);
     }
 
+    @Override
+    public void onWebSocketClose(int status, String reason, Callback callback) {
+        subscriptions.close();
+        callback.succeed();
+    }
+
+    @Override
+    public void onWebSocketError(Throwable cause) {
+        subscriptions.close();
+    }
+
     /** The next message is read once this returns, so a connection with too many calls has to wait. */
     @Override
     public void onWebSocketText(String message) {
         free.acquireUninterruptibly();
         Thread.ofVirtual().name("websocket-call").start(() -> {
+            CountDownLatch answered = new CountDownLatch(1);
             try {
-                rpc.answer(message.getBytes(StandardCharsets.UTF_8)).ifPresent(this::send);
+                new JsonRpc(subscriptions.around(rpc.methods(), answered))
+                        .answer(message.getBytes(StandardCharsets.UTF_8))
+                        .ifPresent(this::send);
             } catch (InterruptedException | JsonProcessingException e) {
                 session.ifPresent(Session::disconnect);
             } finally {
+                answered.countDown();
                 free.release();
             }
         });

@@ -16,22 +16,26 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.morphogen.failure.FailureReason;
-import org.morphogen.transport.Endpoint;
+import org.morphogen.gateway.disk.UrlSecret;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.rpc.RpcError;
 
 class GatewayTest {
     private static final String CALL = "{'jsonrpc':'2.0','id':%s,'method':'eth_%s','params':[]}";
@@ -41,10 +45,10 @@ class GatewayTest {
     private final AtomicInteger longAnswers = new AtomicInteger();
 
     /** Answers with the method's name; refuses the method eth_refused, and fails at eth_fails. */
-    private final Gateway gateway = Gateway.start(
+    private final Gateway gateway = FakeServices.start(
             (method, parameters) -> {
                 if (method.equals("eth_refused")) {
-                    throw RpcError.refused("no");
+                    throw RpcError.refused(method, "no");
                 }
                 if (method.equals("eth_long")) {
                     longAnswers.incrementAndGet();
@@ -55,9 +59,7 @@ class GatewayTest {
                 }
                 return TextNode.valueOf(method);
             },
-            List::of,
-            List.of(),
-            Endpoint.parse("127.0.0.1:0"));
+            Optional.empty());
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -78,7 +80,8 @@ class GatewayTest {
 
         assertThat(answer(batch))
                 .isEqualTo(json("[{'jsonrpc':'2.0','id':'a','result':'eth_one'},"
-                        + "{'jsonrpc':'2.0','id':null,'error':{'code':-32601,'message':'no'}}]"));
+                        + "{'jsonrpc':'2.0','id':null,'error':{'code':-32601,"
+                        + "'message':'the method eth_refused does not exist/is not available: no'}}]"));
         assertThat(answer(quiet)).isEmpty();
     }
 
@@ -238,19 +241,47 @@ class GatewayTest {
 
     @Test
     void saysWhyItCannotAnswer() throws Exception {
-        try (Gateway cutOff = Gateway.start(
-                (method, _) -> TextNode.valueOf(method),
-                () -> {
-                    throw FailureReason.UNAVAILABLE.because("Party 1 is away.");
-                },
-                List.of(),
-                Endpoint.parse("127.0.0.1:0"))) {
+        try (Gateway cutOff =
+                FakeServices.start((method, _) -> TextNode.valueOf(method), Optional.empty(), "Party 1 is away.")) {
             HttpResponse<String> page = page(cutOff, "/readyz");
 
             assertThat(page.statusCode()).isEqualTo(UNAVAILABLE);
             assertThat(page.body()).startsWith("{\"status\":\"not ready\",\"reasons\":[\"Party 1 is away.");
-            assertThat(page(cutOff, "/").body()).contains("Party 1 is away.");
+            assertThat(page(cutOff, "/").body()).contains("Not ready.", "Party 1 is away.", "is &lt;a test>");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cross-site, image, 403", "same-site, script, 403", "cross-site, document, 200", "none, document, 200"})
+    void aPageCannotProbeForTheGateway(String site, String destination, int status) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(gateway.url().resolve("/livez"))
+                .headers("Sec-Fetch-Site", site, "Sec-Fetch-Dest", destination)
+                .build();
+
+        assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                .isEqualTo(status);
+    }
+
+    @Test
+    void aSecretUrlKeepsOthersOutAndOutlastsARestart(@TempDir Path folder) throws Exception {
+        String secret = UrlSecret.in(folder);
+        try (Gateway closed = FakeServices.start((method, _) -> TextNode.valueOf(method), Optional.of(secret));
+                EthereumNodeClient wallet = new EthereumNodeClient(closed.url());
+                EthereumNodeClient other = new EthereumNodeClient(closed.url().resolve("/"))) {
+            assertThat(wallet.call("eth_one").asText()).isEqualTo("eth_one");
+            assertThatThrownBy(() -> other.call("eth_one")).hasMessageContaining("403");
+            assertThatThrownBy(() -> http.newWebSocketBuilder()
+                            .buildAsync(
+                                    URI.create("ws://127.0.0.1:" + closed.port() + "/livez"),
+                                    new WebSocket.Listener() {})
+                            .get())
+                    .hasCauseInstanceOf(WebSocketHandshakeException.class);
+            assertThat(page(closed, "/" + secret).body()).contains(closed.url().toString());
+            assertThat(Stream.of("/", "//", "/x/..", "/readyz", "/metrics"))
+                    .allSatisfy(path -> assertThat(page(closed, path).body()).doesNotContain(secret));
+            assertThat(page(closed, "/readyz").statusCode()).isEqualTo(OK);
+        }
+        assertThat(UrlSecret.in(folder)).isEqualTo(secret);
     }
 
     private HttpResponse<String> page(Gateway of, String path) throws IOException, InterruptedException {

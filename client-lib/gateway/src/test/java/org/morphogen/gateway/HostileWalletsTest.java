@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.fixture.Seeds;
-import org.morphogen.transport.Endpoint;
 
 /** Sends a gateway thousands of requests that it must refuse, while a good wallet gets all of its answers. */
 @Tag("slow")
@@ -32,8 +32,7 @@ class HostileWalletsTest {
     private static final String CALL = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"eth_one\",\"params\":[]}";
 
     private final long seed = Seeds.seed();
-    private final Gateway gateway = Gateway.start(
-            (method, parameters) -> TextNode.valueOf(method), List::of, List.of(), Endpoint.parse("127.0.0.1:0"));
+    private final Gateway gateway = FakeServices.start((method, _) -> TextNode.valueOf(method), Optional.empty());
     private final HttpClient http = HttpClient.newHttpClient();
 
     /** A request, and what must come of it: an HTTP status, and a text in the answer. */

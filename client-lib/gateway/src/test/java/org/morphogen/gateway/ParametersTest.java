@@ -9,7 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.gateway.rpc.BlockName;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 class ParametersTest {
@@ -17,24 +18,28 @@ class ParametersTest {
 
     @Test
     void readsAllFormsOfABlock() throws JsonProcessingException {
-        BlockChoice hash = new BlockChoice.OfHash(Bytes32.parse(HASH));
+        BlockName hash = new BlockName.OfHash(Bytes32.parse(HASH));
 
-        assertThat(parameters("[]").block(0)).isEqualTo(BlockChoice.LATEST);
-        assertThat(parameters("['latest']").block(0)).isEqualTo(BlockChoice.LATEST);
-        assertThat(parameters("['0x1f']").block(0)).isEqualTo(new BlockChoice.OfNumber(31));
+        assertThat(parameters("[]").block(0)).isEqualTo(BlockName.Tag.LATEST);
+        assertThat(parameters("['latest']").block(0)).isEqualTo(BlockName.Tag.LATEST);
+        assertThat(parameters("['finalized']").block(0)).isEqualTo(BlockName.Tag.FINALIZED);
+        assertThat(parameters("['earliest']").block(0)).isEqualTo(new BlockName.OfNumber(0));
+        assertThat(parameters("['0x1f']").block(0)).isEqualTo(new BlockName.OfNumber(31));
         assertThat(parameters("['" + HASH + "']").block(0)).isEqualTo(hash);
         assertThat(parameters("[{'blockHash':'" + HASH + "'}]").block(0)).isEqualTo(hash);
-        assertThat(parameters("[{'blockNumber':'0x1'}]").block(0)).isEqualTo(new BlockChoice.OfNumber(1));
+        assertThat(parameters("[{'blockNumber':'0x1'}]").block(0)).isEqualTo(new BlockName.OfNumber(1));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'earliest'", "'finalized'", "'12'", "'0x'", "7", "{}", "[]", "'0x11112222333344445555'"})
+    @ValueSource(strings = {"'newest'", "'12'", "'0x'", "7", "{}", "[]", "'0x11112222333344445555'"})
     void refusesOtherBlocksWithoutRepeatingThem(String block) throws JsonProcessingException {
         Parameters parameters = parameters("[" + block + "]");
 
         assertThatThrownBy(() -> parameters.block(0))
-                .isInstanceOf(RpcError.class)
-                .hasMessage("Parameter 1 must be 'latest', or the number or hash of one of the newest blocks.");
+                .isInstanceOfSatisfying(
+                        RpcError.class,
+                        e -> assertThat(e.text())
+                                .isEqualTo("A block must be a hex number, a hash, 'latest', 'safe' or 'finalized'."));
     }
 
     @Test
@@ -49,8 +54,9 @@ class ParametersTest {
         Parameters parameters = parameters("[" + address + "]");
 
         assertThatThrownBy(() -> parameters.address(0))
-                .isInstanceOf(RpcError.class)
-                .hasMessage("Parameter 1 must be an address: 0x and 40 hex digits.");
+                .isInstanceOfSatisfying(
+                        RpcError.class,
+                        e -> assertThat(e.text()).isEqualTo("An address must be 0x and 40 hex digits."));
     }
 
     private static Parameters parameters(String json) throws JsonProcessingException {

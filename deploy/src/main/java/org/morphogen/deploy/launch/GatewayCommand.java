@@ -3,16 +3,22 @@ package org.morphogen.deploy.launch;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
-import org.morphogen.gateway.HeliosSettings;
-import org.morphogen.gateway.ethereum.NodeHeaders;
+import org.morphogen.gateway.disk.UrlSecret;
+import org.morphogen.gateway.evm.EvmProcess;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.helios.HeliosSettings;
+import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.ArgGroup;
@@ -28,10 +34,15 @@ import picocli.CommandLine.Spec;
         description = {
             "Serve wallets and light clients on this machine as an execution client does.",
             "Balances, nonces, code, storage and proofs are looked up at both parties; neither learns which.",
-            "With --consensus, the light client Helios runs contracts on this machine."
+            "Contracts run on this machine, which needs Node.js 20 or newer."
         },
         mixinStandardHelpOptions = true)
 final class GatewayCommand implements Callable<Integer> {
+    /** The EVM reads it as a number of JavaScript. */
+    private static final long MAX_CHAIN_ID = (1L << 53) - 1;
+
+    private static final int MAX_SEARCH_BLOCKS = 8192;
+
     @ArgGroup(multiplicity = "1")
     private QueryCommand.Parties parties = new QueryCommand.Parties();
 
@@ -52,14 +63,15 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--headers",
             paramLabel = "URL",
             description =
-                    "Execution client whose headers the proofs must lead to; by default, both parties are trusted.")
+                    "Execution client of your own. Only blocks that it has count; by default, both parties are trusted.")
     private @Nullable URI headers;
 
     @Option(
             names = "--upstream",
             paramLabel = "URL",
             description =
-                    "Execution client for fees, blocks, receipts and logs. It learns which blocks you ask for, no more.")
+                    "Execution client for fees, blocks, receipts and logs, all verified. It learns which ranges of blocks"
+                            + " you look at.")
     private @Nullable URI upstream;
 
     @Option(
@@ -71,28 +83,63 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--consensus",
             paramLabel = "URL",
-            description = "Consensus client from which Helios learns the newest block. Needs Node.js 20 or newer.")
+            description = "Consensus client for the light client Helios. Only blocks that Helios has verified count.")
     private @Nullable URI consensus;
 
     @Option(
             names = "--checkpoint",
             paramLabel = "0xHASH",
-            description = "Recent consensus block for Helios to begin with; by default, the one that Helios knows.")
+            description = "Consensus block of the last two weeks for Helios to begin with; by default, the last"
+                    + " finalized one of the run before.")
     private @Nullable String checkpoint;
 
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description = "Keeps Helios and the code of contracts (${DEFAULT-VALUE}).")
+            description = "Keeps your transactions, the code of contracts, and Helios (${DEFAULT-VALUE}).")
     private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
 
     @Option(
             names = "--refresh",
-            defaultValue = "60",
+            defaultValue = "0",
             paramLabel = "SECONDS",
             description =
-                    "For so long 'latest' is the same block (${DEFAULT-VALUE}), but not after you sent a transaction.")
+                    "Let 'latest' move only once in this time, which spares reads (${DEFAULT-VALUE}: with every block).")
     private int refresh;
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "SECONDS",
+            description = "Refuse a 'latest' block that is older (${DEFAULT-VALUE}). 0: no limit, for test chains.")
+    private long maxAge = HeadSettings.USUAL.maxAge().toSeconds();
+
+    @Option(
+            names = "--search-blocks",
+            paramLabel = "N",
+            description = "Blocks searched for logs, or for a transaction that was sent elsewhere (${DEFAULT-VALUE}).")
+    private int searchBlocks = HistoryLimits.USUAL.searchBlocks();
+
+    @Option(
+            names = "--history-blocks",
+            paramLabel = "N",
+            description =
+                    "How far back blocks are verified by their parents' hashes (${DEFAULT-VALUE}). With --headers, any.")
+    private int historyBlocks = HistoryLimits.USUAL.historyBlocks();
+
+    @Option(
+            names = "--fork",
+            paramLabel = "NAME",
+            description =
+                    "Rules for calls, such as prague; by default, the newest fork that fits a block's header and time.")
+    private @Nullable String fork;
+
+    @Option(names = "--no-evm", description = "Run no contracts, and be ready without Node.js.")
+    private boolean noEvm;
+
+    @Option(
+            names = "--secret-url",
+            description = "Answer only at a URL with a secret, which keeps other users and extensions out.")
+    private boolean secretUrl;
 
     @Mixin
     private ServerProcess process = new ServerProcess();
@@ -101,36 +148,54 @@ final class GatewayCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         ClientSettings settings = parties.settings();
-        Optional<NodeHeaders> node = Optional.ofNullable(headers)
-                .map(url -> new NodeHeaders(url, settings.lookupDeadline().dividedBy(2)));
-        MorphogenClient client = node.map(source -> MorphogenClient.connect(settings, source))
-                .orElseGet(() -> MorphogenClient.connect(settings));
-        GatewaySettings gatewaySettings = gatewaySettings();
-        Gateway gateway = Gateway.start(client, gatewaySettings);
+        Gateway gateway = Gateway.start(() -> MorphogenClient.connect(settings), gatewaySettings());
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
-        gatewaySettings.lacks().forEach(spec.commandLine().getOut()::println);
+        gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
-        process.run(gateway::awaitEnd, () -> {
-            gateway.close();
-            client.close();
-            node.ifPresent(NodeHeaders::close);
-        });
+        process.run(gateway::awaitEnd, gateway::close);
         return ExitCode.OK;
     }
 
     private GatewaySettings gatewaySettings() {
+        require(chainId > 0 && chainId <= MAX_CHAIN_ID, "--chain-id: must be from 1 to 2^53 - 1.");
+        require(
+                maxAge >= 0 && maxAge <= Integer.MAX_VALUE,
+                "--max-age: must be a number of seconds, or 0 for no limit.");
+        require(
+                searchBlocks > 0 && searchBlocks <= MAX_SEARCH_BLOCKS,
+                "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
+        require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
+        Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
+        require(
+                rules.stream().allMatch(EvmProcess.FORKS::contains),
+                "--fork: must be one of " + String.join(", ", EvmProcess.FORKS) + ".");
+        require(
+                checkpoint == null || checkpoint.matches("(0x)?[0-9a-fA-F]{64}"),
+                "--checkpoint: must be 0x and 64 hex digits.");
         return new GatewaySettings(
                 Endpoint.parse(listen),
+                secretUrl ? Optional.of(UrlSecret.in(folder)) : Optional.empty(),
                 chainId,
-                Optional.ofNullable(upstream),
-                Optional.ofNullable(relay),
-                Optional.ofNullable(consensus)
-                        .map(url -> new HeliosSettings(
-                                url, Optional.ofNullable(checkpoint).map(Bytes32::parse))),
+                new GatewaySettings.Peers(
+                        Optional.ofNullable(upstream),
+                        Optional.ofNullable(relay),
+                        Optional.ofNullable(headers),
+                        Optional.ofNullable(consensus)
+                                .map(url -> new HeliosSettings(
+                                        url, Optional.ofNullable(checkpoint).map(Bytes32::parse)))),
+                noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,
                 GatewaySettings.PACE,
-                Duration.ofSeconds(refresh));
+                new HeadSettings(
+                        Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.patience()),
+                new HistoryLimits(searchBlocks, historyBlocks));
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw FailureReason.SETTINGS_INVALID.because(otherwise);
+        }
     }
 }

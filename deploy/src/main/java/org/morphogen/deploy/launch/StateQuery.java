@@ -53,7 +53,7 @@ final class StateQuery {
             names = "--check",
             paramLabel = "URL",
             description = {
-                "Gateway that was started with --consensus. The tokens' contracts run there too, and must say the same",
+                "URL of a gateway. The tokens' contracts run there too, and must say the same",
                 "balances. Do this once for each token: where they keep balances was not checked against the chain."
             })
     private @Nullable URI check;

@@ -1,9 +1,12 @@
 package org.morphogen.gateway.ethereum;
 
-import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.io.ByteStreams;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -51,17 +55,27 @@ public final class EthereumNodeClient implements AutoCloseable {
 
     /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */
     public JsonNode call(String method, Object... params) {
+        JsonNode reply = reply(method, params);
+        if (!reply.has("result")) {
+            throw failed(method, reply.path("error").path("message").asText(), null);
+        }
+        return reply.get("result");
+    }
+
+    /** Returns the node's whole reply, with a result or an error; fails with UNAVAILABLE if there is none. */
+    public JsonNode reply(String method, Object... params) {
         ObjectNode request = JSON.createObjectNode();
         request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
         HttpRequest.Builder post = HttpRequest.newBuilder(url.target())
                 .header("Content-Type", "application/json")
+                .header("Accept-Encoding", "gzip")
                 .POST(BodyPublishers.ofString(request.toString()));
         url.authorization().ifPresent(value -> post.header("Authorization", value));
-        CompletableFuture<HttpResponse<String>> exchange =
-                client.sendAsync(post.build(), BodyHandlers.limiting(BodyHandlers.ofString(), MOST_BYTES));
+        CompletableFuture<HttpResponse<byte[]>> exchange =
+                client.sendAsync(post.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_BYTES));
         try {
             // A request's own timeout would end with the headers, not with the body.
-            return result(method, exchange.get(DEADLINE.toSeconds(), TimeUnit.SECONDS));
+            return parse(method, exchange.get(DEADLINE.toSeconds(), TimeUnit.SECONDS));
         } catch (TimeoutException e) {
             throw failed(method, "no answer within " + DEADLINE.toSeconds() + " s", e);
         } catch (ExecutionException e) {
@@ -74,15 +88,18 @@ public final class EthereumNodeClient implements AutoCloseable {
         }
     }
 
-    private JsonNode result(String method, HttpResponse<String> response) {
+    private JsonNode parse(String method, HttpResponse<byte[]> response) {
         String status = "no result, HTTP status " + response.statusCode();
-        try {
-            JsonNode reply = JSON.readTree(response.body());
-            if (!reply.has("result")) {
-                throw failed(method, reply.path("error").path("message").asText(status), null);
+        boolean isCompressed =
+                response.headers().firstValue("Content-Encoding").orElse("").equalsIgnoreCase("gzip");
+        InputStream bytes = new ByteArrayInputStream(response.body());
+        try (InputStream body = isCompressed ? new GZIPInputStream(bytes) : bytes) {
+            JsonNode reply = JSON.readTree(ByteStreams.limit(body, MOST_BYTES));
+            if (!reply.has("result") && !reply.path("error").has("message")) {
+                throw failed(method, status, null);
             }
-            return reply.get("result");
-        } catch (JacksonException e) {
+            return reply;
+        } catch (IOException e) {
             throw failed(method, status, e);
         }
     }

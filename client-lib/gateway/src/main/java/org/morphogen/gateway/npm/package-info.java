@@ -1,4 +1,4 @@
-/** Installs pinned npm packages at run time. */
+/** Runs npm, and scripts in Node.js. */
 @NullMarked
 package org.morphogen.gateway.npm;
 

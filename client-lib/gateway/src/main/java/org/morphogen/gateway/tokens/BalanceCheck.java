@@ -1,7 +1,6 @@
 package org.morphogen.gateway.tokens;
 
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,13 +13,9 @@ import org.morphogen.hash.Bytes32;
 
 /**
  * Compares balances that were read from a token's storage with what its contract says. The contract runs where the caller
- * chooses; a gateway with the light client Helios runs it without telling anybody.
+ * chooses; a gateway runs it without telling anybody.
  */
 public final class BalanceCheck {
-    /** A light client hears of a block up to 12 seconds later than the parties. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-
-    private static final long PAUSE_MILLIS = 500;
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
     private static final int ADDRESS_DIGITS = 40;
 
@@ -48,7 +43,7 @@ public final class BalanceCheck {
     public static void requireEqual(List<List<Optional<BigInteger>>> said, List<List<BigInteger>> read) {
         if (said.stream().flatMap(List::stream).anyMatch(Optional::isEmpty)) {
             throw FailureReason.UNAVAILABLE.because("--check: the contract of a token could not be run there. Name a"
-                    + " gateway that was started with --consensus.");
+                    + " gateway, and look at its page.");
         }
         if (!said.stream()
                 .map(balances -> balances.stream().flatMap(Optional::stream).toList())
@@ -61,37 +56,21 @@ public final class BalanceCheck {
     }
 
     private Optional<BigInteger> said(Token token, Address holder) {
-        long begin = System.nanoTime();
-        while (true) {
-            try {
-                String word = node.call(
-                                "eth_call",
-                                BalanceSearch.balanceOf(hex(token.contract()), hex(holder)),
-                                Map.of("blockHash", block.toString()))
-                        .asText();
-                boolean isBalance = word.length() == 2 + WORD_DIGITS;
-                return isBalance ? Optional.of(new BigInteger(word.substring(2), 16)) : Optional.empty();
-            } catch (MorphogenException e) {
-                boolean mayCome = String.valueOf(e.getMessage()).contains("Helios does not");
-                if (!mayCome || System.nanoTime() - begin > PATIENCE.toNanos()) {
-                    // What the gateway says may name the token, so it is not passed on.
-                    return Optional.empty();
-                }
-                pause();
-            }
+        try {
+            String word = node.call(
+                            "eth_call",
+                            BalanceSearch.balanceOf(hex(token.contract()), hex(holder)),
+                            Map.of("blockHash", block.toString()))
+                    .asText();
+            boolean isBalance = word.length() == 2 + WORD_DIGITS;
+            return isBalance ? Optional.of(new BigInteger(word.substring(2), 16)) : Optional.empty();
+        } catch (MorphogenException e) {
+            // What the gateway says may name the token, so it is not passed on.
+            return Optional.empty();
         }
     }
 
     private static String hex(Address address) {
         return "0x" + address.secretWord().hex().substring(WORD_DIGITS - ADDRESS_DIGITS);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("--check: interrupted.").causedBy(e);
-        }
     }
 }

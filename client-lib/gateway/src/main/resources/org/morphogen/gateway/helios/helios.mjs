@@ -1,35 +1,61 @@
-// Runs Helios for the gateway that has started this process. The first line of input has Helios' settings. Each further one is a
-// call, {"id": ..., "method": ..., "params": [...]}, and is answered by a line {"id": ..., "result": ...} or {"id": ..., "error": ...}.
-// The first answer has the id 0, once Helios knows the newest block. The process ends with its input.
+// Runs Helios for the gateway that has started this process. Each line of input and output is a JSON object:
+//   in    Helios' settings            first; answered by {"ready": true} once it knows the newest block, or {"failed"}
+//   in    {"id", "block"}             a tag, or a number in hex
+//   out   {"id", "block", "checkpoint"} or {"id", "error"}
+// The process ends with its input.
 import { createInterface } from 'node:readline';
 import { createHeliosProvider } from '@a16z/helios';
 
-const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
-const reply = (id, answer) => console.log(JSON.stringify({ id, ...answer }));
-const message = (error) => String(error?.message ?? error);
+// Helios wants an execution client for blocks that it has not seen. It gets none.
+const NO_EXECUTION = 'http://no-execution-client.invalid/';
+const { fetch } = globalThis;
+globalThis.fetch = (input, init) =>
+  (input instanceof Request ? input.url : input.toString()) === NO_EXECUTION
+    ? Promise.reject(new Error('no execution client'))
+    : fetch(input, init);
 
-let calls = Promise.resolve();
-let helios;
-try {
-  helios = await createHeliosProvider(JSON.parse((await lines.next()).value), 'ethereum');
-  calls = helios.waitSynced();
-  calls.then(() => reply(0, { result: true }), (error) => reply(0, { error: message(error) }));
-} catch (error) {
-  reply(0, { error: message(error) });
+/** @param {object} message */
+const send = (message) => process.stdout.write(`${JSON.stringify(message)}\n`);
+/** @param {unknown} error */
+const reasonOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/** @param {unknown} error */
+function fail(error) {
+  send({ failed: reasonOf(error) });
+  process.exit(1);
+}
+process.on('uncaughtException', fail);
+
+/** @param {string} line */
+async function start(line) {
+  const settings = { ...JSON.parse(line), executionRpc: NO_EXECUTION, dbType: 'config' };
+  const helios = await createHeliosProvider(settings, 'ethereum');
+  await helios.waitSynced();
+  send({ ready: true });
+  return helios;
 }
 
-async function answer({ id, method, params }) {
+/**
+ * @param {import('@a16z/helios').HeliosProvider} helios
+ * @param {{ id: number, block: string }} request
+ */
+async function answer(helios, { id, block: name }) {
   try {
-    await calls;
-    // Helios gives some numbers as numbers, and large ones as BigInt, which JSON lacks.
-    const result = await helios.request({ method, params });
-    reply(id, { result: typeof result === 'bigint' ? `0x${result.toString(16)}` : result });
+    const block = await helios.request({ method: 'eth_getBlockByNumber', params: [name, false] });
+    const checkpoint = await helios.request({ method: 'helios_getCurrentCheckpoint', params: [] });
+    send({
+      id,
+      block: block ? { number: block.number, hash: block.hash, stateRoot: block.stateRoot } : null,
+      checkpoint,
+    });
   } catch (error) {
-    reply(id, { error: message(error) });
+    send(name.startsWith('0x') ? { id, block: null } : { id, error: reasonOf(error) });
   }
 }
 
-for await (const line of lines) {
-  answer(JSON.parse(line));
+/** @type {ReturnType<typeof start> | undefined} */
+let started;
+for await (const line of createInterface({ input: process.stdin })) {
+  (started?.then((helios) => answer(helios, JSON.parse(line))) ?? (started = start(line))).catch(fail);
 }
 process.exit(0);

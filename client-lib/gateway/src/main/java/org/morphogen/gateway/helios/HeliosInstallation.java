@@ -1,4 +1,4 @@
-package org.morphogen.gateway;
+package org.morphogen.gateway.helios;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +45,7 @@ final class HeliosInstallation {
     }
 
     private static byte[] resource(String name) throws IOException {
-        try (InputStream in = Objects.requireNonNull(HeliosInstallation.class.getResourceAsStream("helios/" + name))) {
+        try (InputStream in = Objects.requireNonNull(HeliosInstallation.class.getResourceAsStream(name))) {
             return in.readAllBytes();
         }
     }
@@ -61,9 +61,8 @@ final class HeliosInstallation {
 
     private static MorphogenException failed(Path folder, String why, Exception cause) {
         return FailureReason.SETTINGS_INVALID
-                .because("--consensus: Helios could not be installed in " + folder + ": " + why
-                        + ". It needs Node.js 20 or newer with npm, and its registry. Or run Helios' own program, as"
-                        + " docs/wallets.md shows.")
+                .because("It could not be installed in " + folder + ": " + why
+                        + ". It needs Node.js 20 or newer with npm, and its registry.")
                 .causedBy(cause);
     }
 }

@@ -1,0 +1,48 @@
+package org.morphogen.gateway;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs when a problem begins and when it ends. Not thread-safe. */
+final class ProblemLog {
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemLog.class);
+    /** What passes within this time, as a start or a reorg does, is not worth a line. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private final InstantSource clock;
+    /** When each problem was first seen, by its topic and its words without numbers. */
+    private final Map<String, Instant> since = new HashMap<>();
+
+    private final Set<String> logged = new HashSet<>();
+
+    ProblemLog(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    void update(Map<String, String> problems) {
+        Map<String, String> kinds = new LinkedHashMap<>();
+        problems.forEach((topic, text) -> kinds.put(topic + text.replaceAll("[0-9a-fx]*[0-9][0-9a-fx]*", ""), text));
+        since.keySet().retainAll(kinds.keySet());
+        kinds.forEach((kind, text) -> {
+            Instant first = since.computeIfAbsent(kind, _ -> clock.instant());
+            if (!clock.instant().isBefore(first.plus(GRACE)) && logged.add(kind)) {
+                LOG.warn("{}", text);
+            }
+        });
+        if (!logged.isEmpty() && problems.isEmpty()) {
+            LOG.info("The gateway is ready.");
+            logged.clear();
+        } else if (!Collections.disjoint(logged, kinds.keySet())) {
+            logged.retainAll(kinds.keySet());
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package org.morphogen.gateway.blocks;
+
+import com.google.common.util.concurrent.Striped;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * Verified blocks and receipts. What is fetched depends on numbers of blocks alone: the newest few come one by one, all others
+ * in whole aligned ranges with their receipts. Thread-safe.
+ */
+public final class BlockStore {
+    /** Everybody asks for so many of the newest blocks. */
+    private static final int NEWEST = 4;
+    /** Some 100 MB on mainnet. */
+    private static final int MOST_BLOCKS = 3 * BlockRange.ALIGNED;
+
+    private final HeaderChain chain;
+    private final Upstream upstream;
+    private final AtomicLong newestNumber = new AtomicLong();
+    private final ByHash<Block> bodies = new ByHash<>(2 * NEWEST);
+    /** The newest range stays: fetching it again when a transaction is found there would tell that moment. */
+    private final ByHash<BlockReceipts> blocks =
+            new ByHash<>(MOST_BLOCKS, one -> one.block().number() <= newestNumber.get() - BlockRange.ALIGNED);
+    /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
+    private final ByHash<List<Bytes32>> indexes;
+    /** So that who wants a block while it is fetched waits for it. */
+    private final Striped<Lock> fetching = Striped.lazyWeakLock(1 << 16);
+
+    /** @param searchBlocks how far back transactions are looked for */
+    public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks) {
+        this.chain = chain;
+        this.upstream = upstream;
+        this.indexes = new ByHash<>(2 * searchBlocks + MOST_BLOCKS);
+    }
+
+    /** Returns a block of the chain. */
+    public Block block(BlockInfo newest, long number) throws InterruptedException {
+        return number > newest.number() - NEWEST
+                ? single(chain.header(newest, number))
+                : withReceipts(newest, new BlockRange(number, number))
+                        .getFirst()
+                        .block();
+    }
+
+    /** Returns a block that tells nothing of the user, or that only the upstream can find. */
+    public Block single(BlockHeader header) throws InterruptedException {
+        Bytes32 hash = header.block().hash();
+        return once(
+                hash,
+                () -> blocks.find(hash).map(BlockReceipts::block).or(() -> bodies.find(hash)),
+                _ -> bodies.add(hash, upstream.block(header)));
+    }
+
+    /** Returns such a block with its receipts. */
+    public BlockReceipts singleWithReceipts(BlockHeader header) throws InterruptedException {
+        Bytes32 hash = header.block().hash();
+        return once(hash, () -> blocks.find(hash), _ -> {
+            Optional<Block> known = bodies.find(hash);
+            Block block = known.isPresent() ? known.get() : upstream.block(header);
+            BlockReceipts receipts = upstream.receipts(block);
+            indexes.add(
+                    hash, block.transactions().stream().map(Transaction::hash).toList());
+            return blocks.add(hash, receipts);
+        });
+    }
+
+    private <T> T once(Bytes32 hash, Supplier<Optional<T>> kept, Upstream.Fetch<Bytes32, T> fetch)
+            throws InterruptedException {
+        Lock lock = fetching.get(hash);
+        lock.lockInterruptibly();
+        try {
+            Optional<T> found = kept.get();
+            return found.isPresent() ? found.get() : fetch.apply(hash);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns blocks of the chain that lie in one aligned range, oldest first. */
+    public List<BlockReceipts> withReceipts(BlockInfo newest, BlockRange wanted) throws InterruptedException {
+        newestNumber.set(newest.number());
+        List<BlockReceipts> kept = chain.headers(newest, wanted).stream()
+                .flatMap(header -> blocks.find(header.block().hash()).stream())
+                .toList();
+        if (kept.size() == wanted.size()) {
+            return kept;
+        }
+        BlockRange fetched =
+                wanted.first() > newest.number() - NEWEST ? wanted : BlockRange.around(wanted.first(), newest.number());
+        return Upstream.forAll(chain.headers(newest, fetched), this::singleWithReceipts).stream()
+                .filter(one -> wanted.contains(one.block().number()))
+                .toList();
+    }
+
+    /** Returns the number of the block in an aligned range that has a transaction. */
+    public OptionalLong find(BlockInfo newest, BlockRange range, Bytes32 transaction) throws InterruptedException {
+        List<BlockHeader> headers = chain.headers(newest, range);
+        Map<Bytes32, List<Bytes32>> listed = new HashMap<>();
+        headers.forEach(header -> indexes.find(header.block().hash())
+                .ifPresent(index -> listed.put(header.block().hash(), index)));
+        if (listed.size() < headers.size()) {
+            for (BlockReceipts one : withReceipts(newest, range)) {
+                listed.put(
+                        one.block().hash(),
+                        one.block().transactions().stream()
+                                .map(Transaction::hash)
+                                .toList());
+            }
+        }
+        return headers.stream()
+                .filter(header ->
+                        listed.getOrDefault(header.block().hash(), List.of()).contains(transaction))
+                .mapToLong(header -> header.block().number())
+                .findFirst();
+    }
+}

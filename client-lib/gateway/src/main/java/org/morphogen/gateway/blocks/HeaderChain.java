@@ -1,0 +1,131 @@
+package org.morphogen.gateway.blocks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * The headers of the chain that ends in a given block: each is taken only if its child names its hash. Those that the parties
+ * do not serve come from the upstream. Thread-safe.
+ */
+public final class HeaderChain {
+    private static final int MOST_HEADERS = 8192;
+    /** A year and a half of mainnet. */
+    private static final int MOST_SKIPS = 1 << 16;
+    /** Up to here, a source of headers is not asked. */
+    private static final int SHORT_WALK = 4 * BlockRange.ALIGNED;
+
+    private final ByHash<BlockHeader> headers = new ByHash<>(MOST_HEADERS);
+    /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
+    private final ByHash<Bytes32> skips = new ByHash<>(MOST_SKIPS);
+
+    private final Optional<Upstream> upstream;
+    private final Anchors anchors;
+
+    /** Tells the hashes of old blocks, if the user trusts somebody who knows them. */
+    public interface Anchors {
+        Optional<Bytes32> hashOf(long number) throws InterruptedException;
+    }
+
+    private record Link(long number, Bytes32 hash) {}
+
+    public HeaderChain(Optional<Upstream> upstream, Anchors anchors) {
+        this.upstream = upstream;
+        this.anchors = anchors;
+    }
+
+    public void add(BlockHeader header) {
+        headers.add(header.block().hash(), header);
+    }
+
+    /** Returns a header that is at hand, whether its block is on the chain or not. */
+    public Optional<BlockHeader> known(Bytes32 hash) {
+        return headers.find(hash);
+    }
+
+    /** Returns a block's header and those before it, newest first, as far as they are at hand. Asks nobody. */
+    public Stream<BlockHeader> knownFrom(Bytes32 hash) {
+        return Stream.iterate(known(hash), Optional::isPresent, child -> child.flatMap(one -> known(one.parentHash())))
+                .flatMap(Optional::stream);
+    }
+
+    /** Returns a block's header; empty if neither the parties nor the upstream have it. */
+    public Optional<BlockHeader> header(BlockInfo block) throws InterruptedException {
+        Optional<BlockHeader> header = known(block.hash());
+        if (header.isEmpty() && upstream.isPresent()) {
+            header = upstream.get().awaitHeader(block.hash());
+            header.ifPresent(this::add);
+        }
+        if (header.isPresent() && !header.get().block().equals(block)) {
+            throw RpcError.failed("Both parties state another state root or number for block " + block.number()
+                    + " than its header. Trust neither, and inform both operators.");
+        }
+        return header;
+    }
+
+    /** Returns whether a block is within reach of a walk of this length, or of the source of headers. */
+    public boolean reaches(BlockInfo newest, long number, long mostBlocks) throws InterruptedException {
+        return newest.number() - number <= mostBlocks || anchor(newest, number).isPresent();
+    }
+
+    /** Returns the header of a block of the chain. */
+    public BlockHeader header(BlockInfo newest, long number) throws InterruptedException {
+        return headers(newest, new BlockRange(number, number)).getFirst();
+    }
+
+    /** Returns the headers of blocks of the chain, oldest first. */
+    public List<BlockHeader> headers(BlockInfo newest, BlockRange range) throws InterruptedException {
+        List<BlockHeader> found = new ArrayList<>();
+        Link at = new Link(newest.number(), newest.hash());
+        if (newest.number() - range.last() > SHORT_WALK) {
+            at = anchor(newest, range.last()).orElse(at);
+        }
+        Link rangeEnd = at;
+        while (at.number() >= range.first()) {
+            boolean isRangeEnd = (at.number() + 1) % BlockRange.ALIGNED == 0;
+            if (isRangeEnd && rangeEnd.number() == at.number() + BlockRange.ALIGNED) {
+                skips.add(rangeEnd.hash(), at.hash());
+            }
+            rangeEnd = isRangeEnd ? at : rangeEnd;
+            Optional<Bytes32> skip = skips.find(at.hash());
+            if (skip.isPresent() && at.number() - BlockRange.ALIGNED >= range.last()) {
+                at = new Link(at.number() - BlockRange.ALIGNED, skip.get());
+                continue;
+            }
+            BlockHeader header = fetch(at);
+            if (range.contains(at.number())) {
+                found.add(header);
+            }
+            at = new Link(at.number() - 1, header.parentHash());
+        }
+        return found.reversed();
+    }
+
+    private Optional<Link> anchor(BlockInfo newest, long number) throws InterruptedException {
+        long end = BlockRange.around(number, newest.number()).last();
+        return anchors.hashOf(end).map(hash -> new Link(end, hash));
+    }
+
+    private BlockHeader fetch(Link link) throws InterruptedException {
+        Optional<BlockHeader> header = known(link.hash());
+        if (header.isEmpty()) {
+            Upstream node = upstream.orElseThrow(() -> RpcError.failed("The parties do not serve the header of block "
+                    + link.number() + ". Start the gateway with --upstream URL."));
+            BlockRange range = BlockRange.around(link.number(), link.number());
+            List<Long> numbers =
+                    LongStream.rangeClosed(range.first(), range.last()).boxed().toList();
+            Upstream.forAll(numbers, node::header).forEach(one -> one.ifPresent(this::add));
+            // The upstream may be on another branch, and still have this one.
+            header = known(link.hash()).isPresent() ? known(link.hash()) : node.header(link.hash());
+            header.ifPresent(this::add);
+        }
+        return header.filter(one -> one.block().number() == link.number())
+                .orElseThrow(() -> Upstream.lacks(link.number()));
+    }
+}

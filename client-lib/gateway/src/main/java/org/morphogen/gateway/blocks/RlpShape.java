@@ -1,0 +1,97 @@
+package org.morphogen.gateway.blocks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.rlp.Rlp;
+import org.morphogen.rlp.RlpReader;
+
+/**
+ * Converts between a value's JSON and its RLP. What is given out is decoded from the RLP that was hashed, so nothing passes
+ * that the hash does not cover. Fails with IllegalArgumentException or RlpException for malformed input.
+ */
+sealed interface RlpShape {
+    byte[] encode(JsonNode value);
+
+    JsonNode decode(RlpReader from);
+
+    /** One RLP string. */
+    enum Scalar implements RlpShape {
+        NUMBER,
+        BYTES,
+        /** An address, or null where a contract is created. */
+        RECIPIENT;
+
+        @Override
+        public byte[] encode(JsonNode value) {
+            return switch (this) {
+                case NUMBER -> Rlp.number(Hex.number(value).toByteArray());
+                case BYTES -> Rlp.string(Hex.bytes(value));
+                case RECIPIENT -> Rlp.string(value.isTextual() ? Hex.bytes(value) : new byte[0]);
+            };
+        }
+
+        @Override
+        public JsonNode decode(RlpReader from) {
+            byte[] bytes = from.string();
+            return switch (this) {
+                case NUMBER -> TextNode.valueOf(Hex.of(new BigInteger(1, bytes)));
+                case BYTES -> TextNode.valueOf(Hex.of(bytes));
+                case RECIPIENT -> bytes.length == 0 ? NullNode.getInstance() : TextNode.valueOf(Hex.of(bytes));
+            };
+        }
+    }
+
+    /** A JSON array. */
+    record ListOf(RlpShape item) implements RlpShape {
+        @Override
+        public byte[] encode(JsonNode value) {
+            return Rlp.list(value.valueStream().map(item::encode).toArray(byte[][]::new));
+        }
+
+        @Override
+        public ArrayNode decode(RlpReader from) {
+            ArrayNode all = JsonNodeFactory.instance.arrayNode();
+            for (RlpReader items = from.list(); items.hasNext(); ) {
+                all.add(item.decode(items));
+            }
+            return all;
+        }
+    }
+
+    /** A JSON object, whose members RLP lists in the order of their names. */
+    record Struct(List<String> names, Function<String, RlpShape> shapes) implements RlpShape {
+        /** @param names separated by spaces; those without a shape are numbers */
+        static Struct of(String names, Map<String, RlpShape> shapes) {
+            return new Struct(List.of(names.split(" ", -1)), name -> shapes.getOrDefault(name, Scalar.NUMBER));
+        }
+
+        /** Returns the shape of the first members alone. */
+        Struct first(int count) {
+            return new Struct(names.subList(0, count), shapes);
+        }
+
+        @Override
+        public byte[] encode(JsonNode value) {
+            return Rlp.list(names.stream()
+                    .map(name -> shapes.apply(name).encode(value.path(name)))
+                    .toArray(byte[][]::new));
+        }
+
+        @Override
+        public ObjectNode decode(RlpReader from) {
+            RlpReader members = from.list();
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            names.forEach(name -> object.set(name, shapes.apply(name).decode(members)));
+            return object;
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package org.morphogen.gateway.blocks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
+import com.google.common.primitives.Bytes;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.morphogen.gateway.blocks.RlpShape.ListOf;
+import org.morphogen.gateway.blocks.RlpShape.Scalar;
+import org.morphogen.gateway.blocks.RlpShape.Struct;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+import org.morphogen.rlp.Rlp;
+import org.morphogen.rlp.RlpException;
+import org.morphogen.rlp.RlpReader;
+
+/** A signed transaction, kept as the bytes that are hashed. Immutable. */
+public final class Transaction {
+    private static final int BLOB_TYPE = 3;
+    private static final int SIGNATURE_FIELDS = 3;
+    /** The least v of a legacy transaction that names its chain (EIP-155). */
+    private static final BigInteger FIRST_PROTECTED_V = BigInteger.valueOf(35);
+
+    private static final Map<String, RlpShape> SHAPES = Map.of(
+            "to",
+            Scalar.RECIPIENT,
+            "input",
+            Scalar.BYTES,
+            "accessList",
+            new ListOf(Struct.of(
+                    "address storageKeys", Map.of("address", Scalar.BYTES, "storageKeys", new ListOf(Scalar.BYTES)))),
+            "blobVersionedHashes",
+            new ListOf(Scalar.BYTES),
+            "authorizationList",
+            new ListOf(Struct.of("chainId address nonce yParity r s", Map.of("address", Scalar.BYTES))));
+
+    private static final String FEE_MARKET =
+            "chainId nonce maxPriorityFeePerGas maxFeePerGas gas to value input accessList";
+
+    private static final List<Struct> TYPES = Stream.of(
+                    "nonce gasPrice gas to value input v r s",
+                    "chainId nonce gasPrice gas to value input accessList yParity r s",
+                    FEE_MARKET + " yParity r s",
+                    FEE_MARKET + " maxFeePerBlobGas blobVersionedHashes yParity r s",
+                    FEE_MARKET + " authorizationList yParity r s")
+            .map(names -> Struct.of(names, SHAPES))
+            .toList();
+
+    private final int type;
+    private final byte[] rlp;
+    private final Bytes32 hash;
+    private final BigInteger nonce;
+    private final Supplier<String> sender = Suppliers.memoize(this::recoverSender);
+
+    private Transaction(int type, byte[] rlp) {
+        this.type = type;
+        this.rlp = rlp;
+        this.hash = Keccak256.of(typed(rlp));
+        this.nonce =
+                Hex.number(shapeOf(type).first(2).decode(new RlpReader(rlp)).path("nonce"));
+    }
+
+    private static Struct shapeOf(int type) {
+        if (type < 0 || type >= TYPES.size()) {
+            throw new IllegalArgumentException("a transaction has a type that this release does not know");
+        }
+        return TYPES.get(type);
+    }
+
+    /** Encodes a transaction that a node has sent. Its hash and sender are computed, whatever the node says. */
+    static Transaction of(JsonNode json) {
+        int type = json.hasNonNull("type") ? Hex.number(json.path("type")).intValue() : 0;
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        json.properties().forEach(field -> fields.set(field.getKey(), field.getValue()));
+        fields.putIfAbsent("yParity", json.path("v"));
+        return new Transaction(type, shapeOf(type).encode(fields));
+    }
+
+    /** Reads what a wallet sends; empty if that is no signed transaction of a known type. Blobs are dropped. */
+    public static Optional<Transaction> parse(byte[] raw) {
+        try {
+            int type = raw.length > 0 && raw[0] > 0 ? raw[0] : 0;
+            byte[] rlp = Arrays.copyOfRange(raw, type == 0 ? 0 : 1, raw.length);
+            RlpReader inside = new RlpReader(rlp).list();
+            Transaction parsed = new Transaction(type, type == BLOB_TYPE && inside.nextIsList() ? inside.item() : rlp);
+            var _ = parsed.sender();
+            return Optional.of(parsed);
+        } catch (RlpException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    public Bytes32 hash() {
+        return hash;
+    }
+
+    public BigInteger nonce() {
+        return nonce;
+    }
+
+    /** Returns the signer's address, in lower case. */
+    public String sender() {
+        return sender.get();
+    }
+
+    /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */
+    public boolean conflictsWith(Transaction other) {
+        return nonce.equals(other.nonce) && sender().equals(other.sender());
+    }
+
+    /** Returns the bytes that are hashed. */
+    public byte[] raw() {
+        return typed(rlp);
+    }
+
+    /** Returns the bytes that stand in a block's list. */
+    byte[] inBlock() {
+        return type == 0 ? raw() : Rlp.string(raw());
+    }
+
+    /** Puts this transaction's type before some RLP, unless it is a legacy one. */
+    byte[] typed(byte[] bytes) {
+        return Bytes.concat(type == 0 ? new byte[0] : new byte[] {(byte) type}, bytes);
+    }
+
+    /** Returns the JSON of a transaction that is in no block. */
+    public ObjectNode json() {
+        ObjectNode json = signed();
+        json.put("type", Hex.of(type)).put("hash", hash.toString()).put("from", sender());
+        json.putIfAbsent("gasPrice", json.path("maxFeePerGas"));
+        json.putIfAbsent("v", json.path("yParity"));
+        Stream.of("blockHash", "blockNumber", "blockTimestamp", "transactionIndex")
+                .forEach(json::putNull);
+        return json;
+    }
+
+    /** Returns the fields of the RLP, and the chain that a legacy signature names. */
+    private ObjectNode signed() {
+        ObjectNode fields = shapeOf(type).decode(new RlpReader(rlp));
+        if (type == 0 && Hex.number(fields.path("v")).compareTo(FIRST_PROTECTED_V) >= 0) {
+            fields.put(
+                    "chainId",
+                    Hex.of(Hex.number(fields.path("v"))
+                            .subtract(FIRST_PROTECTED_V)
+                            .shiftRight(1)));
+        }
+        return fields;
+    }
+
+    private String recoverSender() {
+        ObjectNode fields = signed();
+        Struct shape = shapeOf(type);
+        byte[] message = type == 0 && fields.has("chainId")
+                ? shape.encode(fields.deepCopy()
+                        .put("v", fields.path("chainId").asText())
+                        .put("r", "0x0")
+                        .put("s", "0x0"))
+                : shape.first(shape.names().size() - SIGNATURE_FIELDS).encode(fields);
+        boolean oddY = type == 0
+                ? !Hex.number(fields.path("v")).testBit(0)
+                : Hex.number(fields.path("yParity")).testBit(0);
+        return Secp256k1.signer(
+                Keccak256.of(typed(message)), oddY, Hex.number(fields.path("r")), Hex.number(fields.path("s")));
+    }
+
+    /** Returns the address of the contract that it would create. */
+    String created() {
+        byte[] from = HexFormat.of().parseHex(sender().substring(2));
+        return Secp256k1.addressOfHash(Rlp.list(Rlp.string(from), Rlp.number(nonce.toByteArray())));
+    }
+
+    /** Omits everything, since it may be the user's. */
+    @Override
+    public String toString() {
+        return "Transaction[hidden]";
+    }
+}

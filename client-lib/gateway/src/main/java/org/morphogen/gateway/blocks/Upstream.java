@@ -1,0 +1,142 @@
+package org.morphogen.gateway.blocks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Throwables;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.rlp.RlpException;
+
+/** The execution client that has blocks and receipts. Nothing that it sends is believed. Thread-safe. */
+public final class Upstream {
+    private static final int MOST_AT_ONCE = 8;
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    private final Node node;
+    private final Duration patience;
+    private final Semaphore free = new Semaphore(MOST_AT_ONCE, true);
+
+    /** Answers JSON-RPC; fails with a MorphogenException. */
+    public interface Node {
+        JsonNode call(String method, Object... parameters);
+    }
+
+    /** Something to do for each of several blocks. */
+    interface Fetch<T, R> {
+        R apply(T block) throws InterruptedException;
+    }
+
+    /** @param patience how long to wait for a block that the parties have first */
+    public Upstream(Node node, Duration patience) {
+        this.node = node;
+        this.patience = patience;
+    }
+
+    /** Returns a result that the caller must check. */
+    public JsonNode call(String method, Object... parameters) throws InterruptedException {
+        free.acquire();
+        try {
+            return node.call(method, parameters);
+        } catch (MorphogenException e) {
+            throw RpcError.failed("--upstream: " + e.getMessage() + " Check that it runs and can be reached.");
+        } finally {
+            free.release();
+        }
+    }
+
+    /** Returns what the node says is the header with this number. Only its hash can tell whether it is. */
+    Optional<BlockHeader> header(long number) throws InterruptedException {
+        return HeaderJson.parse(call("eth_getBlockByNumber", Hex.of(number), false));
+    }
+
+    /** Returns the header with this hash; empty if the node says that there is none. */
+    public Optional<BlockHeader> header(Bytes32 hash) throws InterruptedException {
+        return verified(hash, call("eth_getBlockByHash", hash.toString(), false));
+    }
+
+    /** Returns the header of a block that the node may get soon. */
+    Optional<BlockHeader> awaitHeader(Bytes32 hash) throws InterruptedException {
+        return verified(hash, await("eth_getBlockByHash", hash.toString(), false));
+    }
+
+    private static Optional<BlockHeader> verified(Bytes32 hash, JsonNode sent) {
+        if (sent.isNull()) {
+            return Optional.empty();
+        }
+        return Optional.of(HeaderJson.parse(sent)
+                .filter(header -> header.block().hash().equals(hash))
+                .orElseThrow(() -> unusable("a header", "it has another hash than was asked for")));
+    }
+
+    Block block(BlockHeader header) throws InterruptedException {
+        JsonNode sent = await("eth_getBlockByHash", header.block().hash().toString(), true);
+        if (sent.isNull()) {
+            throw lacks(header.block().number());
+        }
+        try {
+            return new Block(header, sent);
+        } catch (IllegalArgumentException | RlpException e) {
+            throw unusable("block " + header.block().number(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    BlockReceipts receipts(Block block) throws InterruptedException {
+        JsonNode sent = await("eth_getBlockReceipts", block.hash().toString());
+        if (sent.isNull()) {
+            throw lacks(block.number());
+        }
+        try {
+            return new BlockReceipts(block, sent);
+        } catch (IllegalArgumentException | RlpException e) {
+            throw unusable("the receipts of block " + block.number(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private JsonNode await(String method, Object... parameters) throws InterruptedException {
+        for (long left = patience.dividedBy(PAUSE); ; left--) {
+            JsonNode sent = call(method, parameters);
+            if (!sent.isNull() || left == 0) {
+                return sent;
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    static RpcError lacks(long number) {
+        return RpcError.failed("--upstream does not have block " + number
+                + " of the parties' chain. Check that it is in sync, and on the same chain.");
+    }
+
+    private static RpcError unusable(String what, String why) {
+        return RpcError.failed("--upstream sent " + what + " in a form that cannot be verified: " + why
+                + ". Name another one; if the chain has had a fork, upgrade Morphogen.");
+    }
+
+    /** Fetches something for all these blocks side by side. A failure stops none of the others. */
+    static <T, R> List<R> forAll(List<T> blocks, Fetch<T, R> fetch) throws InterruptedException {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<R> all = new ArrayList<>();
+            for (Future<R> one : threads.invokeAll(blocks.stream()
+                    .<Callable<R>>map(block -> () -> fetch.apply(block))
+                    .toList())) {
+                if (one.state() == Future.State.FAILED) {
+                    Throwables.throwIfUnchecked(one.exceptionNow());
+                    throw new InterruptedException();
+                }
+                all.add(one.resultNow());
+            }
+            return all;
+        }
+    }
+}

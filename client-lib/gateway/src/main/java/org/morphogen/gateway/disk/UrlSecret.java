@@ -1,0 +1,38 @@
+package org.morphogen.gateway.disk;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import org.morphogen.failure.FailureReason;
+
+/** A secret path for the gateway's URL. It is kept, so that wallets need not be told a new one after each start. */
+public final class UrlSecret {
+    private static final int BYTES = 16;
+
+    private UrlSecret() {}
+
+    /** Returns the secret in the gateway's folder, or a new one; fails with STORAGE_FAILED. */
+    public static String in(Path folder) {
+        Path file = folder.resolve("private/url-secret");
+        try {
+            if (Files.notExists(file)) {
+                byte[] secret = new byte[BYTES];
+                new SecureRandom().nextBytes(secret);
+                PrivateFolder.write(file, HexFormat.of().formatHex(secret).getBytes(StandardCharsets.US_ASCII));
+            }
+            String secret = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+            if (!secret.matches("[0-9a-f]{" + 2 * BYTES + "}")) {
+                throw FailureReason.SETTINGS_INVALID.because(
+                        "--secret-url: " + file + " is damaged. Delete it, and give your wallets the new URL.");
+            }
+            return secret;
+        } catch (IOException e) {
+            throw FailureReason.STORAGE_FAILED
+                    .because("--secret-url: cannot use " + file + ".")
+                    .causedBy(e);
+        }
+    }
+}

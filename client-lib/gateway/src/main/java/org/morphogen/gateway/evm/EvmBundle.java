@@ -1,0 +1,70 @@
+package org.morphogen.gateway.evm;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.npm.Npm;
+import org.morphogen.hash.Sha256;
+import org.morphogen.server.disk.DurableFile;
+import org.morphogen.server.disk.WorkFolder;
+
+/** Finds the EVM's script: a release has it, a clone makes it with npm. */
+public final class EvmBundle {
+    private static final String FILE = "evm.mjs";
+    private static final Duration MOST_TIME = Duration.ofMinutes(3);
+
+    private EvmBundle() {}
+
+    /**
+     * Returns the script. Fails with UNAVAILABLE if it has to be made and cannot be.
+     *
+     * @param launcher the script that started this program
+     * @param folder where a clone keeps it, for as long as its sources stay the same
+     */
+    public static Path find(Path launcher, Path folder) {
+        Path sources = launcher.toAbsolutePath().resolveSibling("client-lib/typescript");
+        if (Files.notExists(sources.resolve("gateway/build.sh"))) {
+            return launcher.toAbsolutePath().resolveSibling("../lib/" + FILE).normalize();
+        }
+        try {
+            Path made = folder.toAbsolutePath().resolve("evm-" + digest(sources).substring(0, 16) + ".mjs");
+            if (Files.notExists(made)) {
+                make(sources.resolve("gateway/build.sh"), made);
+            }
+            return made;
+        } catch (IOException | MorphogenException e) {
+            throw FailureReason.UNAVAILABLE
+                    .because("In a clone it is made with npm and Node.js 20 or newer: " + e.getMessage() + ".")
+                    .causedBy(e);
+        }
+    }
+
+    private static String digest(Path sources) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        for (String part : List.of("src", "gateway")) {
+            try (Stream<Path> files = Files.walk(sources.resolve(part))) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    digest.update(Files.readAllBytes(file));
+                }
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    private static void make(Path script, Path made) throws IOException {
+        Path work = Files.createTempDirectory(Files.createDirectories(made.resolveSibling("")), "making-");
+        try (Npm npm = new Npm("npm")) {
+            npm.run("its packages", work, MOST_TIME, List.of("sh", script.toString(), work.toString()));
+            DurableFile.commit(work.resolve(FILE), made);
+        } finally {
+            WorkFolder.remove(work);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package org.morphogen.gateway.evm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.npm.NodeScript;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+
+/** Runs calls on this machine; {@code client-lib/typescript/gateway/main.ts} has the protocol. Thread-safe. */
+public final class EvmProcess implements AutoCloseable {
+    /** The forks whose rules it knows. */
+    public static final List<String> FORKS =
+            List.of("london", "paris", "shanghai", "cancun", "prague", "osaka", "bpo1", "bpo2", "amsterdam");
+
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final String HEAP_LIMIT = "--max-old-space-size=768";
+    /** The EVM ends a call after 20 s of work; calls that loop take turns. */
+    private static final Duration MOST_SILENCE = Duration.ofMinutes(3);
+
+    private final NodeScript script;
+
+    /** Proves what a call lacks. Both are JSON as {@code src/evm/leaves.ts} declares it, and secret. */
+    public interface Reader {
+        ObjectNode read(JsonNode lacks) throws InterruptedException;
+    }
+
+    /** Starts the EVM in the background. */
+    public EvmProcess(Supplier<Path> bundle, long chainId, Optional<String> fork) {
+        ObjectNode settings = JSON.objectNode().put("chainId", chainId);
+        fork.ifPresent(name -> settings.put("fork", name));
+        this.script = NodeScript.start("The EVM", () -> {
+            Path file = bundle.get();
+            if (Files.notExists(file)) {
+                throw FailureReason.UNAVAILABLE.because("Its file " + file + " is missing. Install Morphogen again.");
+            }
+            return new NodeScript.Launch(file.resolveSibling(""), List.of(HEAP_LIMIT, file.toString()), settings);
+        });
+    }
+
+    /** Returns why calls cannot run, if they cannot. */
+    public Optional<String> problem() {
+        return script.problem();
+    }
+
+    /**
+     * Answers eth_call, eth_estimateGas or eth_createAccessList.
+     *
+     * @param headers that of the call's block, then some of those before it
+     */
+    public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, Reader reader)
+            throws InterruptedException {
+        ObjectNode request = JSON.objectNode()
+                .put("method", method)
+                .put("header", Hex.of(headers.getFirst().rlp()));
+        request.set("params", parameters);
+        ArrayNode ancestors = request.putArray("ancestors");
+        headers.forEach(header -> ancestors.add(header.parentHash().toString()));
+        try (NodeScript.Exchange exchange = script.ask(request)) {
+            JsonNode message = exchange.next(MOST_SILENCE);
+            while (message.has("lacks")) {
+                ObjectNode reply = JSON.objectNode();
+                try {
+                    reply.set("found", reader.read(message.path("lacks")));
+                } finally {
+                    exchange.send(reply);
+                }
+                message = exchange.next(MOST_SILENCE);
+            }
+            if (message.has("error")) {
+                throw RpcError.of(message.path("error"));
+            }
+            return message.path("result");
+        }
+    }
+
+    @Override
+    public void close() {
+        script.close();
+    }
+}

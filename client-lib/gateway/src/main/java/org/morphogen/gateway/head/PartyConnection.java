@@ -1,0 +1,63 @@
+package org.morphogen.gateway.head;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.lookup.PartyHead;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.snapshot.BlockInfo;
+
+/** The client for both parties. It connects when blocks are asked for, so a gateway can start before them. Thread-safe. */
+public final class PartyConnection implements Parties, AutoCloseable {
+    private final Supplier<MorphogenClient> connect;
+    private volatile Optional<MorphogenClient> client = Optional.empty();
+    private boolean isClosed;
+
+    public PartyConnection(Supplier<MorphogenClient> connect) {
+        this.connect = connect;
+    }
+
+    /** Returns the client; fails with UNAVAILABLE if the parties have not been reached yet. */
+    public MorphogenClient client() {
+        return client.orElseThrow(() -> FailureReason.UNAVAILABLE.because("The parties have not answered yet."));
+    }
+
+    /** One thread calls this. */
+    @Override
+    public List<BlockInfo> blocks() {
+        if (client.isEmpty()) {
+            keep(connect.get());
+        }
+        return client().blocks();
+    }
+
+    private synchronized void keep(MorphogenClient connected) {
+        client = Optional.of(connected);
+        if (isClosed) {
+            connected.close();
+        }
+    }
+
+    @Override
+    public List<BlockHeader> headers(List<BlockInfo> blocks) {
+        return client().headers(blocks);
+    }
+
+    @Override
+    public List<PartyHead> heads() {
+        return client().heads();
+    }
+
+    @Override
+    public List<String> outages() {
+        return client.map(MorphogenClient::outages).orElse(List.of());
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        client.ifPresent(MorphogenClient::close);
+    }
+}

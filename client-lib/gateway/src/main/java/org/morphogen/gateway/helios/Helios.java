@@ -1,0 +1,93 @@
+package org.morphogen.gateway.helios;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.head.TrustedSource;
+import org.morphogen.gateway.npm.NodeScript;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.snapshot.BlockInfo;
+
+/** The unmodified light client Helios in a process of its own. It is asked for headers alone. Thread-safe. */
+public final class Helios implements TrustedSource, AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int MAX_REASON_CHARS = 300;
+
+    private final Checkpoints checkpoints;
+    private final NodeScript script;
+
+    private Helios(HeliosSettings settings, Network network, Checkpoints checkpoints, Path folder) {
+        this.checkpoints = checkpoints;
+        this.script = NodeScript.start("Helios", () -> {
+            HeliosInstallation.install(folder);
+            return new NodeScript.Launch(
+                    folder,
+                    List.of("helios.mjs"),
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .put("consensusRpc", settings.consensus().toString())
+                            .put("network", network.name())
+                            .put("checkpoint", checkpoints.choose().toString()));
+        });
+    }
+
+    /**
+     * Installs Helios in a folder if it is not there, and starts it, both in the background.
+     *
+     * @throws MorphogenException SETTINGS_INVALID for a chain that it does not know, or without a recent checkpoint
+     */
+    public static Helios start(HeliosSettings settings, long chainId, Path folder) throws InterruptedException {
+        Network network = Network.of(chainId);
+        Checkpoints checkpoints = new Checkpoints(settings, network, folder, InstantSource.system());
+        try {
+            var _ = checkpoints.choose();
+        } catch (MorphogenException e) {
+            if (e.reason() == FailureReason.SETTINGS_INVALID) {
+                throw e;
+            }
+        }
+        return new Helios(settings, network, checkpoints, folder);
+    }
+
+    @Override
+    public String name() {
+        return "the light client Helios (--consensus)";
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return script.problem();
+    }
+
+    @Override
+    public Optional<BlockInfo> block(String name) throws InterruptedException {
+        // Helios knows no safe block; a finalized one is safe.
+        String asked = name.equals("safe") ? "finalized" : name;
+        try (NodeScript.Exchange exchange =
+                script.ask(JsonNodeFactory.instance.objectNode().put("block", asked))) {
+            JsonNode answer = exchange.next(PATIENCE);
+            if (answer.hasNonNull("checkpoint")) {
+                checkpoints.keep(Hex.hash(answer.path("checkpoint")));
+            }
+            if (answer.has("error")) {
+                throw RpcError.failed("Helios has no " + asked + " block: "
+                        + PrintableText.of(answer.path("error").asText(), MAX_REASON_CHARS)
+                        + ". Check the consensus client. If the chain has had a fork, use --headers instead.");
+            }
+            return TrustedSource.read(name, answer.path("block"));
+        }
+    }
+
+    @Override
+    public void close() {
+        script.close();
+    }
+}

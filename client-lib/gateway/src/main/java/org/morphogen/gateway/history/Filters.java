@@ -1,0 +1,43 @@
+package org.morphogen.gateway.history;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.time.Duration;
+import java.util.Optional;
+import org.morphogen.gateway.rpc.RpcError;
+
+/** The filters that callers poll. One that nobody has asked for in five minutes is gone, as at geth. Thread-safe. */
+public final class Filters {
+    private static final int MOST = 256;
+
+    private final Cache<String, Installed> filters =
+            CacheBuilder.newBuilder().expireAfterAccess(Duration.ofMinutes(5)).build();
+
+    /** @param logs empty for a filter of blocks */
+    public record Installed(Feed feed, Optional<LogFilter> logs) {}
+
+    /** Returns the new filter's id. */
+    public synchronized String install(Feed feed, Optional<LogFilter> logs) {
+        filters.cleanUp();
+        if (filters.size() >= MOST) {
+            throw RpcError.failed("There are " + MOST + " filters already. Uninstall some.");
+        }
+        String id = Feeds.newId();
+        filters.put(id, new Installed(feed, logs));
+        return id;
+    }
+
+    public Installed find(String id) {
+        return Optional.ofNullable(filters.getIfPresent(id)).orElseThrow(Filters::notFound);
+    }
+
+    /** Libraries install a filter anew after these words. */
+    public static RpcError notFound() {
+        return RpcError.failed("filter not found");
+    }
+
+    /** Returns whether there was such a filter. */
+    public boolean uninstall(String id) {
+        return filters.asMap().remove(id) != null;
+    }
+}

@@ -1,0 +1,11 @@
+package org.morphogen.gateway.history;
+
+/**
+ * How much of the chain's past is fetched.
+ *
+ * @param searchBlocks how far back a transaction of others is looked for, and how many blocks a request for logs may span
+ * @param historyBlocks how far back blocks are verified without a source of headers
+ */
+public record HistoryLimits(int searchBlocks, int historyBlocks) {
+    public static final HistoryLimits USUAL = new HistoryLimits(256, 8192);
+}

@@ -1,0 +1,84 @@
+package org.morphogen.gateway.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.Transaction;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.snapshot.BlockInfo;
+
+/** Sends the user's transactions, and remembers them. Thread-safe. */
+public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
+    /** So many blocks, some three hours, a transaction counts as pending. Nodes drop one after about that time. */
+    static final int PENDING_BLOCKS = 1024;
+
+    /** Answers with a result or an error; fails with a MorphogenException if it does neither. */
+    public interface Node {
+        JsonNode reply(String method, Object... parameters);
+    }
+
+    /** Answers eth_sendRawTransaction. A refusal has the node's own code and words. */
+    public JsonNode send(byte[] raw) {
+        Optional<Transaction> transaction = Transaction.parse(raw);
+        Optional<SentTransaction> before = transaction.flatMap(one -> sent.find(one.hash()));
+        OptionalLong now = latest.get().stream().mapToLong(BlockInfo::number).findFirst();
+        // Before it is sent: it may be mined although no reply comes.
+        transaction.filter(_ -> before.isEmpty()).ifPresent(one -> sent.add(one, false, now));
+        JsonNode reply = reply(raw);
+        boolean isTaken = reply.has("result");
+        boolean isInPool =
+                reply.at("/error/message").asText().toLowerCase(Locale.ROOT).matches(".*already ?known.*");
+        if (isTaken || isInPool) {
+            OptionalLong first = Stream.concat(before.map(SentTransaction::sentAt).stream(), Stream.of(now))
+                    .flatMapToLong(OptionalLong::stream)
+                    .min();
+            transaction.ifPresent(one -> sent.add(one, true, first));
+        } else if (before.isEmpty()) {
+            transaction.ifPresent(one -> sent.remove(one.hash()));
+        }
+        if (!isTaken) {
+            throw RpcError.of(reply.path("error"));
+        }
+        return transaction
+                .<JsonNode>map(one -> TextNode.valueOf(one.hash().toString()))
+                .orElse(reply.path("result"));
+    }
+
+    private JsonNode reply(byte[] raw) {
+        try {
+            return node.reply("eth_sendRawTransaction", Hex.of(raw));
+        } catch (MorphogenException e) {
+            throw RpcError.failed("--relay: " + e.getMessage() + " The transaction may have been sent all the same.");
+        }
+    }
+
+    /** Returns the nonce that follows on an account's pending transactions. */
+    public BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
+        Set<BigInteger> used = sent.all().stream()
+                .filter(one ->
+                        isRecent(one, block) && one.transaction().sender().equals(sender))
+                .map(one -> one.transaction().nonce())
+                .collect(Collectors.toSet());
+        BigInteger next = nonce;
+        while (used.contains(next)) {
+            next = next.add(BigInteger.ONE);
+        }
+        return next;
+    }
+
+    /** Returns whether a node would still have this transaction in its pool, if it is in no block. */
+    static boolean isRecent(SentTransaction one, BlockInfo block) {
+        long age = block.number() - one.sentAt().orElse(block.number());
+        return one.accepted() && !one.isSettled() && age <= PENDING_BLOCKS && age >= -BlockRange.ALIGNED;
+    }
+}

@@ -1,0 +1,145 @@
+package org.morphogen.gateway.history;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Striped;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.blocks.BlockStore;
+import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.Transaction;
+import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/** Looks for what became of relayed transactions, from the block at which each was sent, however long ago. Thread-safe. */
+final class SentSearch {
+    /** The relay may lag, and take a transaction that is in a block already. */
+    private static final int EARLIER = 2;
+
+    private static final Duration MOST_WAIT = Duration.ofSeconds(25);
+
+    private final SentStore sent;
+    private final ChainHead head;
+    private final HeaderChain chain;
+    private final BlockStore store;
+    private final Striped<Lock> searching = Striped.lazyWeakLock(1 << 16);
+
+    SentSearch(SentStore sent, ChainHead head, HeaderChain chain, BlockStore store) {
+        this.sent = sent;
+        this.head = head;
+        this.chain = chain;
+        this.store = store;
+    }
+
+    /** Searches up to the latest block. If that takes long, it goes on in the background and this call fails. */
+    Optional<SentTransaction> await(Bytes32 hash) throws InterruptedException {
+        FutureTask<Optional<SentTransaction>> search = new FutureTask<>(() -> advance(hash, MOST_WAIT));
+        Thread.ofVirtual().name("sent-search").start(search);
+        try {
+            return search.get(MOST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw stillSearching();
+        } catch (ExecutionException e) {
+            Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+            throw new InterruptedException();
+        }
+    }
+
+    private static RpcError stillSearching() {
+        return RpcError.failed("The blocks since the transaction was sent are still being searched. Ask again.");
+    }
+
+    /** Searches up to the latest block, unless another thread does that for longer than patience lasts. */
+    Optional<SentTransaction> advance(Bytes32 hash, Duration patience) throws InterruptedException {
+        Lock lock = searching.get(hash);
+        if (!lock.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw stillSearching();
+        }
+        try {
+            // Only now: with a block from before the wait, the other thread's progress would look like a reorg.
+            BlockInfo latest = head.latest();
+            Optional<SentTransaction> known = sent.find(hash);
+            return known.isEmpty() ? known : Optional.of(advance(known.get(), latest));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private SentTransaction advance(SentTransaction known, BlockInfo latest) throws InterruptedException {
+        SentTransaction one = known;
+        if (one.sentAt().isEmpty()) {
+            long since = Math.max(0, latest.number() - BlockRange.ALIGNED);
+            one = SentTransaction.of(one.transaction(), one.sequence(), one.accepted(), OptionalLong.of(since));
+            sent.update(one, true);
+        }
+        long first = Math.max(0, Math.min(one.sentAt().orElseThrow(), latest.number()) - EARLIER);
+        if (one.searched().isPresent() && isOnChain(one, one.searched().get(), latest)) {
+            first = one.searched().get().number() + 1;
+        } else if (one.searched().isPresent()) {
+            first = Math.max(first, Math.min(one.searched().get().number(), latest.number()) - BlockRange.ALIGNED);
+            one = SentTransaction.of(one.transaction(), one.sequence(), one.accepted(), one.sentAt());
+        }
+        if (one.outcome().isEmpty()) {
+            one = search(one, new BlockRange(first, latest.number()), latest);
+        }
+        if (one.outcome().isPresent()
+                && !one.isSettled()
+                && latest.number() - one.searched().orElseThrow().number() >= BlockRange.ALIGNED) {
+            one = one.settled();
+            sent.update(one, true);
+        }
+        return one;
+    }
+
+    private boolean isOnChain(SentTransaction one, BlockInfo block, BlockInfo latest) throws InterruptedException {
+        if (block.number() > latest.number()) {
+            return false;
+        }
+        if (!one.isSettled()) {
+            return chain.header(latest, block.number()).block().equals(block);
+        }
+        // No reorg is that deep, but a test chain may have begun anew.
+        return chain.knownFrom(latest.hash())
+                .filter(header -> header.block().number() == block.number())
+                .limit(1)
+                .allMatch(header -> header.block().equals(block));
+    }
+
+    private SentTransaction search(SentTransaction from, BlockRange range, BlockInfo latest)
+            throws InterruptedException {
+        SentTransaction one = from;
+        for (BlockRange piece : range.pieces()) {
+            for (BlockReceipts block : store.withReceipts(latest, piece)) {
+                one = one.searched(block.block().header().block(), outcomeIn(block, one.transaction()));
+                if (one.outcome().isPresent()) {
+                    sent.update(one, true);
+                    return one;
+                }
+            }
+            sent.update(one, (piece.last() + 1) % BlockRange.ALIGNED == 0);
+        }
+        return one;
+    }
+
+    private static Optional<SentTransaction.Outcome> outcomeIn(BlockReceipts block, Transaction wanted) {
+        List<Transaction> all = block.block().transactions();
+        return IntStream.range(0, all.size())
+                .filter(i -> all.get(i).conflictsWith(wanted))
+                .mapToObj(i -> all.get(i).hash().equals(wanted.hash())
+                        ? SentTransaction.Outcome.of(block, i)
+                        : SentTransaction.Outcome.REPLACED)
+                .findFirst();
+    }
+}

@@ -1,0 +1,99 @@
+package org.morphogen.gateway.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.blocks.Transaction;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * A transaction that went to the relay, and how far it was looked for. Secret.
+ *
+ * @param sequence orders the transactions with one nonce
+ * @param accepted false while the relay has not said that it took it
+ * @param sentAt the latest block at that time; empty if there was none
+ * @param searched the last block that was looked through; the one of the outcome if there is any
+ * @param isSettled whether the outcome's block was seen deep in the chain
+ */
+record SentTransaction(
+        Transaction transaction,
+        long sequence,
+        boolean accepted,
+        OptionalLong sentAt,
+        Optional<BlockInfo> searched,
+        Optional<Outcome> outcome,
+        boolean isSettled) {
+    /** What wallets get once the nonce is used; both are JSON's null if another transaction has used it. */
+    record Outcome(JsonNode transaction, JsonNode receipt) {
+        static final Outcome REPLACED = new Outcome(NullNode.getInstance(), NullNode.getInstance());
+
+        static Outcome of(BlockReceipts block, int index) {
+            return new Outcome(block.block().transaction(index), block.receipt(index));
+        }
+
+        @Override
+        public String toString() {
+            return "Outcome[hidden]";
+        }
+    }
+
+    static SentTransaction of(Transaction transaction, long sequence, boolean accepted, OptionalLong sentAt) {
+        return new SentTransaction(transaction, sequence, accepted, sentAt, Optional.empty(), Optional.empty(), false);
+    }
+
+    SentTransaction searched(BlockInfo block, Optional<Outcome> found) {
+        return new SentTransaction(transaction, sequence, accepted, sentAt, Optional.of(block), found, false);
+    }
+
+    SentTransaction settled() {
+        return new SentTransaction(transaction, sequence, accepted, sentAt, searched, outcome, true);
+    }
+
+    ObjectNode json() {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("raw", Hex.of(transaction.raw()))
+                .put("sequence", sequence)
+                .put("accepted", accepted)
+                .put("sentAt", sentAt.orElseThrow())
+                .put("settled", isSettled);
+        searched.ifPresent(block -> json.putObject("searched")
+                .put("number", block.number())
+                .put("hash", block.hash().toString())
+                .put("stateRoot", block.stateRoot().toString()));
+        outcome.ifPresent(found -> json.putObject("outcome")
+                .<ObjectNode>set("transaction", found.transaction())
+                .set("receipt", found.receipt()));
+        return json;
+    }
+
+    /** Fails with IllegalArgumentException unless this is what {@link #json} writes. */
+    static SentTransaction parse(JsonNode json) {
+        Optional<BlockInfo> searched = Optional.ofNullable(json.get("searched"))
+                .map(block -> new BlockInfo(
+                        block.required("number").asLong(),
+                        Hex.hash(block.path("hash")),
+                        Hex.hash(block.path("stateRoot"))));
+        return new SentTransaction(
+                Transaction.parse(Hex.bytes(json.path("raw"))).orElseThrow(IllegalArgumentException::new),
+                json.required("sequence").asLong(),
+                json.required("accepted").asBoolean(),
+                OptionalLong.of(json.required("sentAt").asLong()),
+                searched,
+                searched.map(_ -> json.get("outcome"))
+                        .map(found -> new Outcome(found.required("transaction"), found.required("receipt"))),
+                searched.isPresent()
+                        && json.has("outcome")
+                        && json.path("settled").asBoolean());
+    }
+
+    @Override
+    public String toString() {
+        return "SentTransaction[hidden]";
+    }
+}

@@ -1,0 +1,207 @@
+package org.morphogen.gateway.npm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.transport.Backoff;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A script in a Node.js process that is started again when it ends. Both sides write one JSON object on each line. The script
+ * reads its settings first, and answers {@code {"ready": true}} or {@code {"failed": "why"}}; all later lines have the
+ * {@code id} of an exchange. Thread-safe.
+ */
+public final class NodeScript implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeScript.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+    private static final Duration FIRST_START = Duration.ofSeconds(50);
+    private static final int MAX_REASON_CHARS = 300;
+
+    private final String name;
+    private final Preparation preparation;
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("node-script").unstarted(this::keepRunning);
+    private final Map<Long, BlockingQueue<Optional<JsonNode>>> exchanges = new ConcurrentHashMap<>();
+    private final AtomicLong ids = new AtomicLong();
+    private final CountDownLatch triedOnce = new CountDownLatch(1);
+    private volatile Optional<Process> process = Optional.empty();
+    private volatile Optional<String> problem;
+    private volatile boolean isClosed;
+
+    /** What to run: the arguments of {@code node}, in a folder, and the first line of input. */
+    public record Launch(Path folder, List<String> arguments, JsonNode settings) {}
+
+    /** Makes what a start needs. Fails with a MorphogenException that says what to do. */
+    public interface Preparation {
+        Launch prepare() throws InterruptedException;
+    }
+
+    private NodeScript(String name, Preparation preparation) {
+        this.name = name;
+        this.preparation = preparation;
+        this.problem = Optional.of(name + " is starting.");
+    }
+
+    /**
+     * Starts a script in the background.
+     *
+     * @param name begins sentences about it
+     */
+    public static NodeScript start(String name, Preparation preparation) {
+        NodeScript script = new NodeScript(name, preparation);
+        script.thread.start();
+        return script;
+    }
+
+    /** Returns why the script does not answer, if it does not. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    /** Sends a request. Waits for the first start; fails with an RpcError if the script does not run. */
+    public Exchange ask(ObjectNode request) throws InterruptedException {
+        var _ = triedOnce.await(FIRST_START.toSeconds(), TimeUnit.SECONDS);
+        Exchange exchange = new Exchange();
+        Optional<String> why = problem;
+        if (why.isPresent()) {
+            exchange.close();
+            throw RpcError.failed(why.get());
+        }
+        exchange.send(request);
+        return exchange;
+    }
+
+    /** The messages about one request. */
+    public final class Exchange implements AutoCloseable {
+        private final long id = ids.incrementAndGet();
+        private final BlockingQueue<Optional<JsonNode>> received = new LinkedBlockingQueue<>();
+
+        private Exchange() {
+            exchanges.put(id, received);
+        }
+
+        public void send(ObjectNode message) {
+            process.ifPresent(running -> write(running, message.put("id", id)));
+        }
+
+        /** Returns the script's next message; fails with an RpcError if none comes. */
+        public JsonNode next(Duration patience) throws InterruptedException {
+            Optional<JsonNode> message = received.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+            if (message == null) {
+                process.ifPresent(Process::destroyForcibly);
+                throw RpcError.failed(name + " has not answered in time, and is started again.");
+            }
+            return message.orElseThrow(() -> RpcError.failed(ended()));
+        }
+
+        @Override
+        public void close() {
+            exchanges.remove(id);
+        }
+    }
+
+    private static void write(Process running, JsonNode message) {
+        OutputStream input = running.getOutputStream();
+        try {
+            synchronized (input) {
+                input.write((message + "\n").getBytes(StandardCharsets.UTF_8));
+                input.flush();
+            }
+        } catch (IOException e) {
+            running.destroyForcibly();
+        }
+    }
+
+    private void keepRunning() {
+        try {
+            for (int failures = 1; !isClosed; failures++) {
+                String why = runOnce();
+                failures = problem.isEmpty() ? 1 : failures;
+                problem = Optional.of(why);
+                triedOnce.countDown();
+                exchanges.values().forEach(received -> received.add(Optional.empty()));
+                Thread.sleep(BACKOFF.jitteredAfter(failures));
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("{} is not started again.", name);
+        }
+    }
+
+    /** Returns why the script does not run any more. */
+    private String runOnce() throws InterruptedException {
+        try {
+            Launch launch = preparation.prepare();
+            Process running = new ProcessBuilder(Stream.concat(Stream.of("node"), launch.arguments().stream())
+                            .toList())
+                    .directory(launch.folder().toFile())
+                    // A stack trace there may hold what a wallet has asked for.
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            process = Optional.of(running);
+            try {
+                write(running, launch.settings());
+                return isClosed ? ended() : read(running);
+            } finally {
+                running.destroyForcibly();
+            }
+        } catch (MorphogenException e) {
+            return name + " does not run. " + e.getMessage();
+        } catch (IOException e) {
+            return name + " does not run: the program node cannot be started. Install Node.js 20 or newer.";
+        }
+    }
+
+    private String read(Process running) {
+        try (BufferedReader lines = running.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                JsonNode message = line.startsWith("{\"") ? JSON.readTree(line) : JSON.missingNode();
+                if (message.has("failed")) {
+                    return name + " has failed: "
+                            + PrintableText.of(message.path("failed").asText(), MAX_REASON_CHARS);
+                }
+                if (message.has("ready")) {
+                    problem = Optional.empty();
+                    triedOnce.countDown();
+                }
+                Optional.ofNullable(exchanges.get(message.path("id").asLong()))
+                        .ifPresent(received -> received.add(Optional.of(message)));
+            }
+        } catch (IOException e) {
+            // The exception's text may hold what a wallet has asked for.
+            LOG.debug("The output of a script has ended: {}", e.getClass().getName());
+        }
+        return problem.isEmpty() ? ended() : name + " ends as it starts. It needs Node.js 20 or newer.";
+    }
+
+    private String ended() {
+        return name + " has ended, and is started again.";
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.interrupt();
+        process.ifPresent(Process::destroyForcibly);
+    }
+}

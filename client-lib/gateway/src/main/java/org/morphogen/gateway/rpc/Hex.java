@@ -1,0 +1,57 @@
+package org.morphogen.gateway.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigInteger;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+import org.morphogen.hash.Bytes32;
+
+/** Numbers and bytes as JSON-RPC writes them. Reading fails with an IllegalArgumentException that repeats nothing. */
+public final class Hex {
+    private static final Pattern NUMBER = Pattern.compile("0x[0-9a-fA-F]{1,64}");
+    private static final Pattern BYTES = Pattern.compile("0x[0-9a-fA-F]*");
+    private static final int RADIX = 16;
+
+    private Hex() {}
+
+    /** Writes a number without a sign. */
+    public static String of(long number) {
+        return "0x" + Long.toHexString(number);
+    }
+
+    public static String of(BigInteger number) {
+        return "0x" + number.toString(RADIX);
+    }
+
+    public static String of(byte[] bytes) {
+        return "0x" + HexFormat.of().formatHex(bytes);
+    }
+
+    public static BigInteger number(JsonNode text) {
+        if (!NUMBER.matcher(text.asText()).matches()) {
+            throw new IllegalArgumentException("a number is missing or malformed");
+        }
+        return new BigInteger(text.asText().substring(2), RADIX);
+    }
+
+    /** Reads a number that is small enough to add to. */
+    public static long smallNumber(JsonNode text) {
+        BigInteger number = number(text);
+        if (number.bitLength() > Long.SIZE - 2) {
+            throw new IllegalArgumentException("a number is too large");
+        }
+        return number.longValue();
+    }
+
+    public static byte[] bytes(JsonNode text) {
+        String digits = text.asText();
+        if (digits.length() % 2 != 0 || !BYTES.matcher(digits).matches()) {
+            throw new IllegalArgumentException("bytes are missing or malformed");
+        }
+        return HexFormat.of().parseHex(digits, 2, digits.length());
+    }
+
+    public static Bytes32 hash(JsonNode text) {
+        return Bytes32.of(bytes(text));
+    }
+}

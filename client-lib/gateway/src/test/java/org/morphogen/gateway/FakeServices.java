@@ -1,0 +1,41 @@
+package org.morphogen.gateway;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.transport.Endpoint;
+
+/** Starts gateways that answer as a test says. */
+final class FakeServices {
+    private FakeServices() {}
+
+    private record Status(SequencedMap<String, String> problems) implements GatewayStatus {
+        @Override
+        public List<String> description() {
+            return List.of("The chain is <a test>.");
+        }
+
+        @Override
+        public String progress() {
+            return "";
+        }
+    }
+
+    static Gateway start(RpcMethods methods, Optional<String> secret, String... problems) {
+        SequencedMap<String, String> byTopic = new LinkedHashMap<>();
+        Stream.of(problems).forEach(problem -> byTopic.put(problem, problem));
+        Subscriptions.Source feeds = _ -> {
+            throw RpcError.refused("eth_subscribe", "no");
+        };
+        return Gateway.start(
+                new Gateway.Services(methods, feeds, new Status(byTopic), () -> {}),
+                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
+                Endpoint.parse("127.0.0.1:0"),
+                secret);
+    }
+}

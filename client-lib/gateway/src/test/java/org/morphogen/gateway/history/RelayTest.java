@@ -1,0 +1,101 @@
+package org.morphogen.gateway.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+import org.morphogen.snapshot.BlockInfo;
+
+class RelayTest {
+    /** The example of EIP-155: nonce 9. */
+    private static final byte[] RAW = HexFormat.of()
+            .parseHex(
+                    "f86c098504a817c800825208943535353535353535353535353535353535353535880de0b6b3a76400008025a028ef61340bd9"
+                            + "39bc2195fe537567866003e1a15d3c71ff63e1590620aa636276a067cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1"
+                            + "966a3b6d83");
+
+    private static final String SENDER = "0x9d8a62f656a8d1615c1294fd71e9cfb3e4855a4f";
+    private static final BigInteger NINE = BigInteger.valueOf(9);
+    private static final String TAKEN = "{\"result\":\"0x01\"}";
+
+    @TempDir
+    private Path folder;
+
+    private static BlockInfo block(long number) {
+        return new BlockInfo(number, Bytes32.ZERO, Bytes32.ZERO);
+    }
+
+    private Relay relay(String reply) throws IOException {
+        JsonNode parsed = new ObjectMapper().readTree(reply);
+        return new Relay((_, _) -> parsed, new SentStore(folder), () -> Optional.of(block(100)));
+    }
+
+    @Test
+    void aTransactionCountsForTheNonceAfterARestartUntilNodesWouldDropIt() throws IOException {
+        assertThat(relay(TAKEN).send(RAW).asText()).isEqualTo(Keccak256.of(RAW).toString());
+
+        Relay again = relay(TAKEN);
+        assertThat(again.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+        assertThat(again.nextNonce(SENDER, BigInteger.TWO, block(100))).isEqualTo(2);
+        assertThat(again.nextNonce(SENDER, NINE, block(101 + Relay.PENDING_BLOCKS)))
+                .isEqualTo(9);
+        try (Stream<Path> files = Files.list(folder)) {
+            assertThat(Files.getPosixFilePermissions(files.findFirst().orElseThrow()))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @Test
+    void aRefusalHasTheNodesWordsAndLeavesNothing() throws IOException {
+        Relay relay = relay("{\"error\":{\"code\":-32003,\"message\":\"nonce too low\"}}");
+
+        assertThatThrownBy(() -> relay.send(RAW)).isInstanceOfSatisfying(RpcError.class, e -> {
+            assertThat(e.code()).isEqualTo(-32003);
+            assertThat(e.text()).isEqualTo("nonce too low");
+        });
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void withoutAReplyItIsLookedForButUsesNoNonce() {
+        Relay relay = new Relay(
+                (_, _) -> {
+                    throw FailureReason.UNAVAILABLE.because("No answer.");
+                },
+                new SentStore(folder),
+                () -> Optional.of(block(100)));
+
+        assertThatThrownBy(() -> relay.send(RAW))
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).contains("may have been sent"));
+        assertThat(new SentStore(folder).find(Keccak256.of(RAW))).isPresent();
+        assertThat(relay.nextNonce(SENDER, NINE, block(100))).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{", "[]", "null", "{\"raw\":\"0xc0\"}", "\u0000\u0001"})
+    void aDamagedFileStaysAndStopsNothing(String content) throws IOException {
+        relay(TAKEN).send(RAW);
+        Path damaged = Files.writeString(folder.resolve("other.json"), content);
+
+        assertThat(new SentStore(folder).all()).hasSize(1);
+        assertThat(damaged).hasContent(content);
+    }
+}
