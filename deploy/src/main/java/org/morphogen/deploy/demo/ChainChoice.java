@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.morphogen.deploy.ethereum.AnvilInstaller;
 import org.morphogen.failure.MorphogenException;
@@ -19,6 +20,8 @@ final class ChainChoice implements AutoCloseable {
     private final ChainMode mode;
     private final Optional<Path> anvil;
     private final AnvilInstaller install;
+    private final Optional<Path> geth;
+    private final Consumer<String> notice;
 
     /** Which chain the user wants the demo to follow. */
     enum ChainMode {
@@ -47,8 +50,17 @@ final class ChainChoice implements AutoCloseable {
      * Prepares the choice; opens nothing yet.
      *
      * @param anvil path of anvil, the program of the Ethereum node; if empty, npm installs it
+     * @param geth path of geth, which is tried first
+     * @param notice hears why geth is not used after all
      */
-    ChainChoice(ChainMode mode, Optional<Path> anvil, AnvilInstaller install) {
+    ChainChoice(
+            ChainMode mode,
+            Optional<Path> anvil,
+            AnvilInstaller install,
+            Optional<Path> geth,
+            Consumer<String> notice) {
+        this.geth = geth;
+        this.notice = notice;
         this.mode = mode;
         this.anvil = anvil;
         this.install = install;
@@ -66,8 +78,15 @@ final class ChainChoice implements AutoCloseable {
             return new Chosen(new RecordedChain(folder), "");
         }
         try {
+            if (geth.isPresent()) {
+                return new Chosen(new LiveChain(new GethNode(geth.get(), folder.resolve("geth"), listen.get())), "");
+            }
+        } catch (MorphogenException e) {
+            notice.accept("geth cannot be used: " + e.getMessage());
+        }
+        try {
             Path program = anvil.orElseGet(() -> install.install(folder.resolve("npm"), INSTALL_TIME));
-            return new Chosen(new LiveChain(program, folder.resolve("ethereum"), listen.get()), "");
+            return new Chosen(new LiveChain(new AnvilNode(program, folder.resolve("ethereum"), listen.get())), "");
         } catch (MorphogenException e) {
             if (mode == ChainMode.LIVE) {
                 throw e;

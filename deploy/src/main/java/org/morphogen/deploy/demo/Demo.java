@@ -35,7 +35,6 @@ import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.settings.SettingsFile;
-import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
@@ -88,12 +87,11 @@ final class Demo implements AutoCloseable {
         DemoChain chain = chosen.chain();
         follow(chain);
         cluster.launchCoordinators();
-        List<SnapshotDirectory> snapshots =
-                List.of(build(cluster.party(0), chain.base()), build(cluster.party(1), chain.base()));
+        List<SnapshotDirectory> snapshots = List.of(build(cluster.party(0), chain), build(cluster.party(1), chain));
         List<String> digests =
                 snapshots.stream().map(snapshot -> snapshot.digest().hex()).toList();
         Manifest manifest = snapshots.getFirst().manifest();
-        story.printData(manifest, digests);
+        story.printData(manifest, digests, chain.genesis().isPresent());
         cluster.awaitNodes();
         publish(cluster.party(0));
         publish(cluster.party(1));
@@ -131,8 +129,13 @@ final class Demo implements AutoCloseable {
         }
     }
 
+    /** Returns the account that a wallet can send from, if the chain has one. */
+    synchronized Optional<DemoWallet> wallet() {
+        return Optional.ofNullable(openChain).flatMap(DemoChain::wallet);
+    }
+
     /** Starts a gateway for wallets after the demo has run, and returns its address. */
-    synchronized URI openEndpoint() {
+    synchronized URI openEndpoint() throws InterruptedException {
         DemoChain chain = Optional.ofNullable(openChain).orElseThrow();
         ClientSettings settings = SettingsFile.load(cluster.clientSettings(), ClientSettings.class);
         DemoEndpoint opened = new DemoEndpoint(settings, chain, plan, cluster.freeEndpoint());
@@ -198,9 +201,10 @@ final class Demo implements AutoCloseable {
     }
 
     /** Builds the party's snapshot from a genesis file, as its operator would. */
-    private SnapshotDirectory build(LocalParty party, BlockInfo base) {
+    private SnapshotDirectory build(LocalParty party, DemoChain chain) {
         return SnapshotBuilder.build(
-                        MainnetGenesis.statePlan(base, genesis(), OptionalInt.of(CHUNK_ROWS)),
+                        MainnetGenesis.statePlan(
+                                chain.base(), chain.genesis().orElseGet(this::genesis), OptionalInt.of(CHUNK_ROWS)),
                         party.snapshots().resolve(SNAPSHOT),
                         BuildListener.SILENT)
                 .snapshot();

@@ -1,6 +1,7 @@
 package org.morphogen.deploy.demo;
 
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.proof.HeaderSource;
@@ -31,6 +32,16 @@ interface DemoChain extends AutoCloseable {
      * @param pid id of its process
      */
     record LiveNode(String url, long pid) {}
+
+    /** Returns an account from which a wallet can send, if the parties can follow whatever it sends. */
+    default Optional<DemoWallet> wallet() {
+        return Optional.empty();
+    }
+
+    /** Returns the chain's genesis file, if it has accounts beside those of Ethereum's genesis state. */
+    default Optional<Path> genesis() {
+        return Optional.empty();
+    }
 
     /** Starts to make the chain's blocks, unless they exist already. */
     void begin();

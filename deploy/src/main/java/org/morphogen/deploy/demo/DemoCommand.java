@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.cli.CommandOutput;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.cli.OutputFormat;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.ethereum.AnvilInstaller;
+import org.morphogen.deploy.ethereum.GethInstaller;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.settings.ByteSize;
@@ -37,7 +39,10 @@ import picocli.CommandLine.Spec;
 public final class DemoCommand implements Callable<Integer> {
     private static final ByteSize NODE_MEMORY = new ByteSize(64L << 20);
 
-    @Option(names = "--keep", description = "Leave the clusters running until Ctrl-C.")
+    @Option(
+            names = "--keep",
+            description =
+                    "Leave the clusters running until Ctrl-C, with a URL for a wallet. Its chain is geth's where geth or Go is installed.")
     private boolean keep;
 
     @Option(names = "--nodes", defaultValue = "2", description = "Shard nodes of each party (${DEFAULT-VALUE}).")
@@ -76,8 +81,14 @@ public final class DemoCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         DemoPrinter story = new DemoPrinter(output == OutputFormat.TEXT ? out : new PrintWriter(Writer.nullWriter()));
+        Consumer<String> notice = text -> {
+            spec.commandLine().getErr().println(text);
+            spec.commandLine().getErr().flush();
+        };
+        Optional<Path> geth = findGeth(notice);
         ClusterPlan plan = new ClusterPlan(ClusterPlan.ownLauncher(), freshFolder(), nodes, 1, NODE_MEMORY);
-        ChainChoice choice = new ChainChoice(chain, Optional.ofNullable(anvil), new AnvilInstaller("npm"));
+        ChainChoice choice =
+                new ChainChoice(chain, Optional.ofNullable(anvil), new AnvilInstaller("npm"), geth, notice);
         Demo demo = new Demo(plan, choice, story);
         // Cleans up in a shutdown hook too, because the finally block below does not run after Ctrl-C.
         Thread cleaner = new Thread(() -> cleanUp(demo, plan), "clean-up");
@@ -89,12 +100,30 @@ public final class DemoCommand implements Callable<Integer> {
             }
             if (keep) {
                 story.printPage(openPage(demo));
-                story.printCommands(demo.cluster().clientSettings(), demo.coordinators(), report, demo.openEndpoint());
+                story.printCommands(
+                        demo.cluster().clientSettings(),
+                        demo.coordinators(),
+                        report,
+                        demo.openEndpoint(),
+                        demo.wallet());
                 new CountDownLatch(1).await();
             }
             return report.allAsExpected() ? ExitCode.OK : ExitCode.FAILED;
         } finally {
             cleanUp(demo, plan);
+        }
+    }
+
+    /** Only a wallet needs geth, which may take minutes to build. */
+    private Optional<Path> findGeth(Consumer<String> notice) throws InterruptedException {
+        if (!keep || anvil != null || chain == ChainChoice.ChainMode.RECORDED) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new GethInstaller(System.getenv()).find(notice));
+        } catch (MorphogenException e) {
+            notice.accept("geth cannot be used: " + e.getMessage() + ".");
+            return Optional.empty();
         }
     }
 

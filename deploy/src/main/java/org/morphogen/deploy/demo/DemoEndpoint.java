@@ -1,7 +1,6 @@
 package org.morphogen.deploy.demo;
 
 import java.net.URI;
-import java.time.Duration;
 import java.util.Optional;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
@@ -12,31 +11,25 @@ import org.morphogen.transport.Endpoint;
 
 /** The gateway that a demo which keeps running leaves for wallets. */
 final class DemoEndpoint implements AutoCloseable {
-    private static final long MAINNET = 1;
-
-    private final MorphogenClient client;
     private final Gateway gateway;
 
     /**
      * Starts it.
      *
      * @param settings how to reach both parties
-     * @param chain gives headers; its node, if there is one, also answers what the parties cannot
+     * @param chain its node, if there is one, vouches for headers and answers what the parties cannot
      */
-    DemoEndpoint(ClientSettings settings, DemoChain chain, ClusterPlan plan, Endpoint listen) {
+    DemoEndpoint(ClientSettings settings, DemoChain chain, ClusterPlan plan, Endpoint listen)
+            throws InterruptedException {
         Optional<URI> node = chain.node().map(live -> URI.create(live.url()));
-        this.client = MorphogenClient.connect(settings, chain.headers());
         this.gateway = Gateway.start(
-                client,
-                new GatewaySettings(
+                () -> MorphogenClient.connect(settings),
+                GatewaySettings.forTestChain(
                         listen,
-                        MAINNET,
-                        node,
-                        node,
-                        Optional.empty(),
-                        plan.folder().resolve("gateway"),
-                        GatewaySettings.PACE,
-                        Duration.ZERO));
+                        chain.wallet().map(DemoWallet::chainId).orElse(1L),
+                        new GatewaySettings.Peers(node, node, node, Optional.empty()),
+                        plan.launcher(),
+                        plan.folder().resolve("gateway")));
     }
 
     /** Returns the address for wallets. */
@@ -47,6 +40,5 @@ final class DemoEndpoint implements AutoCloseable {
     @Override
     public void close() {
         gateway.close();
-        client.close();
     }
 }

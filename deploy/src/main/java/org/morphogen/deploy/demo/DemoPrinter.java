@@ -32,12 +32,13 @@ final class DemoPrinter {
         say("Morphogen demo: look up real Ethereum accounts without revealing to any server which ones.");
     }
 
-    void printData(Manifest manifest, List<String> digests) {
+    void printData(Manifest manifest, List<String> digests, boolean hasMoreAccounts) {
         say("");
         say("1. The data");
         say(
-                "   Ethereum's genesis state: %,d accounts, state root %s. Each answer can be proved against it.",
+                "   Ethereum's genesis state: %,d accounts%s, state root %s. Each answer can be proved against it.",
                 MainnetGenesis.ACCOUNTS,
+                hasMoreAccounts ? " and a few of the test chain" : "",
                 abbreviated(manifest.block().stateRoot().toString()));
         say("   Two parties hold the same data. Each built its snapshot on its own; equal digests mean equal data:");
         for (int party = 0; party < digests.size(); party++) {
@@ -158,21 +159,45 @@ final class DemoPrinter {
         say("   %s", where);
     }
 
-    void printCommands(Path clientSettings, List<String> coordinators, DemoReport report, URI endpoint) {
+    void printCommands(
+            Path clientSettings,
+            List<String> coordinators,
+            DemoReport report,
+            URI endpoint,
+            Optional<DemoWallet> wallet) {
         say("");
         say(
                 "The clusters keep running until Ctrl-C. This RPC URL is for a wallet; a browser shows there how to use it:");
         say("   %s", endpoint);
-        say("Its chain is a test that begins with mainnet's first block: take the URL out of the wallet afterwards.");
+        wallet.ifPresentOrElse(
+                account -> printWallet(account, report.tokens().getFirst().contract()), () -> {
+                    say(
+                            "Its chain is a test that begins with mainnet's first block: take the URL out of the wallet afterwards.");
+                    say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
+                });
         say("Try these commands in another terminal:");
         say("   ./morphogen query --config %s 0x3282791d6fd713f1e94f4bfd565eaa78b3a0599d", clientSettings);
         say("   ./morphogen admin --coordinator %s status", coordinators.getFirst());
         say("   ./morphogen admin --coordinator %s digests", coordinators.getLast());
         report.chain()
                 .node()
-                .ifPresent(node -> say(
-                        "The execution client is at %s. It accepts transactions from any account; evm_mine makes a block.",
-                        node.url()));
+                .ifPresent(
+                        node -> say(
+                                "The execution client is at %s.%s",
+                                node.url(),
+                                wallet.isPresent()
+                                        ? ""
+                                        : " It accepts transactions from any account; evm_mine makes a block. One that clears a"
+                                                + " storage slot stops the parties, since anvil then states a wrong state root."));
+    }
+
+    private void printWallet(DemoWallet wallet, String token) {
+        say(
+                "Add it as a network with chain id %d and currency ETH. Then import this account and this token:",
+                wallet.chainId());
+        say("   private key   %s", wallet.key());
+        say("   address       %s   100 ETH and 1,000 DEMO, on this chain alone", wallet.address());
+        say("   token         %s   DEMO", token);
     }
 
     private static String answer(LookupLine line) {

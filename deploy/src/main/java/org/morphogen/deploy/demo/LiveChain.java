@@ -1,35 +1,34 @@
 package org.morphogen.deploy.demo;
 
-import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.TokenContract;
-import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
-import org.morphogen.transport.Endpoint;
 
 /**
- * The demo's chain if it comes from a live Ethereum node. Its blocks contain transfers between genesis accounts and to
- * new accounts.
+ * The demo's chain if it comes from a live Ethereum node. Its blocks pay ether and tokens, also to new
+ * accounts.
  */
 final class LiveChain implements DemoChain {
     private static final int BLOCKS = 12;
     private static final int TRANSFERS = 4;
     private static final Duration BLOCK_INTERVAL = Duration.ofMillis(250);
-    private static final BigInteger RICH = BigInteger.TEN.pow(21);
+    private static final BigInteger WALLET_TOKENS = BigInteger.TEN.pow(21);
     private static final BigInteger MILLIETHER = BigInteger.TEN.pow(15);
 
     /** Addresses that do not exist in the genesis state and receive a payment in every block. */
@@ -38,33 +37,21 @@ final class LiveChain implements DemoChain {
             "0x00000000000000000000000000000000000ace02",
             "0x00000000000000000000000000000000000ace03");
 
-    private final Anvil node;
+    private final DemoNode node;
     private final BlockInfo base;
-    private final List<String> rich;
     private final Random random = new Random();
     private final Thread maker = Thread.ofPlatform().daemon().name("blocks").unstarted(this::makeBlocks);
     private final NodeHeaders headers;
-    private final String creator;
     private volatile @Nullable String token;
     private volatile @Nullable RuntimeException failure;
 
-    /**
-     * Starts the Ethereum node; fails with UNAVAILABLE if it does not start.
-     *
-     * @param program path of the anvil program
-     * @param folder folder for the node's files only
-     */
-    LiveChain(Path program, Path folder, Endpoint listen) {
-        this.node = Anvil.start(program, folder, listen);
+    /** Takes over the node; fails with UNAVAILABLE if it does not answer. */
+    LiveChain(DemoNode node) {
+        this.node = node;
         try {
             this.base = node.base();
-            this.rich = MainnetGenesis.balances().entrySet().stream()
-                    .filter(account -> account.getValue().compareTo(RICH) > 0)
-                    .map(Map.Entry::getKey)
-                    .toList();
-            this.creator = rich.getFirst();
-            this.headers = new NodeHeaders(node.url(), BLOCK_INTERVAL);
-        } catch (IOException | RuntimeException e) {
+            this.headers = new NodeHeaders(URI.create(node.process().url()), BLOCK_INTERVAL);
+        } catch (RuntimeException e) {
             node.close();
             throw FailureReason.UNAVAILABLE.because("no live execution client: " + e.getMessage());
         }
@@ -72,20 +59,21 @@ final class LiveChain implements DemoChain {
 
     private void makeBlocks() {
         try {
-            for (int block = 0; block < BLOCKS; block++) {
-                PAYEES.forEach(this::transfer);
-                String created = payTokens();
+            for (int block = 1; block <= BLOCKS; block++) {
+                List<Map<String, Object>> transactions = new ArrayList<>(tokenTransactions(block));
+                PAYEES.forEach(payee -> transactions.add(transfer(payee)));
                 for (int i = 0; i < TRANSFERS; i++) {
-                    transfer(i % 2 == 0 ? anyRichAccount() : newAddress());
+                    transactions.add(transfer(newAddress()));
                 }
-                node.call("evm_mine");
+                node.mine(transactions);
                 if (token == null) {
-                    token = node.call("eth_getTransactionReceipt", created)
-                            .get("contractAddress")
+                    token = node.call("eth_getBlockReceipts", Anvil.hex(base.number() + 1))
+                            .at("/0/contractAddress")
                             .asText();
                 }
                 Thread.sleep(BLOCK_INTERVAL);
             }
+            node.idle();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
@@ -93,38 +81,24 @@ final class LiveChain implements DemoChain {
         }
     }
 
-    /** Sends the transaction that creates the token contract, or later one that pays a payee some tokens. */
-    private String payTokens() {
+    /** Returns the transaction that creates the token contract, or later those that pay some tokens. */
+    private List<Map<String, Object>> tokenTransactions(int block) {
         String contract = token;
-        Map<String, String> call = new HashMap<>(Map.of("from", creator, "gas", "0x493e0"));
         if (contract == null) {
-            call.put("data", TokenContract.creationCode());
-        } else {
-            call.put("to", contract);
-            call.put("data", TokenContract.transfer(PAYEES.getFirst(), BigInteger.valueOf(1 + random.nextInt(1000))));
+            return List.of(Map.of("data", node.tokenCode(), "gas", "0x1e8480"));
         }
-        return node.send(call);
+        return Stream.concat(
+                        Stream.of(TokenContract.transfer(
+                                PAYEES.getFirst(), BigInteger.valueOf(1 + random.nextInt(1000)))),
+                        node.wallet().filter(_ -> block == BLOCKS).stream()
+                                .map(wallet -> TokenContract.transfer(wallet.address(), WALLET_TOKENS)))
+                .map(data -> Map.<String, Object>of("to", contract, "data", data, "gas", "0x493e0"))
+                .toList();
     }
 
-    private void transfer(String to) {
+    private Map<String, Object> transfer(String to) {
         BigInteger wei = MILLIETHER.multiply(BigInteger.valueOf(1 + random.nextInt(1000)));
-        node.send(Map.of(
-                "from",
-                anyRichAccount(),
-                "to",
-                to,
-                "value",
-                "0x" + wei.toString(16),
-                "gas",
-                "0x5208",
-                "maxFeePerGas",
-                "0x77359400",
-                "maxPriorityFeePerGas",
-                "0x3b9aca00"));
-    }
-
-    private String anyRichAccount() {
-        return rich.get(random.nextInt(rich.size()));
+        return Map.of("to", to, "value", "0x" + wei.toString(16), "gas", "0x5208");
     }
 
     private String newAddress() {
@@ -145,17 +119,27 @@ final class LiveChain implements DemoChain {
 
     @Override
     public String setting() {
-        return "ethereumNode: \"" + node.url() + "\"";
+        return "ethereumNode: \"" + node.process().url() + "\"";
     }
 
     @Override
     public String description() {
-        return "a live execution client, anvil";
+        return "a live execution client, " + node.name();
     }
 
     @Override
     public Optional<LiveNode> node() {
-        return Optional.of(new LiveNode(node.url().toString(), node.pid()));
+        return Optional.of(node.process());
+    }
+
+    @Override
+    public Optional<DemoWallet> wallet() {
+        return node.wallet();
+    }
+
+    @Override
+    public Optional<Path> genesis() {
+        return node.genesis();
     }
 
     @Override
@@ -175,7 +159,8 @@ final class LiveChain implements DemoChain {
 
     @Override
     public Optional<BigInteger> balance(String address, long block) {
-        return Optional.of(node.balance(address, block)).filter(wei -> wei.signum() > 0);
+        return Optional.of(Anvil.quantity(node.call("eth_getBalance", address, Anvil.hex(block))))
+                .filter(wei -> wei.signum() > 0);
     }
 
     @Override

@@ -17,10 +17,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.morphogen.protocol.v1.BlockHeaders;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
+import org.morphogen.protocol.v1.GetHeadersRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
@@ -194,6 +196,11 @@ final class LyingParty implements AutoCloseable {
         @Override
         public void watch(WatchViewRequest request, StreamObserver<ClusterView> client) {
             honest.watch(request, new Relay<>(client, LyingParty.this::changed));
+        }
+
+        @Override
+        public void getHeaders(GetHeadersRequest request, StreamObserver<BlockHeaders> client) {
+            honest.getHeaders(request, client);
         }
     }
 

@@ -16,7 +16,7 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.transport.Endpoint;
 
 /**
- * A running geth in development mode, for tests and benchmarks: it has no peers, and makes a block whenever it has
+ * A running geth in development mode, for the demo, tests and benchmarks: it has no peers, and makes a block whenever it has
  * transactions. It ends with this JVM. Not thread-safe.
  */
 public final class Geth implements AutoCloseable {
@@ -125,6 +125,11 @@ public final class Geth implements AutoCloseable {
 
     public URI url() {
         return url;
+    }
+
+    /** Returns the id of a process that ends when geth has ended. */
+    public long pid() {
+        return process.pid();
     }
 
     /** Calls a JSON-RPC method and returns the result; fails with UNAVAILABLE if there is none. */

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 
 /**
  * The first block of a chain for {@link Geth}: geth's own for development, with the system contracts, and further accounts.
- * It lies in the far future, so that geth dates each block one second after the one before, and a fork comes at a known block.
  * Not thread-safe.
  */
 public final class GethGenesis {
@@ -18,17 +18,35 @@ public final class GethGenesis {
     /** The year 2100. */
     private static final long TIME = 4_102_444_800L;
 
-    private final ObjectNode forks = JSON.createObjectNode();
+    private final long time;
+    private final ObjectNode config = JSON.createObjectNode();
     private final ObjectNode accounts = JSON.createObjectNode();
 
-    /** Creates a genesis under Osaka's rules, in which {@link Geth#SENDER} is rich. */
+    /** Creates a genesis in the far future. geth dates each block one second after the one before, so forks come at known blocks. */
     public GethGenesis() {
+        this(Instant.ofEpochSecond(TIME));
+    }
+
+    /** Creates a genesis under Osaka's rules, in which {@link Geth#SENDER} is rich. */
+    public GethGenesis(Instant time) {
+        this.time = time.getEpochSecond();
         account(Geth.SENDER, BigInteger.TWO.pow(200));
     }
 
     /** Schedules a fork, such as "amsterdam", for a block. */
     public GethGenesis fork(String name, long block) {
-        forks.put(name + "Time", TIME + block);
+        config.put(name + "Time", time + block);
+        return this;
+    }
+
+    public GethGenesis chainId(long id) {
+        config.put("chainId", id);
+        return this;
+    }
+
+    /** Adds accounts as a genesis file's {@code alloc} lists them. */
+    public GethGenesis accounts(ObjectNode alloc) {
+        accounts.setAll(alloc);
         return this;
     }
 
@@ -53,10 +71,10 @@ public final class GethGenesis {
     /** Writes the genesis, given what {@code geth --dev dumpgenesis} prints. */
     void write(Path development, Path file) throws IOException {
         ObjectNode genesis = (ObjectNode) JSON.readTree(development.toFile());
-        genesis.put("timestamp", Anvil.hex(TIME)).put("gasLimit", Anvil.hex(Geth.GAS_LIMIT));
+        genesis.put("timestamp", Anvil.hex(time)).put("gasLimit", Anvil.hex(Geth.GAS_LIMIT));
         genesis.withObjectProperty("config")
                 .remove(List.of("amsterdamTime", "bogotaTime"))
-                .setAll(forks);
+                .setAll(config);
         genesis.withObjectProperty("alloc").setAll(accounts);
         JSON.writeValue(file.toFile(), genesis);
     }

@@ -20,7 +20,6 @@ import org.morphogen.hash.Keccak256;
  * </pre>
  */
 public final class TokenContract {
-    private static final String RESOURCE = "token.hex";
     private static final String TRANSFER = "0xa9059cbb";
     private static final int WORD_DIGITS = 64;
 
@@ -28,14 +27,23 @@ public final class TokenContract {
 
     /** Returns the data of the transaction that creates the contract: 0x and hex digits. */
     public static String creationCode() {
-        try (InputStream in = TokenContract.class.getResourceAsStream(RESOURCE)) {
+        return read("token.hex");
+    }
+
+    /** Returns the same for a whole ERC-20 token, {@code DemoToken.sol}, which keeps its balances in the same slots. */
+    public static String erc20CreationCode() {
+        return read("erc20.hex");
+    }
+
+    private static String read(String resource) {
+        try (InputStream in = TokenContract.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IOException("this program lacks its own file " + RESOURCE);
+                throw new IOException("this program lacks its own file " + resource);
             }
             return "0x" + new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("Cannot read " + RESOURCE + ".")
+                    .because("Cannot read " + resource + ".")
                     .causedBy(e);
         }
     }

@@ -1,0 +1,103 @@
+package org.morphogen.deploy.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.deploy.ethereum.GethGenesis;
+import org.morphogen.deploy.ethereum.TokenContract;
+import org.morphogen.deploy.genesis.MainnetGenesis;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.Endpoint;
+
+/** geth, whose chain the parties can follow whatever a wallet sends. */
+final class GethNode implements DemoNode {
+    /** Wallets look for a receipt when a new block comes. */
+    private static final Duration BLOCK_INTERVAL = Duration.ofSeconds(4);
+
+    private static final BigInteger WALLET_WEI = BigInteger.TEN.pow(20);
+    private static final String VALIDATOR = "0x00000000000000000000000000000000000ace04";
+
+    private final DemoWallet wallet = DemoWallet.create(Geth.CHAIN_ID);
+    private final Path genesis;
+    private final Geth geth;
+
+    /** Starts it; fails with UNAVAILABLE. */
+    GethNode(Path program, Path folder, Endpoint listen) {
+        try {
+            GethGenesis first = new GethGenesis(Instant.now()).account(wallet.address(), WALLET_WEI);
+            MainnetGenesis.balances().forEach(first::account);
+            this.genesis = Geth.init(program, folder, first);
+            this.geth = Geth.start(program, folder, listen);
+        } catch (IOException e) {
+            throw FailureReason.UNAVAILABLE
+                    .because("geth does not start: " + e.getMessage())
+                    .causedBy(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw FailureReason.UNAVAILABLE.because("The demo was stopped.");
+        }
+    }
+
+    @Override
+    public String name() {
+        return "geth";
+    }
+
+    @Override
+    public DemoChain.LiveNode process() {
+        return new DemoChain.LiveNode(geth.url().toString(), geth.pid());
+    }
+
+    @Override
+    public BlockInfo base() {
+        JsonNode block = geth.call("eth_getBlockByNumber", "0x0", false);
+        return BlockInfo.parse(
+                0, block.path("hash").asText(), block.path("stateRoot").asText());
+    }
+
+    @Override
+    public JsonNode call(String method, Object... parameters) {
+        return geth.call(method, parameters);
+    }
+
+    @Override
+    public String tokenCode() {
+        return TokenContract.erc20CreationCode();
+    }
+
+    @Override
+    public void mine(List<Map<String, Object>> transactions) {
+        var _ = geth.mine(transactions);
+    }
+
+    @Override
+    public void idle() throws InterruptedException {
+        while (true) {
+            Thread.sleep(BLOCK_INTERVAL);
+            geth.withdraw(VALIDATOR, 1);
+        }
+    }
+
+    @Override
+    public Optional<DemoWallet> wallet() {
+        return Optional.of(wallet);
+    }
+
+    @Override
+    public Optional<Path> genesis() {
+        return Optional.of(genesis);
+    }
+
+    @Override
+    public void close() {
+        geth.close();
+    }
+}
