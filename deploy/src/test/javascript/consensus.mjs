@@ -93,8 +93,8 @@ function signatures(header) {
   return aggregate;
 }
 
-/** Starts the server; returns its URL, and the root of the block that Helios may trust to begin with. */
-export async function startConsensus(ethereumNode) {
+/** Starts the server; returns its URL, the root of a block so many slots ago for Helios to begin with, and how to stop. */
+export async function startConsensus(ethereumNode, checkpointAge = 3) {
   const slots = new Map();
   const currentSlot = () => Math.floor((Date.now() / 1000 - GENESIS_TIME) / SLOT_SECONDS);
 
@@ -114,7 +114,7 @@ export async function startConsensus(ethereumNode) {
     return slots.get(slot);
   }
 
-  const first = await at(currentSlot() - 3, ZERO);
+  const first = await at(currentSlot() - checkpointAge, ZERO);
   const checkpoint = Buffer.from(ssz.phase0.BeaconBlockHeader.hashTreeRoot(first.header.beacon));
 
   async function update() {
@@ -150,5 +150,6 @@ export async function startConsensus(ethereumNode) {
     response.end(JSON.stringify({ version: 'electra', data }));
   });
   await new Promise((listening) => server.listen(0, '127.0.0.1', listening));
-  return { url: `http://127.0.0.1:${server.address().port}`, checkpoint: '0x' + checkpoint.toString('hex') };
+  const stop = () => server.close().closeAllConnections();
+  return { url: `http://127.0.0.1:${server.address().port}`, checkpoint: '0x' + checkpoint.toString('hex'), stop };
 }

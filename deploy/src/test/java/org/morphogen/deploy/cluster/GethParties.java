@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
@@ -48,15 +49,21 @@ final class GethParties implements AutoCloseable {
     private final RunningCluster cluster;
     private final Path gethFolder;
     private final Endpoint listen;
+    private final List<String> options;
     private Geth geth;
 
     GethParties(Path folder, GethGenesis genesis) throws IOException, InterruptedException {
         this(folder, genesis, "", Optional.empty());
     }
 
-    /** @param settings further lines for both coordinators */
-    GethParties(Path folder, GethGenesis genesis, String settings, Optional<Long> loadCheckBlocks)
+    /**
+     * @param settings further lines for both coordinators
+     * @param options further flags for geth
+     */
+    GethParties(Path folder, GethGenesis genesis, String settings, Optional<Long> loadCheckBlocks, String... options)
             throws IOException, InterruptedException {
+        this.options =
+                Stream.concat(Stream.of("--gcmode=archive"), Stream.of(options)).toList();
         gethFolder = folder.resolve("geth");
         Path state = Geth.init(program(), gethFolder, genesis);
         cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, settings, "");
@@ -87,7 +94,7 @@ final class GethParties implements AutoCloseable {
 
     /** In archive mode, so that parties that lag on a busy machine still find the state that they need. */
     private Geth startGeth() throws IOException {
-        return Geth.start(program(), gethFolder, listen, "--gcmode=archive");
+        return Geth.start(program(), gethFolder, listen, options.toArray(String[]::new));
     }
 
     /** Makes geth forget its blocks after this one. It mines on another parent only after a restart. */

@@ -54,7 +54,7 @@ class RenewalIT {
         System.out.println("seed " + SEED);
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 2, 2, MEMORY);
         try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of(), plan, SETTINGS, "");
-                Anvil chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
+                Anvil chain = Anvil.start(NpmPrograms.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             LiveTraffic traffic = new LiveTraffic(chain, new Random(SEED), MainnetGenesis.balances());
             String rich = MainnetGenesis.balances().entrySet().stream()
                     .max(Map.Entry.comparingByValue())

@@ -68,7 +68,7 @@ final class UnevenParties implements AutoCloseable {
         cluster = new LocalCluster(
                 new ClusterPlan(TestLauncher.path(), folder, NODES, 2, MEMORY, Duration.ofSeconds(10)));
         second = cluster.freeEndpoint();
-        chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint());
+        chain = Anvil.start(NpmPrograms.anvil(), folder.resolve("anvil"), cluster.freeEndpoint());
     }
 
     /** Starts both parties with additional lines in the settings of all coordinators and of all nodes. */

@@ -59,7 +59,7 @@ class WeekIT {
     @BeforeAll
     static void requireEthereumNode() {
         assumeTrue(
-                ConsensusServer.isInstalled() || "true".equals(System.getenv("CI")),
+                NpmPrograms.isInstalled() || "true".equals(System.getenv("CI")),
                 "not installed, or not for this machine: npm ci --prefix deploy/src/test/javascript");
     }
 

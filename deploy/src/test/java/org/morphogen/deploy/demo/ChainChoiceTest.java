@@ -116,7 +116,8 @@ class ChainChoiceTest {
         Path npm = TestScript.write(
                 folder.resolve("npm"),
                 "touch %s; echo npm error code EOFFLINE; exit 1".formatted(folder.resolve("npm-was-run")));
-        try (ChainChoice choice = new ChainChoice(mode, anvil, new AnvilInstaller(npm.toString()))) {
+        try (ChainChoice choice =
+                new ChainChoice(mode, anvil, new AnvilInstaller(npm.toString()), Optional.empty(), _ -> {})) {
             return choice.open(Files.createDirectory(folder.resolve("demo")), () -> listen);
         }
     }

@@ -2,9 +2,11 @@ package org.morphogen.deploy.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestScript;
+import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 
 /**
@@ -65,6 +68,42 @@ class DemoIT {
             endsCleanly(interrupt(), 8, TOLD, "--chain=recorded");
         }
         assertThat(leftFolders()).isEmpty();
+    }
+
+    @Test
+    void aWalletSendsEtherAndAllItsTokens() throws Exception {
+        assumeTrue(Geth.program().isPresent(), "needs geth, which ./morphogen test --all installs where Go is");
+        assumeTrue(Files.isExecutable(PageVisit.anvil()), "not installed: npm ci --prefix deploy/src/test/javascript");
+        Path out = folder.resolve("story.txt");
+        Process demo = Launched.start(temporaryFiles(), out, folder.resolve("err"), "demo", "--keep", "--nodes=1");
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> !demo.isAlive() || Files.readString(out).contains("execution client is at"));
+            String story = Files.readString(out);
+            Matcher told = Pattern.compile(
+                            "RPC URL.*?(http\\S+).*chain id (\\d+).*private key +(\\w+).*token +(0x\\w+)",
+                            Pattern.DOTALL)
+                    .matcher(story);
+            assertThat(told.find())
+                    .as(story + Files.readString(folder.resolve("err")))
+                    .isTrue();
+            assertThat(story).contains("execution client, geth").doesNotContain("WRONG");
+            Process wallet = new ProcessBuilder(
+                            "node", "demo.mjs", told.group(1), told.group(2), told.group(3), told.group(4))
+                    .directory(new File("src/test/javascript/wallets"))
+                    .redirectErrorStream(true)
+                    .start();
+
+            assertThat(wallet.getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualToIgnoringNewLines(
+                            "[\"DEMO\",\"100000000000000000000\",\"1000000000000000000000\",\"success\",\"success\",\"5\",\"0\"]");
+            demo.destroy();
+            assertThat(demo.waitFor(3, TimeUnit.MINUTES)).isTrue();
+            await().atMost(PATIENCE).until(() -> pids(story).stream().allMatch(DemoIT::isGone));
+        } finally {
+            demo.destroyForcibly();
+        }
     }
 
     /** It need not have told its whole story: all of its processes run before the first question. */

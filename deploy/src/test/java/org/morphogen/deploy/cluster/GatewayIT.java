@@ -2,17 +2,12 @@ package org.morphogen.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,15 +20,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.QueryObserver;
 import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
 import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.demo.Liar;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
@@ -46,15 +46,12 @@ import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.NodeHeaders;
 import org.morphogen.gateway.tokens.BalanceSearch;
+import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.transport.Endpoint;
 
-/**
- * A wallet reads a live chain through the gateway, behind which the unmodified light client Helios runs contracts: every proof
- * comes from both parties.
- */
-class HeliosIT {
-    /** Stays between runs, so that Helios is installed once. */
-    private static final Path GATEWAY_FOLDER = Path.of("target/gateway").toAbsolutePath();
+/** Wallets and programs read a live chain through the gateway, without geth. {@link WalletsIT} compares with geth. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class GatewayIT {
 
     private static final String ABSENT = "0x00000000000000000000000000000000000ace77";
     private static final String PAYEE = "0x00000000000000000000000000000000000ace01";
@@ -72,69 +69,89 @@ class HeliosIT {
             "0x33602052" + "6003600052" + "69d3c21bcecceda1000000" + "6040600020" + "55" + "601980602560003960" + "00f3"
                     + "6003600052" + "600435602052" + "6040600020" + "54" + "600052" + "60206000f3";
 
-    /** Refuses every call, and says what the caller has sent. */
-    private static final String REFUSES = "0x" + "69" + "36600060003736600" + "0fd" + "600052" + "600a6016f3";
-
-    /** What contracts say: a reason, an overflow, two errors of their own, and nothing. */
-    private static final List<String> REFUSALS = List.of(
-            "0x08c379a0" + "0".repeat(62) + "20" + "0".repeat(63) + "2" + "6e6f" + "0".repeat(60),
-            "0x4e487b71" + "0".repeat(62) + "11",
-            "0xdeadbeef",
-            "0x12345678" + "0".repeat(63) + "5",
-            "0x");
-
     private static final String PROXY_END = "5af43d82803e903d91602b57fd5bf3";
 
+    private final ClosingStack parts = new ClosingStack(e -> {
+        throw new IllegalStateException(e);
+    });
+    private final SeenByParty seen = new SeenByParty();
+    private RunningCluster cluster;
+    private Anvil chain;
+    private NodeHeaders headers;
+    private RecordingNode upstream;
+    private Gateway gateway;
+    private EthereumNodeClient wallet;
+    private String rich;
+    private String proxy;
+
     @BeforeAll
-    static void requireHelios() {
-        assumeTrue(
-                ConsensusServer.isInstalled() || "true".equals(System.getenv("CI")),
-                "not installed, or not for this machine: npm ci --prefix deploy/src/test/javascript");
+    void start(@TempDir Path folder) throws Exception {
+        NpmPrograms.require();
+        cluster = parts.add(RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, "", ""));
+        chain = parts.add(Anvil.start(NpmPrograms.anvil(), folder.resolve("anvil"), cluster.freeEndpoint()));
+        rich = MainnetGenesis.balances().entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
+        cluster.follow("ethereumNode", chain.url().toString());
+        Path genesis = folder.resolve("genesis.json");
+        GenesisFileWriter.write(genesis);
+        cluster.publish(MainnetGenesis.statePlan(chain.base(), genesis, RunningCluster.CHUNK_ROWS));
+        proxy = create(
+                chain,
+                rich,
+                PROXY + create(chain, rich, TokenContract.creationCode()).substring(2) + PROXY_END);
+        pay(chain, rich, proxy, 1234);
+        headers = parts.add(new NodeHeaders(chain.url(), Duration.ofSeconds(10)));
+        upstream = parts.add(new RecordingNode(chain.url()));
+        Optional<URI> node = Optional.of(chain.url());
+        gateway = parts.add(Gateway.start(
+                () -> cluster.connect(headers, seen),
+                GatewaySettings.forTestChain(
+                        Endpoint.parse("127.0.0.1:0"),
+                        1,
+                        new GatewaySettings.Peers(Optional.of(upstream.url()), node, node, Optional.empty()),
+                        TestLauncher.path(),
+                        folder.resolve("gateway"))));
+        wallet = parts.add(new EthereumNodeClient(gateway.url()));
+    }
+
+    @AfterAll
+    void stop() {
+        parts.close();
     }
 
     @Test
-    void readsBalancesCodeStorageAndCallsContracts(@TempDir Path folder) throws Exception {
-        try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, "", "");
-                Anvil chain = Anvil.start(ConsensusServer.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
-            String rich = MainnetGenesis.balances().entrySet().stream()
-                    .max(Map.Entry.comparingByValue())
-                    .orElseThrow()
-                    .getKey();
-            cluster.follow("ethereumNode", chain.url().toString());
-            Path genesis = folder.resolve("genesis.json");
-            GenesisFileWriter.write(genesis);
-            cluster.publish(MainnetGenesis.statePlan(chain.base(), genesis, RunningCluster.CHUNK_ROWS));
-            String token = create(chain, rich, TokenContract.creationCode());
-            String proxy = create(chain, rich, PROXY + token.substring(2) + PROXY_END);
-            pay(chain, rich, proxy, 1234);
-            SeenByParty seen = new SeenByParty();
-            try (NodeHeaders headers = new NodeHeaders(chain.url(), Duration.ofSeconds(10));
-                    MorphogenClient client = cluster.connect(headers, seen);
-                    ConsensusServer consensus = new ConsensusServer(chain.url());
-                    RecordingNode upstream = new RecordingNode(chain.url());
-                    Gateway gateway = Gateway.start(client, settings(consensus, upstream, chain));
-                    EthereumNodeClient wallet = new EthereumNodeClient(gateway.url())) {
-                compare(chain, wallet, rich, proxy);
-                pay(chain, rich, proxy, 5);
-                compare(chain, wallet, rich, proxy);
-                String sent = sendThrough(wallet, chain, rich, proxy);
-                compare(chain, wallet, rich, proxy);
-                followReorganisation(chain, wallet, rich, proxy);
-                contractsSayWhyTheyRefuse(gateway.url(), chain, wallet, rich, proxy);
-                queryChecksBalances(cluster, gateway.url(), chain, rich, proxy);
-                queryShowsWhatTheNodeHas(cluster, chain, rich, proxy);
-                queryGoesToItsEndBesideALiar(folder, cluster, rich, proxy);
-                callsLookAlike(seen, gateway.url(), wallet, chain, rich, proxy);
-                theLibrarysExampleWorks(folder, cluster, chain, rich);
-                tokensAreFoundAndRead(client, chain, rich, proxy);
-                String sentByViem = usePrograms(gateway.url(), wallet, chain, rich, proxy);
-                assertThat(upstream.requests())
-                        .isNotEmpty()
-                        .noneMatch(request -> Stream.of(
-                                        rich, proxy, token, PAYEE, ABSENT, sent, sentByViem, WalletPrograms.ACCOUNT)
-                                .anyMatch(secret ->
-                                        request.toLowerCase(Locale.ROOT).contains(secret.substring(2))));
-            }
+    @Tag("quick")
+    void aWalletSeesItsTokensAndSends() throws IOException {
+        String sent = usePrograms(gateway.url(), wallet, chain, rich, proxy);
+
+        assertThat(upstream.requests())
+                .isNotEmpty()
+                .noneMatch(request -> Stream.of(rich, proxy, PAYEE, sent, WalletPrograms.ACCOUNT)
+                        .anyMatch(secret -> request.toLowerCase(Locale.ROOT).contains(secret.substring(2))));
+    }
+
+    @Test
+    void answersFollowTheChainThroughAReorg() {
+        compare(chain, wallet, rich, proxy);
+        followReorganisation(chain, wallet, rich, proxy);
+    }
+
+    @Test
+    void thePartiesCannotTellCallsApart() {
+        callsLookAlike(seen, gateway.url(), wallet, chain, rich, proxy);
+    }
+
+    @Test
+    void theCommandLineAndTheLibraryReadTheSameChain(@TempDir Path folder) throws Exception {
+        awaitHead(chain, wallet, proxy);
+        queryChecksBalances(cluster, gateway.url(), chain, rich, proxy);
+        queryShowsWhatTheNodeHas(cluster, chain, rich, proxy);
+        queryGoesToItsEndBesideALiar(folder, cluster, rich, proxy);
+        theLibrarysExampleWorks(folder, cluster, chain, rich);
+        try (MorphogenClient client = cluster.connect(headers, QueryObserver.NONE)) {
+            tokensAreFoundAndRead(client, chain, rich, proxy);
         }
     }
 
@@ -147,23 +164,6 @@ class HeliosIT {
         pay(chain, rich, proxy, 2000);
         chain.mine();
         compare(chain, wallet, rich, proxy);
-    }
-
-    /** Programs decode the data with which a contract refuses a call, so they must get what a node gives them. */
-    private static void contractsSayWhyTheyRefuse(
-            URI gateway, Anvil chain, EthereumNodeClient wallet, String rich, String proxy)
-            throws IOException, InterruptedException {
-        String refuses = create(chain, rich, REFUSES);
-        pay(chain, rich, proxy, 8);
-        awaitHead(chain, wallet, proxy);
-        for (String refusal : REFUSALS) {
-            Map<String, String> call = Map.of("to", refuses, "data", refusal);
-            JsonNode answer = send(gateway, call);
-            JsonNode expected = send(chain.url(), call);
-            assertThat(expected.at("/error/data").asText()).isEqualTo(refusal);
-            assertThat(answer.at("/error/data")).as("%s", answer).isEqualTo(expected.at("/error/data"));
-            assertThat(answer.at("/error/code")).isEqualTo(expected.at("/error/code"));
-        }
     }
 
     /** What {@code query --token} reads from storage is compared with what the contract says. */
@@ -212,34 +212,6 @@ class HeliosIT {
 
             assertThat(query.code()).as(query.err()).isEqualTo(ExitCode.UNREADABLE);
         }
-    }
-
-    private static JsonNode send(URI node, Map<String, String> call) throws IOException, InterruptedException {
-        String body = new ObjectMapper()
-                .writeValueAsString(
-                        Map.of("jsonrpc", "2.0", "id", 1, "method", "eth_call", "params", List.of(call, "latest")));
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            return new ObjectMapper()
-                    .readTree(http.send(
-                                    HttpRequest.newBuilder(node)
-                                            .header("Content-Type", "application/json")
-                                            .POST(HttpRequest.BodyPublishers.ofString(body))
-                                            .build(),
-                                    HttpResponse.BodyHandlers.ofString())
-                            .body());
-        }
-    }
-
-    private static GatewaySettings settings(ConsensusServer consensus, RecordingNode upstream, Anvil chain) {
-        return new GatewaySettings(
-                Endpoint.parse("127.0.0.1:0"),
-                1,
-                Optional.of(upstream.url()),
-                Optional.of(chain.url()),
-                Optional.of(consensus.settings()),
-                GATEWAY_FOLDER,
-                GatewaySettings.PACE,
-                Duration.ZERO);
     }
 
     /** The example of docs/client.md is a program of its own, which knows nothing but the library. */
@@ -350,25 +322,7 @@ class HeliosIT {
         return session.sent();
     }
 
-    /** Makes a block with a transfer of tokens, and looks for its transaction, receipt and log as a wallet does. */
-    private static String sendThrough(EthereumNodeClient wallet, Anvil chain, String rich, String proxy) {
-        JsonNode receipt = send(chain, rich, Optional.of(proxy), TokenContract.transfer(PAYEE, BigInteger.ONE));
-        String hash = receipt.get("transactionHash").asText();
-        assertThat(wallet.call("eth_getTransactionReceipt", hash)).isEqualTo(receipt);
-        assertThat(wallet.call("eth_getTransactionByHash", hash).get("hash").asText())
-                .isEqualTo(hash);
-        assertThat(wallet.call("eth_getTransactionReceipt", "0x" + "12".repeat(32))
-                        .isNull())
-                .isTrue();
-        assertThat(wallet.call("eth_getLogs", Map.of("address", proxy, "fromBlock", "0x1")))
-                .isEqualTo(chain.call("eth_getLogs", Map.of("address", proxy, "fromBlock", "0x1")));
-        assertThat(wallet.call("eth_gasPrice").asText()).startsWith("0x");
-        assertThat(wallet.call("eth_getBlockByNumber", "latest", false))
-                .isEqualTo(chain.call("eth_getBlockByNumber", "latest", false));
-        return hash;
-    }
-
-    /** Waits until both parties and Helios have the newest block, which has changed a balance of tokens. */
+    /** Waits until the gateway has the newest block, which has changed a balance of tokens. */
     private static void awaitHead(Anvil chain, EthereumNodeClient wallet, String proxy) {
         String head = Anvil.hex(chain.head().number());
         JsonNode tokens = chain.call("eth_call", balanceOf(proxy, PAYEE), "latest");

@@ -1,0 +1,27 @@
+package org.morphogen.deploy.cluster;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The programs that {@code npm ci} installs for the tests. */
+final class NpmPrograms {
+    private NpmPrograms() {}
+
+    /** Whether they are installed, and for this machine. */
+    static boolean isInstalled() {
+        return Files.isExecutable(anvil());
+    }
+
+    /** Skips the test unless they are; with CI=true they must be. */
+    static void require() {
+        assumeTrue(
+                isInstalled() || "true".equals(System.getenv("CI")),
+                "not installed, or not for this machine: npm ci --prefix deploy/src/test/javascript");
+    }
+
+    static Path anvil() {
+        return Path.of("src/test/javascript/node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil");
+    }
+}

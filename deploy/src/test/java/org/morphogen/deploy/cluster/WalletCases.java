@@ -1,0 +1,100 @@
+package org.morphogen.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.ethereum.GethGenesis;
+
+/** A geth that makes blocks on request, two parties that follow it, and the cases of {@code src/test/javascript/wallets}. */
+final class WalletCases implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path SCRIPTS = Path.of("src/test/javascript/wallets").toAbsolutePath();
+
+    private final GethParties parties;
+    private final Path stack;
+
+    /** @param fork "osaka" or "amsterdam" */
+    WalletCases(Path folder, String fork) throws IOException, InterruptedException {
+        NpmPrograms.require();
+        // With mainnet's id, libraries and Helios behave as they do there. Cases about age have days to choose from.
+        GethGenesis genesis = new GethGenesis(Instant.now().minus(Duration.ofDays(10)))
+                .chainId(1)
+                .accounts((ObjectNode) JSON.readTree(node(folder, "genesis.mjs")));
+        if (!fork.equals("osaka")) {
+            genesis.fork(fork, 0);
+        }
+        parties = new GethParties(
+                folder,
+                genesis,
+                "",
+                Optional.empty(),
+                "--dev.period=1000000",
+                "--networkid=1",
+                "--http.api=eth,debug,web3,net,txpool,testing");
+        stack = folder.resolve("stack.json");
+        try {
+            RunningCluster cluster = parties.follow().cluster();
+            JSON.writeValue(
+                    stack.toFile(),
+                    Map.of(
+                            "folder", folder.toString(),
+                            "fork", fork,
+                            "launcher", TestLauncher.path().toString(),
+                            "node", parties.geth().url().toString(),
+                            "clientSettings", cluster.clientSettings().toString(),
+                            "parties",
+                                    List.of(
+                                            List.of("http://" + cluster.party(0).web()),
+                                            List.of("http://" + cluster.party(1).web()))));
+        } catch (IOException | RuntimeException e) {
+            parties.close();
+            throw e;
+        }
+    }
+
+    /** Runs cases, and fails with the lines of those that did. {@code run.mjs} tells the arguments. */
+    void run(String... arguments) throws IOException, InterruptedException {
+        String[] all = Stream.concat(Stream.of("run.mjs", stack.toString()), Stream.of(arguments))
+                .toArray(String[]::new);
+        String report = node(stack.resolveSibling(""), all);
+        System.out.println(report);
+        assertThat(report).containsPattern("[1-9][0-9]* passed, 0 failed");
+    }
+
+    private static String node(Path folder, String... arguments) throws IOException, InterruptedException {
+        Path out = Files.createTempFile(Files.createDirectories(folder), "node", ".out");
+        Process node = new ProcessBuilder(
+                        Stream.concat(Stream.of("node"), Stream.of(arguments)).toList())
+                .directory(SCRIPTS.toFile())
+                .redirectOutput(out.toFile())
+                .redirectErrorStream(true)
+                .start();
+        try {
+            int code = node.waitFor();
+            String printed = Files.readString(out);
+            assertThat(code)
+                    .as(printed.lines().filter(line -> !line.startsWith("pass")).collect(Collectors.joining("\n")))
+                    .isZero();
+            return printed;
+        } finally {
+            node.destroy();
+        }
+    }
+
+    @Override
+    public void close() {
+        parties.close();
+    }
+}

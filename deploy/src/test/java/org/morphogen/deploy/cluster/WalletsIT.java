@@ -1,0 +1,30 @@
+package org.morphogen.deploy.cluster;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Asks the gateway, the provider and a real geth the same, with the libraries that wallets use, and compares. */
+class WalletsIT {
+    @Test
+    void oneCaseOfEachKind(@TempDir Path folder) throws Exception {
+        try (WalletCases cases = new WalletCases(folder, "amsterdam")) {
+            cases.run("--short");
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"osaka", "amsterdam"})
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void allCases(String fork, @TempDir Path folder) throws Exception {
+        try (WalletCases cases = new WalletCases(folder, fork)) {
+            cases.run();
+        }
+    }
+}

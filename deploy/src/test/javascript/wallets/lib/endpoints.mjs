@@ -1,0 +1,139 @@
+// Starts what is under test: the gateway as users do, or the provider behind a server for the libraries that need a URL.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { WebSocket, WebSocketServer } from 'ws';
+import { jsonRpc, listen, show, until } from './util.mjs';
+
+const CLIENT = fileURLToPath(new URL('../../../../../../client-lib/typescript/', import.meta.url));
+const MONTH_SECONDS = 30 * 24 * 3600;
+
+/** Returns a folder for a gateway that knows no code and no transaction, but has the EVM if one was made before. */
+function newFolder(stack) {
+  const first = join(stack.folder, 'gateway');
+  if (mkdirSync(first, { recursive: true })) return first;
+  const folder = mkdtempSync(`${first}-`);
+  for (const name of readdirSync(first).filter((one) => one.startsWith('evm-'))) {
+    symlinkSync(join(first, name), join(folder, name));
+  }
+  return folder;
+}
+
+/** Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. */
+async function gateway(stack, options, folder = newFolder(stack), port = 0) {
+  const { upstream = stack.node, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
+  const { headers, searchBlocks, historyBlocks } = options;
+  const named = {
+    upstream,
+    relay,
+    headers,
+    'max-age': maxAgeSeconds,
+    'search-blocks': searchBlocks,
+    'history-blocks': historyBlocks,
+  };
+  const all = Object.entries(named).filter(([, value]) => value !== undefined && value !== null);
+  const child = spawn(
+    stack.launcher,
+    [
+      'gateway',
+      `--config=${options.clientSettings ?? stack.clientSettings}`,
+      `--listen=127.0.0.1:${port}`,
+      `--folder=${folder}`,
+      `--exit-with=${process.pid}`,
+      ...all.map(([name, value]) => `--${name}=${value}`),
+      ...flags,
+    ],
+    { env: { ...process.env, MORPHOGEN_NO_BUILD: '1', ...env } },
+  );
+  let printed = '';
+  [child.stdout, child.stderr].forEach((out) => out.on('data', (data) => (printed += data)));
+  const ended = once(child, 'close');
+  let hasEnded = false;
+  void ended.then(() => (hasEnded = true));
+  await until('the gateway', () => hasEnded || /Answers rest on/.test(printed));
+  if (hasEnded) throw new Error(`the gateway has ended: ${printed}`);
+  const [, url] = /RPC URL for wallets: (\S+)/.exec(printed);
+  return {
+    url,
+    folder,
+    pid: child.pid,
+    printed: () => printed,
+    stop: () => (child.kill(), ended),
+    again: (more = {}) => gateway(stack, { ...options, ...more }, folder, new URL(url).port),
+  };
+}
+
+let bundled;
+
+async function library(stack) {
+  const outfile = join(stack.folder, 'provider.mjs');
+  const banner = { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" };
+  const entryPoints = [join(CLIENT, 'src/wallet/index.ts')];
+  await createRequire(CLIENT)('esbuild').build({
+    entryPoints,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    banner,
+    outfile,
+  });
+  return import(pathToFileURL(outfile));
+}
+
+async function provider(stack, options, kept = new Map(), port = 0) {
+  const {
+    upstream = stack.node,
+    relay = stack.node,
+    maxAgeSeconds = MONTH_SECONDS,
+    searchBlocks,
+    historyBlocks,
+  } = options;
+  const { connectProvider } = await (bundled ??= library(stack));
+  const request = async ({ method, params }) => {
+    const body = show({ jsonrpc: '2.0', id: 1, method, params });
+    const reply = await fetch(options.headers, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body,
+    });
+    return (await reply.json()).result;
+  };
+  const ethereum = await connectProvider({
+    parties: stack.parties,
+    webSocket: WebSocket,
+    notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
+    headers: options.headers && { request },
+    fallback: relay ?? undefined,
+    upstream: upstream ?? undefined,
+    maxAgeSeconds,
+    searchBlocks,
+    historyBlocks,
+  });
+  const answer = (method, params) =>
+    ethereum.request({ method, params }).then(
+      (result) => ({ result }),
+      ({ code, message, data }) => ({ error: { code, message, data } }),
+    );
+  const server = createServer(jsonRpc(answer));
+  const sockets = new WebSocketServer({ server }).on('connection', (socket) => {
+    const notify = ({ type, data }) => socket.send(show({ jsonrpc: '2.0', method: type, params: data }));
+    ethereum.on('message', notify);
+    socket.on('close', () => ethereum.removeListener('message', notify));
+    socket.on('message', (text) => {
+      const { id, method, params } = JSON.parse(text);
+      void answer(method, params).then((reply) => socket.send(show({ ...reply, jsonrpc: '2.0', id })));
+    });
+  });
+  const { url, stop } = await listen(server, port);
+  return {
+    url,
+    stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),
+    again: (more = {}) => provider(stack, { ...options, ...more }, kept, new URL(url).port),
+  };
+}
+
+export const ENDPOINTS = { gateway, provider };
