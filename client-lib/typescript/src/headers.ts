@@ -16,8 +16,8 @@ export interface Requests {
 
 /**
  * Tells the state roots with which proofs must begin: one block that is known, or a light client such as Helios, or a
- * function that returns the state root in a block's header, or nothing if it does not have the block. The application
- * must trust it. It sees only which blocks are looked up, which is no secret.
+ * function that returns the state root in a block's header, or nothing unless its chain has that very hash. The
+ * application must trust it. It sees only which blocks are looked up, which is no secret.
  */
 export type Headers =
   KnownBlock | Requests | ((number: number, hash: Hex) => Promise<Hex | undefined> | Hex | undefined);
@@ -36,6 +36,11 @@ export class Vouching {
   /** Whose word a state root is. */
   get root(): 'header' | 'both parties' {
     return this.source === undefined ? 'both parties' : 'header';
+  }
+
+  /** Whether the source can be asked for blocks by number and tag. */
+  get isNode(): boolean {
+    return typeof this.source === 'object' && 'request' in this.source;
   }
 
   /** Fails unless a block's header has the state root that both parties state. */
@@ -104,6 +109,10 @@ export class Vouching {
     }
     if (inHeader.toLowerCase() !== `0x${stateRoot}`) {
       throw contradicted(number);
+    }
+    // A node also knows blocks that a reorg has replaced.
+    if (((await this.block(`0x${number.toString(16)}`))?.hash ?? `0x${hash}`) !== `0x${hash}`) {
+      return false;
     }
     this.vouched.set(key, true);
     return true;

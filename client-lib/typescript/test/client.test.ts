@@ -247,6 +247,15 @@ test('state roots are compared with headers', async () => {
   );
 });
 
+test('a block that the source knows and has replaced does not count', async () => {
+  const { number, hash, stateRoot } = await (await connected()).newest();
+  const request = async ({ method }: { method: string }) =>
+    method === 'eth_getBlockByHash' ? { stateRoot } : { number, hash: hex('07'.repeat(32)) };
+  const client = await connected({ headers: { request } });
+
+  await assert.rejects(client.atBlock(hash).account(hex(STATE.addressWith(0))), failsWith('UNAVAILABLE'));
+});
+
 test('a party without a coordinator that answers is UNAVAILABLE', async () => {
   await assert.rejects(connected({ parties: [[parties[0].url], ['http://127.0.0.1:1']] }), failsWith('UNAVAILABLE'));
   const client = await connected({ parties: [['http://127.0.0.1:1', parties[0].url], [parties[1].url]] });

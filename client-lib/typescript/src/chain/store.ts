@@ -22,6 +22,8 @@ export class BlockStore {
   /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
   private readonly indexes: Recent<Hex, readonly Hex[]>;
   private readonly fetching = new Map<Hex, Promise<BlockReceipts>>();
+  /** New blocks that could not be had. A wallet's polls must not ask again: they end when something is found. */
+  private readonly failures = new Map<Hex, { readonly header: BlockHeader; readonly error: unknown }>();
   private newestNumber = 0;
 
   constructor(
@@ -56,16 +58,27 @@ export class BlockStore {
     if (known !== undefined) {
       return known;
     }
+    if (this.failures.has(hash) && this.isNew(header.number)) {
+      throw this.failures.get(hash)!.error;
+    }
     const fetched = this.fetch(header).finally(() => this.fetching.delete(hash));
     this.fetching.set(hash, fetched);
     return fetched;
+  }
+
+  /** Asks again for the new blocks that could not be had. Call it on a clock. */
+  async retry(newest: Block): Promise<void> {
+    this.newestNumber = newest.number;
+    const failed = [...this.failures.values()].filter(({ header }) => this.isNew(header.number));
+    this.failures.clear();
+    await Promise.allSettled(failed.map(({ header }) => this.singleWithReceipts(header)));
   }
 
   /** Returns blocks of the chain that lie in one aligned range, oldest first. */
   async withReceipts(newest: Block, wanted: Range): Promise<BlockReceipts[]> {
     this.newestNumber = newest.number;
     const kept = (await this.chain.headers(newest, wanted)).map(({ hash }) => this.blocks.get(hash));
-    if (kept.every((one) => one !== undefined)) {
+    if (kept.every((one) => one !== undefined) && this.isNew(wanted.first)) {
       return kept;
     }
     const fetched = wanted.first > newest.number - NEWEST ? wanted : around(wanted.first, newest.number);
@@ -84,16 +97,43 @@ export class BlockStore {
   }
 
   private async fetch(header: BlockHeader): Promise<BlockReceipts> {
-    const receipts = await this.upstream.receipts(this.bodies.get(header.hash) ?? (await this.upstream.block(header)));
-    this.indexes.set(header.hash, indexOf(receipts));
-    this.blocks.set(header.hash, receipts);
-    if (this.blocks.size > MOST_BLOCKS) {
-      // The newest range stays: fetching it again when a transaction is found there would tell that moment.
-      const all = [...this.blocks.values()];
-      this.blocks.delete((all.find((one) => one.header.number <= this.newestNumber - ALIGNED) ?? all[0]).header.hash);
+    try {
+      const receipts = await this.upstream.receipts(
+        this.bodies.get(header.hash) ?? (await this.upstream.block(header)),
+      );
+      this.indexes.set(header.hash, indexOf(receipts));
+      this.blocks.set(header.hash, receipts);
+      this.evict(rangeOf(header.number));
+      return receipts;
+    } catch (error) {
+      this.failures.set(header.hash, { header, error });
+      throw error;
     }
-    return receipts;
   }
+
+  private isNew(number: number): boolean {
+    return rangeOf(number) >= rangeOf(this.newestNumber - ALIGNED + 1);
+  }
+
+  /**
+   * Whole ranges go, since a request for part of one would tell which part is wanted. The newest stay: fetching them
+   * again when a transaction is found there would tell that moment.
+   */
+  private evict(growing: number): void {
+    const all = [...this.blocks.values()].map(({ header }) => header);
+    const old = all.find(({ number }) => !this.isNew(number) && rangeOf(number) !== growing);
+    if (old !== undefined && all.length > MOST_BLOCKS) {
+      all
+        .filter(({ number }) => rangeOf(number) === rangeOf(old.number))
+        .forEach(({ hash }) => this.blocks.delete(hash));
+    } else if (all.length > 2 * MOST_BLOCKS) {
+      this.blocks.delete(all[0].hash);
+    }
+  }
+}
+
+function rangeOf(number: number): number {
+  return Math.floor(number / ALIGNED);
 }
 
 function indexOf({ block }: BlockReceipts): Hex[] {

@@ -149,10 +149,9 @@ export class Blocks {
       return undefined;
     }
     const { number } = header;
-    const isOnChain =
-      known !== undefined &&
-      (await chain.reaches(latest, number, this.limits.historyBlocks)) &&
-      (await chain.header(latest, number)).hash === hash;
-    return { latest, number, alone: isOnChain ? undefined : header };
+    await this.requireReach(latest, number);
+    // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was asked.
+    const isOnChain = (await chain.header(latest, number)).hash === hash;
+    return isOnChain ? { latest, number, alone: known === undefined ? header : undefined } : undefined;
   }
 }

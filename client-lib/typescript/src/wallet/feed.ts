@@ -11,13 +11,21 @@ import type { NamedBlocks } from './named-blocks.js';
 /** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
 const MOST_BLOCKS = 2 * ALIGNED;
 
+/** A poll ends with the block at which it has so many items. */
+const MOST_ITEMS = 10_000;
+
+/** Makes a block's items anew, so that feeds share the block and keep no copies of its logs. */
+type Items = () => unknown[];
+
 /** Returns the items of each of these blocks, which lie in one aligned range. */
-type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<unknown[][]>;
+type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<Items[]>;
+
+const NONE: Items = () => [];
 
 /** What is new on the chain since a filter or a subscription was last told. Secret. */
 export class Feed {
   private readonly polling = new Turns(1);
-  private told: readonly { readonly block: Block; readonly logs: readonly Json[] }[];
+  private told: readonly { readonly block: Block; readonly logs: Items }[];
 
   private constructor(
     private readonly names: NamedBlocks,
@@ -25,11 +33,11 @@ export class Feed {
     private readonly content: Content,
     readonly filter?: LogFilter,
   ) {
-    this.told = [{ block: start, logs: [] }];
+    this.told = [{ block: start, logs: NONE }];
   }
 
   static async ofHeaders(names: NamedBlocks, item: (header: BlockHeader) => unknown): Promise<Feed> {
-    return new Feed(names, await names.latest(), async (_, headers) => headers.map((header) => [item(header)]));
+    return new Feed(names, await names.latest(), async (_, headers) => headers.map((header) => () => [item(header)]));
   }
 
   static async ofLogs(blocks: Blocks, filter: LogFilter): Promise<Feed> {
@@ -42,7 +50,7 @@ export class Feed {
       blocks.keepFollowing(latest);
       const range = { first: headers[0].number, last: headers[headers.length - 1].number };
       const found = await blocks.store.withReceipts(latest, range);
-      return found.map((block) => (filter.covers(block.header.number) ? filter.select(block) : []));
+      return found.map((block) => () => (filter.covers(block.header.number) ? filter.select(block) : []));
     };
     return new Feed(blocks.names, start, content, filter);
   }
@@ -53,19 +61,26 @@ export class Feed {
       const latest = await this.names.latest();
       const kept = [...this.told];
       let changes: unknown[] = [];
-      let first = kept[kept.length - 1].block.number + 1;
       while (kept.length > 0 && !(await this.isOnChain(kept[kept.length - 1].block, latest))) {
-        const { block, logs } = kept.pop()!;
-        first = Math.min(block.number, latest.number);
-        changes = [...logs.map((log) => ({ ...log, removed: true })), ...changes];
+        changes = [
+          ...kept
+            .pop()!
+            .logs()
+            .map((log) => ({ ...(log as Json), removed: true })),
+          ...changes,
+        ];
       }
+      const first =
+        kept.length > 0 ? kept.at(-1)!.block.number + 1 : Math.min(this.told[0].block.number, latest.number);
+      const most = changes.length + MOST_ITEMS;
       for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MOST_BLOCKS - 1) })) {
         const headers = await this.names.chain.headers(latest, piece);
         const items = await this.content(latest, headers);
-        changes = changes.concat(items.flat());
-        kept.push(
-          ...headers.map((block, i) => ({ block, logs: this.filter ? structuredClone(items[i] as Json[]) : [] })),
-        );
+        for (let i = 0; i < headers.length && changes.length < most; i++) {
+          const made = items[i]();
+          changes = changes.concat(made);
+          kept.push({ block: headers[i], logs: this.filter && made.length > 0 ? items[i] : NONE });
+        }
       }
       this.told = kept.slice(-MOST_BLOCKS);
       return changes;

@@ -17,7 +17,7 @@ export class NamedBlocks {
   constructor(
     private readonly head: Latest,
     readonly chain: HeaderChain,
-    private readonly source: Pick<Vouching, 'block'>,
+    private readonly source: Pick<Vouching, 'block' | 'isNode'>,
     private readonly upstream: Upstream | undefined,
   ) {}
 
@@ -79,6 +79,9 @@ export class NamedBlocks {
   private async tagged(tag: BlockTag): Promise<number> {
     // Helios knows no safe block; a finalized one is safe.
     const vouched = (await this.source.block(tag)) ?? (await this.source.block('finalized'));
+    if (vouched === undefined && this.source.isNode) {
+      throw failed(`${tag} block not found: the source of headers does not tell it.`);
+    }
     const sent = vouched ?? ((await this.upstream?.call('eth_getBlockByNumber', tag, false)) as Block | undefined);
     const number = Number(sent?.number);
     if (!Number.isSafeInteger(number) || number < 0) {

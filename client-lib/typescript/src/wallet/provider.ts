@@ -192,6 +192,7 @@ class Provider implements WalletProvider {
   }
 
   private async follow(latest: Block): Promise<void> {
+    await this.history?.blocks.store.retry(latest);
     await this.history?.blocks.follow(latest);
     await this.history?.transactions.advance(latest);
   }

@@ -22,8 +22,9 @@ export class Relay {
     }
     const { hash } = transaction;
     const before = this.sent.find(hash);
-    const sentAt = Math.min(before?.sentAt ?? Infinity, this.latestNumber() ?? Infinity);
-    const record = { hash, pending: transaction.json(), sentAt: sentAt === Infinity ? undefined : sentAt };
+    const now = this.latestNumber();
+    const record = { hash, pending: transaction.json(), sentAt: now };
+    const accept = (): void => this.sent.add({ ...record, ...this.sent.find(hash), isAccepted: true, resentAt: now });
     if (before === undefined) {
       // Before it is sent: it may be mined although no reply comes.
       this.sent.add({ ...record, isAccepted: false });
@@ -33,15 +34,15 @@ export class Relay {
     } catch (error) {
       const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
       if (/already ?known/i.test(String(message))) {
-        this.sent.add({ ...record, isAccepted: true });
+        accept();
       } else if (typeof code !== 'number') {
         throw failed('The relay has not answered. The transaction may have been sent all the same.');
-      } else if (before === undefined) {
+      } else if (before === undefined && !this.sent.find(hash)?.isAccepted) {
         this.sent.remove(hash);
       }
       throw error;
     }
-    this.sent.add({ ...record, isAccepted: true });
+    accept();
     return hash;
   }
 

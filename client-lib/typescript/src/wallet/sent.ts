@@ -24,8 +24,10 @@ export interface Sent {
   readonly sequence: number;
   /** False while the relay has not said that it took it. */
   readonly isAccepted: boolean;
-  /** The latest block at that time, if there was one. */
+  /** The latest block when it was first sent, if there was one. */
   readonly sentAt?: number | undefined;
+  /** The one when it was last sent. */
+  readonly resentAt?: number | undefined;
   /** The last block that was looked through; the one of the outcome if there is any. */
   readonly searched?: Pick<Block, 'number' | 'hash'> | undefined;
   readonly outcome?: Outcome | undefined;
@@ -61,7 +63,7 @@ export class SentStore {
     return this.all().find((one) => one.hash === hash);
   }
 
-  /** Adds a transaction as the newest, or begins anew with it. The oldest goes if there are too many. */
+  /** Adds a transaction as the newest, in place of what was known of it. The oldest goes if there are too many. */
   add(sent: Omit<Sent, 'sequence'>): void {
     const sequence = (this.all().at(-1)?.sequence ?? 0) + 1;
     this.keep([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }].slice(-MOST));
@@ -109,7 +111,12 @@ export class SentStore {
   }
 }
 
-function isRecent({ isAccepted, isSettled, sentAt }: Sent, block: Block): boolean {
-  const age = block.number - (sentAt ?? block.number);
-  return isAccepted && !isSettled && age <= PENDING_BLOCKS && age >= -ALIGNED;
+/** Returns how many blocks ago a transaction was last sent. */
+export function ageOf({ sentAt, resentAt }: Sent, block: Block): number {
+  return block.number - (resentAt ?? sentAt ?? block.number);
+}
+
+function isRecent(one: Sent, block: Block): boolean {
+  const age = ageOf(one, block);
+  return one.isAccepted && !one.isSettled && age <= PENDING_BLOCKS && age >= -ALIGNED;
 }

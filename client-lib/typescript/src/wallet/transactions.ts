@@ -5,19 +5,19 @@ import type { Json } from '../chain/shapes.js';
 import type { Hex } from '../hex.js';
 import { Recent } from '../recent.js';
 import { failed, type ProviderError } from '../rpc/error.js';
-import { Turns } from '../turns.js';
 import type { Blocks } from './blocks.js';
-import { type Outcome, PENDING_BLOCKS, type Sent, type SentStore } from './sent.js';
+import { ageOf, type Outcome, PENDING_BLOCKS, type Sent, type SentStore } from './sent.js';
 
 /** The relay may lag, and take a transaction that is in a block already. */
 const EARLIER = 2;
 const MOST_AWAITED = 4096;
+const MOST_WAIT_MILLIS = 25_000;
 
 /** Finds transactions and receipts by their hashes: the user's own however old, those of others within a limit. */
 export class Transactions {
   /** Hashes whose receipts were asked for in vain. Secret. */
   private readonly awaited = new Recent<Hex, true>(MOST_AWAITED);
-  private readonly searching = new Turns(1);
+  private readonly searching = new Map<Hex, Promise<Sent | undefined>>();
 
   constructor(
     private readonly blocks: Blocks,
@@ -46,12 +46,15 @@ export class Transactions {
 
   /** Looks for the transactions that are open in new blocks, and keeps following for them. */
   async advance(latest: Block): Promise<void> {
-    for (const { hash, isSettled, sentAt = latest.number, outcome } of this.sent.all()) {
-      if (!isSettled && latest.number - sentAt <= PENDING_BLOCKS) {
-        if (outcome === undefined) {
+    for (const one of this.sent.all()) {
+      if (!one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
+        if (one.outcome === undefined) {
           this.blocks.keepFollowing(latest);
         }
-        await this.own(hash);
+        if (!this.searching.has(one.hash)) {
+          // Whoever needs it hears why it has failed.
+          this.own(one.hash).catch(() => {});
+        }
       }
     }
   }
@@ -64,18 +67,41 @@ export class Transactions {
     if (known?.outcome === undefined) {
       this.blocks.keepFollowing(latest);
     }
-    const own = known && structuredClone(await this.own(hash));
-    if (own !== undefined) {
-      return {
-        outcome: own.outcome,
-        pending: this.sent.isPending(own, latest) ? own.pending : undefined,
-        isSure: true,
-      };
-    }
+    const own = known && structuredClone(await this.ownInTime(hash));
+    // A relay may take a transaction that was mined long before, or not answer. So one that does not come is searched
+    // like those of others, once the upstream has seen from the following of blocks that it does not.
+    const due = around(latest.number, latest.number).first - ALIGNED;
+    const isSure = own?.outcome !== undefined || (own?.isAccepted && (own.sentAt ?? due) >= due);
     const oldest = Math.max(0, latest.number - this.blocks.limits.searchBlocks + 1);
     const range = { first: around(oldest, latest.number).first, last: latest.number };
-    const outcome = await this.ofOthers(hash, range, latest);
-    return { outcome, isSure: outcome !== undefined || range.first === 0 };
+    const outcome = isSure ? own?.outcome : await this.ofOthers(hash, range, latest);
+    return {
+      outcome,
+      pending: own && this.sent.isPending(own, latest) ? own.pending : undefined,
+      isSure: own !== undefined || outcome !== undefined || range.first === 0,
+    };
+  }
+
+  /** If the search takes long, it goes on in the background and this fails. */
+  private ownInTime(hash: Hex): Promise<Sent | undefined> {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const late = new Promise<never>((_, reject) => {
+      const why = failed('The blocks since the transaction was sent are still being searched. Ask again.');
+      timer = setTimeout(() => reject(why), MOST_WAIT_MILLIS);
+    });
+    return Promise.race([this.own(hash), late]).finally(() => clearTimeout(timer));
+  }
+
+  /** Searches for a transaction when the search for it that runs has ended. */
+  private own(hash: Hex): Promise<Sent | undefined> {
+    const next = (): Promise<Sent | undefined> => this.searchOwn(hash);
+    const search = (this.searching.get(hash) ?? Promise.resolve()).then(next, next).finally(() => {
+      if (this.searching.get(hash) === search) {
+        this.searching.delete(hash);
+      }
+    });
+    this.searching.set(hash, search);
+    return search;
   }
 
   private async ofOthers(hash: Hex, range: Range, latest: Block): Promise<Outcome | undefined> {
@@ -90,30 +116,28 @@ export class Transactions {
   }
 
   /** Searches from the block at which a transaction was sent up to the latest one. */
-  private own(hash: Hex): Promise<Sent | undefined> {
-    return this.searching.run(async () => {
-      // Only now: with a block from before the wait, another search's progress would look like a reorg.
-      const latest = await this.blocks.names.latest();
-      const known = this.sent.find(hash);
-      if (known === undefined) {
-        return undefined;
-      }
-      const { searched, sentAt = Math.max(0, latest.number - ALIGNED) } = known;
-      let one: Sent = { ...known, sentAt };
-      let first = Math.max(0, Math.min(sentAt, latest.number) - EARLIER);
-      if (searched !== undefined && (await this.isOnChain(one, searched, latest))) {
-        first = searched.number + 1;
-      } else if (searched !== undefined) {
-        first = Math.max(first, Math.min(searched.number, latest.number) - ALIGNED);
-        one = { ...one, searched: undefined, outcome: undefined, isSettled: false };
-      }
-      one = one.outcome === undefined ? await this.search(one, first, latest) : one;
-      if (one.outcome !== undefined && !one.isSettled && latest.number - one.searched!.number >= ALIGNED) {
-        one = { ...one, isSettled: true };
-        this.sent.update(one);
-      }
-      return one;
-    });
+  private async searchOwn(hash: Hex): Promise<Sent | undefined> {
+    // Only now: with a block from before the wait, another search's progress would look like a reorg.
+    const latest = await this.blocks.names.latest();
+    const known = this.sent.find(hash);
+    if (known === undefined) {
+      return undefined;
+    }
+    const { searched, sentAt = Math.max(0, latest.number - ALIGNED) } = known;
+    let one: Sent = { ...known, sentAt };
+    let first = Math.max(0, Math.min(sentAt, latest.number) - EARLIER);
+    if (searched !== undefined && (await this.isOnChain(one, searched, latest))) {
+      first = searched.number + 1;
+    } else if (searched !== undefined) {
+      first = Math.max(first, Math.min(searched.number, latest.number) - ALIGNED);
+      one = { ...one, searched: undefined, outcome: undefined, isSettled: false };
+    }
+    one = one.outcome === undefined ? await this.search(one, first, latest) : one;
+    if (one.outcome !== undefined && !one.isSettled && latest.number - one.searched!.number >= ALIGNED) {
+      one = { ...one, isSettled: true };
+      this.sent.update(one);
+    }
+    return one;
   }
 
   private async isOnChain(one: Sent, { number, hash }: NonNullable<Sent['searched']>, latest: Block): Promise<boolean> {

@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { Chain } from './lib/chain.mjs';
 import { context } from './lib/context.mjs';
 import { ENDPOINTS } from './lib/endpoints.mjs';
-import { within } from './lib/util.mjs';
+import { rpc, until, within } from './lib/util.mjs';
 import { fill } from './lib/world.mjs';
 
 /** One case of each kind. */
@@ -75,6 +75,7 @@ async function run(kind, endpoint, [name, body]) {
 for (const kind of options.only ? [options.only] : Object.keys(ENDPOINTS)) {
   // The old transaction of the set-up stays within reach, however many blocks the cases make.
   const endpoint = await ENDPOINTS[kind](stack, { searchBlocks: 8192 });
+  chain.followed = (number) => until('the parties', async () => Number(await rpc(endpoint.url, 'eth_blockNumber')) >= number);
   for (const [group, atOnce] of Object.entries(AT_ONCE)) {
     const waiting = casesOf(group, kind);
     const work = async () => {

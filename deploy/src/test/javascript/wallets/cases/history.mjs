@@ -1,6 +1,6 @@
 // Blocks, receipts, logs, filters, and the user's own transactions.
 import { WebSocket } from 'ws';
-import { keccak256, pad, toHex } from 'viem';
+import { commitmentsToVersionedHashes, keccak256, pad, toHex } from 'viem';
 import { expect, expectError } from '../lib/context.mjs';
 import { accountOf, ask, hex, rpc, show, until } from '../lib/util.mjs';
 import { PAYEE, TOKENS } from '../lib/world.mjs';
@@ -74,6 +74,9 @@ export const alone = {
     const fees = { maxFeePerGas: 10n ** 9n, maxPriorityFeePerGas: 10n ** 8n };
     const accessList = [{ address: bob, storageKeys: [pad('0x01')] }];
     const { r, s, yParity, ...authorization } = await authorizationOf(await c.user(), c.batcher);
+    // A blob of zeros commits to the point at infinity.
+    const zero = pad('0xc0', { size: 48, dir: 'right' });
+    const sidecars = [{ blob: pad('0x', { size: 131_072 }), commitment: zero, proof: zero }];
     const kinds = [
       { ...common, gasPrice: 10n ** 9n, type: 'legacy' },
       { ...common, gasPrice: 10n ** 9n, type: 'legacy', chainId: undefined },
@@ -85,7 +88,7 @@ export const alone = {
         ...fees,
         authorizationList: [{ ...authorization, chainId: 1, nonce: 0, r, s, yParity: Number(yParity) }],
       },
-      { ...common, ...fees, blobVersionedHashes: [pad('0x01', { dir: 'right' })], maxFeePerBlobGas: 9n },
+      { ...common, ...fees, blobVersionedHashes: commitmentsToVersionedHashes({ commitments: [zero] }), sidecars, maxFeePerBlobGas: 9n },
     ];
     const all = [
       ...kinds,

@@ -116,7 +116,7 @@ export const alone = {
     await c.sameAt(url, 'eth_getBalance', alice, number);
     await c.chain.mine(1, { seconds: 7200 });
     await c.settled(url);
-    await c.sameAt(url, 'eth_syncing');
+    expect('eth_syncing', await rpc(url, 'eth_syncing'), false);
   },
   async 'source-of-headers'(c) {
     let newest = await c.chain.head();

@@ -58,7 +58,7 @@ export const alone = {
     const hash = await rpc(c.node, 'eth_sendRawTransaction', await payment(c, user, Object.keys(FORGERIES).length));
     const { blockNumber } = await c.mineWith(hash, url);
     await c.sameAt(url, 'eth_getBlockByNumber', blockNumber, true);
-    await c.sameAt(url, 'eth_getTransactionReceipt', hash);
+    await until('the blocks that were forged', () => c.sameAt(url, 'eth_getTransactionReceipt', hash));
     await c.sameAt(url, 'eth_getTransactionByHash', hash);
     expect('a bounded tip', await rpc(url, 'eth_maxPriorityFeePerGas'), hex(5e9));
     expect('a bounded price', BigInt(await rpc(url, 'eth_gasPrice')) < 7e9, true);
@@ -68,6 +68,18 @@ export const alone = {
     const { url } = await c.another({ upstream: upstream.url });
     const { baseFeePerGas } = await rpc(c.node, 'eth_getBlockByNumber', 'latest', false);
     expect('the price', await rpc(url, 'eth_gasPrice'), baseFeePerGas);
+  },
+  async 'upstream-knows-a-block-that-is-not-on-the-chain'(c) {
+    const base = await c.chain.head();
+    const orphan = await c.chain.mine(1, { transactions: [await payment(c, await c.user())] });
+    const [block, receipts] = [await rpc(c.node, 'eth_getBlockByHash', orphan, true), await rpc(c.node, 'eth_getBlockReceipts', orphan)];
+    await c.chain.rewind(base);
+    await c.mine(2);
+    const upstream = await c.proxy((method, [name], result) => (name !== orphan ? result : isBlock(method) ? block : receipts));
+    const { url } = await c.another({ upstream: upstream.url });
+    expect('the block', await rpc(url, 'eth_getBlockByHash', orphan, true), null);
+    expect('its receipts', await rpc(url, 'eth_getBlockReceipts', orphan), null);
+    expectError('its logs', await ask(url, 'eth_getLogs', { blockHash: orphan }), /unknown block/);
   },
   async 'upstream-forges-old-headers'(c) {
     const upstream = await c.proxy((method, _, result) =>

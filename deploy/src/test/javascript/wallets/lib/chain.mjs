@@ -5,6 +5,8 @@ import { hex, rpc, sleep, until } from './util.mjs';
 export class Chain {
   #mining = Promise.resolve();
   #made = 0;
+  /** Waits until the parties have a block. geth cannot trace one that is 128 old. */
+  followed = async () => {};
 
   constructor(url, fork) {
     Object.assign(this, { url, fork });
@@ -51,6 +53,7 @@ export class Chain {
   async #commit(seconds, transactions) {
     const parent = await rpc(this.url, 'eth_getBlockByNumber', 'latest', false);
     const number = Number(parent.number) + 1;
+    if (number % 32 === 0) await this.followed(number - 32);
     const attributes = {
       timestamp: hex(Number(parent.timestamp) + seconds),
       prevRandao: keccak256(hex(++this.#made * 256)),

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -27,13 +28,16 @@ public final class BlockStore {
     private final Upstream upstream;
     private final AtomicLong newestNumber = new AtomicLong();
     private final ByHash<Block> bodies = new ByHash<>(2 * NEWEST);
-    /** The newest range stays: fetching it again when a transaction is found there would tell that moment. */
-    private final ByHash<BlockReceipts> blocks =
-            new ByHash<>(MOST_BLOCKS, one -> one.block().number() <= newestNumber.get() - BlockRange.ALIGNED);
+    /** {@link #evict} keeps it below this bound. */
+    private final ByHash<BlockReceipts> blocks = new ByHash<>(2 * MOST_BLOCKS);
+    /** New blocks that could not be had. A wallet's polls must not ask again: they end when something is found. */
+    private final ByHash<Failure> failures = new ByHash<>(2 * BlockRange.ALIGNED);
     /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
     private final ByHash<List<Bytes32>> indexes;
     /** So that who wants a block while it is fetched waits for it. */
     private final Striped<Lock> fetching = Striped.lazyWeakLock(1 << 16);
+
+    private record Failure(BlockHeader header, RpcError error) {}
 
     /** @param searchBlocks how far back transactions are looked for */
     public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks) {
@@ -64,13 +68,67 @@ public final class BlockStore {
     public BlockReceipts singleWithReceipts(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         return once(hash, () -> blocks.find(hash), _ -> {
+            Optional<Failure> failure = failures.find(hash).filter(one -> isNew(one.header()));
+            if (failure.isPresent()) {
+                throw failure.get().error();
+            }
+            return fetch(header);
+        });
+    }
+
+    private BlockReceipts fetch(BlockHeader header) throws InterruptedException {
+        Bytes32 hash = header.block().hash();
+        try {
             Optional<Block> known = bodies.find(hash);
             Block block = known.isPresent() ? known.get() : upstream.block(header);
-            BlockReceipts receipts = upstream.receipts(block);
-            indexes.add(
-                    hash, block.transactions().stream().map(Transaction::hash).toList());
-            return blocks.add(hash, receipts);
+            BlockReceipts receipts = blocks.add(hash, upstream.receipts(block));
+            indexes.add(hash, block.transactions().stream().map(Transaction::hash).toList());
+            evict(rangeOf(block.number()));
+            return receipts;
+        } catch (RpcError e) {
+            if (isNew(header)) {
+                failures.add(hash, new Failure(header, e));
+            }
+            throw e;
+        }
+    }
+
+    /** Asks again for the new blocks that could not be had. Call it on a clock. */
+    public void retry(BlockInfo newest) throws InterruptedException {
+        newestNumber.set(newest.number());
+        failures.removeIf(one -> !isNew(one.header()) || blocks.find(one.header().block().hash()).isPresent());
+        var _ = Upstream.forAll(failures.all(), one -> {
+            try {
+                return Optional.of(fetch(one.header()));
+            } catch (RpcError e) {
+                return Optional.empty();
+            }
         });
+    }
+
+    private boolean isNew(BlockHeader header) {
+        return rangeOf(header.block().number()) >= oldestNewRange();
+    }
+
+    private long oldestNewRange() {
+        return rangeOf(newestNumber.get() - BlockRange.ALIGNED + 1);
+    }
+
+    private static long rangeOf(long number) {
+        return Math.floorDiv(number, BlockRange.ALIGNED);
+    }
+
+    /**
+     * Whole ranges go, since a request for part of one would tell which part is wanted. The newest stay: fetching them again
+     * when a transaction is found there would tell that moment.
+     */
+    private void evict(long growing) {
+        List<BlockReceipts> all = blocks.all();
+        all.stream()
+                .map(one -> rangeOf(one.block().number()))
+                .filter(range -> all.size() > MOST_BLOCKS && range < oldestNewRange() && range != growing)
+                .findFirst()
+                .ifPresent(range -> blocks.removeIf(one -> rangeOf(one.block().number()) == range));
     }
 
     private <T> T once(Bytes32 hash, Supplier<Optional<T>> kept, Upstream.Fetch<Bytes32, T> fetch)
@@ -91,7 +149,7 @@ public final class BlockStore {
         List<BlockReceipts> kept = chain.headers(newest, wanted).stream()
                 .flatMap(header -> blocks.find(header.block().hash()).stream())
                 .toList();
-        if (kept.size() == wanted.size()) {
+        if (kept.size() == wanted.size() && rangeOf(wanted.first()) >= oldestNewRange()) {
             return kept;
         }
         BlockRange fetched =

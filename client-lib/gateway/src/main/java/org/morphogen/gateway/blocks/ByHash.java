@@ -1,6 +1,7 @@
 package org.morphogen.gateway.blocks;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
@@ -13,16 +14,9 @@ import org.morphogen.hash.Bytes32;
 final class ByHash<V> {
     private final SequencedMap<Bytes32, V> values = new LinkedHashMap<>();
     private final int most;
-    private final Predicate<V> mayGo;
 
     ByHash(int most) {
-        this(most, _ -> true);
-    }
-
-    /** @param mayGo tells the values that go before all others */
-    ByHash(int most, Predicate<V> mayGo) {
         this.most = most;
-        this.mayGo = mayGo;
     }
 
     synchronized Optional<V> find(Bytes32 hash) {
@@ -32,12 +26,17 @@ final class ByHash<V> {
     synchronized V add(Bytes32 hash, V value) {
         values.put(hash, value);
         if (values.size() > most) {
-            values.remove(values.entrySet().stream()
-                    .filter(entry -> mayGo.test(entry.getValue()))
-                    .findFirst()
-                    .orElseGet(values::firstEntry)
-                    .getKey());
+            values.pollFirstEntry();
         }
         return value;
+    }
+
+    /** Returns the values, oldest first. */
+    synchronized List<V> all() {
+        return List.copyOf(values.values());
+    }
+
+    synchronized void removeIf(Predicate<V> goes) {
+        values.values().removeIf(goes);
     }
 }

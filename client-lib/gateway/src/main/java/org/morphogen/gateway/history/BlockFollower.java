@@ -26,6 +26,7 @@ public final class BlockFollower {
 
     /** Fetches the blocks that have come since the last call, if it is following. */
     public void follow(BlockInfo latest) throws InterruptedException {
+        store.retry(latest);
         long last = Math.min(latest.number(), until.get());
         // After a reorg, the same number is another block.
         long first = Math.max(Math.min(followed + 1, latest.number()), latest.number() - BlockRange.ALIGNED);

@@ -22,7 +22,7 @@ import org.morphogen.snapshot.BlockInfo;
 public record Blocks(NamedBlocks names, BlockStore store, Upstream upstream, HistoryLimits limits) {
     private static final int MOST_LOGS = 10_000;
 
-    /** A block that exists. One on the chain has a number; another one, or one of which that is not known, a header. */
+    /** A block of the chain. It has a header if it may be fetched without its range. */
     private record Place(BlockInfo latest, long number, Optional<BlockHeader> alone) {}
 
     /** Tells the numbers of the blocks with the user's transactions. Asking for one by its hash would point at it. */
@@ -88,10 +88,11 @@ public record Blocks(NamedBlocks names, BlockStore store, Upstream upstream, His
             return Optional.empty();
         }
         long number = header.get().block().number();
-        boolean isOnChain = known.isPresent()
-                && chain.reaches(latest, number, limits.historyBlocks())
-                && chain.header(latest, number).equals(header.get());
-        return Optional.of(new Place(latest, number, isOnChain ? Optional.empty() : header));
+        requireReach(latest, number);
+        // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was asked.
+        return chain.header(latest, number).equals(header.get())
+                ? Optional.of(new Place(latest, number, header.filter(_ -> known.isEmpty())))
+                : Optional.empty();
     }
 
     /** Old blocks stay what they are, however old the latest one is. */

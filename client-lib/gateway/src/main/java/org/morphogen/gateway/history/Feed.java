@@ -16,6 +16,9 @@ public final class Feed {
     /** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
     private static final int MOST_BLOCKS = 2 * BlockRange.ALIGNED;
 
+    /** A poll ends with the block at which it has so many items. */
+    private static final int MOST_ITEMS = 10_000;
+
     private final HeaderChain chain;
     private final Content content;
     private final ReentrantLock polling = new ReentrantLock();
@@ -24,15 +27,20 @@ public final class Feed {
     /** What a feed tells of new blocks. */
     interface Content {
         /** Returns the items of each of these blocks, which lie in one aligned range. */
-        List<List<JsonNode>> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
+        List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
     }
 
-    private record Told(BlockInfo block, List<JsonNode> logs) {}
+    /** Makes a block's items anew, so that feeds share the block and keep no copies of its logs. */
+    interface Items {
+        List<JsonNode> make();
+    }
+
+    private record Told(BlockInfo block, Items items) {}
 
     Feed(HeaderChain chain, BlockInfo start, Content content) {
         this.chain = chain;
         this.content = content;
-        this.told = List.of(new Told(start, List.of()));
+        this.told = List.of(new Told(start, List::of));
     }
 
     /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
@@ -45,29 +53,27 @@ public final class Feed {
         }
     }
 
-    private List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
+    List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
         List<Told> kept = new ArrayList<>(told);
         List<JsonNode> changes = new ArrayList<>();
-        long first = kept.getLast().block().number() + 1;
         while (!kept.isEmpty() && !isOnChain(kept.getLast().block(), latest)) {
-            Told undone = kept.removeLast();
-            first = Math.min(undone.block().number(), latest.number());
             changes.addAll(
                     0,
-                    undone.logs().stream()
+                    kept.removeLast().items().make().stream()
+                            .filter(item -> item.has("removed"))
                             .map(log -> log.<ObjectNode>deepCopy().put("removed", true))
                             .toList());
         }
+        long first = kept.isEmpty()
+                ? Math.min(told.getFirst().block().number(), latest.number())
+                : kept.getLast().block().number() + 1;
+        int most = changes.size() + MOST_ITEMS;
         for (BlockRange piece : new BlockRange(first, Math.min(latest.number(), first + MOST_BLOCKS - 1)).pieces()) {
             List<BlockHeader> headers = chain.headers(latest, piece);
-            List<List<JsonNode>> items = content.of(latest, headers);
-            for (int i = 0; i < headers.size(); i++) {
-                changes.addAll(items.get(i));
-                kept.add(new Told(
-                        headers.get(i).block(),
-                        items.get(i).stream()
-                                .filter(item -> item.has("removed"))
-                                .toList()));
+            List<Items> items = content.of(latest, headers);
+            for (int i = 0; i < headers.size() && changes.size() < most; i++) {
+                boolean hasAny = changes.addAll(items.get(i).make());
+                kept.add(new Told(headers.get(i).block(), hasAny ? items.get(i) : List::of));
             }
         }
         told = List.copyOf(kept.subList(Math.max(0, kept.size() - MOST_BLOCKS), kept.size()));

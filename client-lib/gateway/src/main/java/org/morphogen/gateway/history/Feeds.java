@@ -38,7 +38,7 @@ public record Feeds(NamedBlocks names) {
                 names.chain(),
                 names.head().latest(),
                 (_, headers) -> headers.stream()
-                        .map(header -> List.of(item.apply(header)))
+                        .<Feed.Items>map(header -> () -> List.of(item.apply(header)))
                         .toList());
     }
 
@@ -54,7 +54,7 @@ public record Feeds(NamedBlocks names) {
                     headers.getFirst().block().number(),
                     headers.getLast().block().number());
             return store.withReceipts(latest, range).stream()
-                    .map(block -> filter.covers(block.block().number()) ? filter.select(block) : List.<JsonNode>of())
+                    .<Feed.Items>map(block -> () -> filter.covers(block.block().number()) ? filter.select(block) : List.of())
                     .toList();
         });
     }

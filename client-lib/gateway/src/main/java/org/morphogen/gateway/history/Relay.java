@@ -9,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.Transaction;
@@ -30,21 +29,17 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
     /** Answers eth_sendRawTransaction. A refusal has the node's own code and words. */
     public JsonNode send(byte[] raw) {
         Optional<Transaction> transaction = Transaction.parse(raw);
-        Optional<SentTransaction> before = transaction.flatMap(one -> sent.find(one.hash()));
         OptionalLong now = latest.get().stream().mapToLong(BlockInfo::number).findFirst();
         // Before it is sent: it may be mined although no reply comes.
-        transaction.filter(_ -> before.isEmpty()).ifPresent(one -> sent.add(one, false, now));
+        boolean isNew = transaction.isPresent() && sent.add(transaction.get(), now);
         JsonNode reply = reply(raw);
         boolean isTaken = reply.has("result");
         boolean isInPool =
                 reply.at("/error/message").asText().toLowerCase(Locale.ROOT).matches(".*already ?known.*");
         if (isTaken || isInPool) {
-            OptionalLong first = Stream.concat(before.map(SentTransaction::sentAt).stream(), Stream.of(now))
-                    .flatMapToLong(OptionalLong::stream)
-                    .min();
-            transaction.ifPresent(one -> sent.add(one, true, first));
-        } else if (before.isEmpty()) {
-            transaction.ifPresent(one -> sent.remove(one.hash()));
+            transaction.ifPresent(one -> sent.accept(one, now));
+        } else if (isNew) {
+            transaction.ifPresent(one -> sent.refuse(one.hash()));
         }
         if (!isTaken) {
             throw RpcError.of(reply.path("error"));
@@ -78,7 +73,7 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
 
     /** Returns whether a node would still have this transaction in its pool, if it is in no block. */
     static boolean isRecent(SentTransaction one, BlockInfo block) {
-        long age = block.number() - one.sentAt().orElse(block.number());
+        long age = one.age(block);
         return one.accepted() && !one.isSettled() && age <= PENDING_BLOCKS && age >= -BlockRange.ALIGNED;
     }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +80,7 @@ final class SentSearch {
         SentTransaction one = known;
         if (one.sentAt().isEmpty()) {
             long since = Math.max(0, latest.number() - BlockRange.ALIGNED);
-            one = SentTransaction.of(one.transaction(), one.sequence(), one.accepted(), OptionalLong.of(since));
+            one = one.unsearched(since);
             sent.update(one, true);
         }
         long first = Math.max(0, Math.min(one.sentAt().orElseThrow(), latest.number()) - EARLIER);
@@ -89,7 +88,7 @@ final class SentSearch {
             first = one.searched().get().number() + 1;
         } else if (one.searched().isPresent()) {
             first = Math.max(first, Math.min(one.searched().get().number(), latest.number()) - BlockRange.ALIGNED);
-            one = SentTransaction.of(one.transaction(), one.sequence(), one.accepted(), one.sentAt());
+            one = one.unsearched(one.sentAt().orElseThrow());
         }
         if (one.outcome().isEmpty()) {
             one = search(one, new BlockRange(first, latest.number()), latest);

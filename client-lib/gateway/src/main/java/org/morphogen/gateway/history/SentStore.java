@@ -73,15 +73,33 @@ public final class SentStore {
         return List.copyOf(all.values());
     }
 
-    /** Adds a transaction as the newest, or begins anew with it. The oldest goes if there are too many. */
-    synchronized void add(Transaction transaction, boolean accepted, OptionalLong sentAt) {
-        Comparator<SentTransaction> order = Comparator.comparingLong(SentTransaction::sequence);
-        long sequence =
-                all.values().stream().max(order).map(SentTransaction::sequence).orElse(0L) + 1;
-        put(SentTransaction.of(transaction, sequence, accepted, sentAt), true);
-        if (all.size() > MOST) {
-            remove(Collections.min(all.values(), order).transaction().hash());
+    /** Adds a transaction that is about to be sent; false if it is there. The oldest goes if there are too many. */
+    synchronized boolean add(Transaction transaction, OptionalLong now) {
+        if (all.containsKey(transaction.hash())) {
+            return false;
         }
+        put(SentTransaction.of(transaction, nextSequence(), now), true);
+        if (all.size() > MOST) {
+            remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence)).transaction().hash());
+        }
+        return true;
+    }
+
+    /** Notes that the relay has taken a transaction, which makes it the newest. */
+    synchronized void accept(Transaction transaction, OptionalLong now) {
+        add(transaction, now);
+        put(find(transaction.hash()).orElseThrow().accepted(nextSequence(), now), true);
+    }
+
+    /** Forgets a transaction that the relay has refused, unless it has taken it from another request. */
+    synchronized void refuse(Bytes32 hash) {
+        if (find(hash).filter(SentTransaction::accepted).isEmpty()) {
+            remove(hash);
+        }
+    }
+
+    private long nextSequence() {
+        return all.values().stream().mapToLong(SentTransaction::sequence).max().orElse(0) + 1;
     }
 
     /** Notes the progress of a search, unless the transaction was sent again or removed meanwhile. */
@@ -107,7 +125,7 @@ public final class SentStore {
         }
     }
 
-    synchronized void remove(Bytes32 hash) {
+    private void remove(Bytes32 hash) {
         all.remove(hash);
         try {
             Files.deleteIfExists(file(hash));

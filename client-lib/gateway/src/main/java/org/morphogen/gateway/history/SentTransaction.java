@@ -16,7 +16,8 @@ import org.morphogen.snapshot.BlockInfo;
  *
  * @param sequence orders the transactions with one nonce
  * @param accepted false while the relay has not said that it took it
- * @param sentAt the latest block at that time; empty if there was none
+ * @param sentAt the latest block when it was first sent; empty if there was none
+ * @param resentAt the one when it was last sent, or 0
  * @param searched the last block that was looked through; the one of the outcome if there is any
  * @param isSettled whether the outcome's block was seen deep in the chain
  */
@@ -25,6 +26,7 @@ record SentTransaction(
         long sequence,
         boolean accepted,
         OptionalLong sentAt,
+        long resentAt,
         Optional<BlockInfo> searched,
         Optional<Outcome> outcome,
         boolean isSettled) {
@@ -42,16 +44,29 @@ record SentTransaction(
         }
     }
 
-    static SentTransaction of(Transaction transaction, long sequence, boolean accepted, OptionalLong sentAt) {
-        return new SentTransaction(transaction, sequence, accepted, sentAt, Optional.empty(), Optional.empty(), false);
+    static SentTransaction of(Transaction transaction, long sequence, OptionalLong sentAt) {
+        return new SentTransaction(transaction, sequence, false, sentAt, 0, Optional.empty(), Optional.empty(), false);
+    }
+
+    SentTransaction accepted(long newSequence, OptionalLong now) {
+        return new SentTransaction(transaction, newSequence, true, sentAt, now.orElse(resentAt), searched, outcome, isSettled);
+    }
+
+    SentTransaction unsearched(long since) {
+        return new SentTransaction(transaction, sequence, accepted, OptionalLong.of(since), resentAt, Optional.empty(), Optional.empty(), false);
     }
 
     SentTransaction searched(BlockInfo block, Optional<Outcome> found) {
-        return new SentTransaction(transaction, sequence, accepted, sentAt, Optional.of(block), found, false);
+        return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, Optional.of(block), found, false);
     }
 
     SentTransaction settled() {
-        return new SentTransaction(transaction, sequence, accepted, sentAt, searched, outcome, true);
+        return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, searched, outcome, true);
+    }
+
+    /** Returns how many blocks ago it was last sent. */
+    long age(BlockInfo block) {
+        return block.number() - Math.max(sentAt.orElse(block.number()), resentAt);
     }
 
     ObjectNode json() {
@@ -61,6 +76,7 @@ record SentTransaction(
                 .put("sequence", sequence)
                 .put("accepted", accepted)
                 .put("sentAt", sentAt.orElseThrow())
+                .put("resentAt", resentAt)
                 .put("settled", isSettled);
         searched.ifPresent(block -> json.putObject("searched")
                 .put("number", block.number())
@@ -84,6 +100,7 @@ record SentTransaction(
                 json.required("sequence").asLong(),
                 json.required("accepted").asBoolean(),
                 OptionalLong.of(json.required("sentAt").asLong()),
+                json.path("resentAt").asLong(),
                 searched,
                 searched.map(_ -> json.get("outcome"))
                         .map(found -> new Outcome(found.required("transaction"), found.required("receipt"))),

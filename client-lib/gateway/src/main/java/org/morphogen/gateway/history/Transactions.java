@@ -40,7 +40,7 @@ public final class Transactions {
     public JsonNode receipt(Bytes32 hash) throws InterruptedException {
         BlockInfo latest = blocks.names().head().latest();
         Optional<SentTransaction> own = own(hash, latest);
-        Optional<SentTransaction.Outcome> outcome = own.isPresent() ? own.get().outcome() : ofOthers(hash, latest);
+        Optional<SentTransaction.Outcome> outcome = outcome(hash, own, latest);
         if (outcome.isEmpty() && own.isEmpty() && !reachesGenesis(latest)) {
             awaited.add(hash);
             throw notFound();
@@ -52,7 +52,7 @@ public final class Transactions {
     public JsonNode transaction(Bytes32 hash) throws InterruptedException {
         BlockInfo latest = blocks.names().head().latest();
         Optional<SentTransaction> own = own(hash, latest);
-        Optional<SentTransaction.Outcome> outcome = own.isPresent() ? own.get().outcome() : ofOthers(hash, latest);
+        Optional<SentTransaction.Outcome> outcome = outcome(hash, own, latest);
         // Who has asked for the receipt waits for a transaction that was sent elsewhere, and takes null for "not yet".
         if (outcome.isEmpty() && own.isEmpty() && !reachesGenesis(latest) && !awaited.contains(hash)) {
             throw notFound();
@@ -76,13 +76,24 @@ public final class Transactions {
     /** Looks for the transactions that are open in new blocks, and keeps the follower going for them. */
     public void advance(BlockInfo latest) throws InterruptedException {
         for (SentTransaction one : sent.all()) {
-            if (!one.isSettled() && latest.number() - one.sentAt().orElse(latest.number()) <= Relay.PENDING_BLOCKS) {
+            if (!one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
                 if (one.outcome().isEmpty()) {
                     follower.keepGoing(latest);
                 }
                 var _ = search.advance(one.transaction().hash(), Duration.ZERO);
             }
         }
+    }
+
+    /**
+     * A relay may take a transaction that was mined long before, or not answer. So one that does not come is searched like
+     * those of others, once the upstream has seen from the following of blocks that it does not.
+     */
+    private Optional<SentTransaction.Outcome> outcome(Bytes32 hash, Optional<SentTransaction> own, BlockInfo latest)
+            throws InterruptedException {
+        long due = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
+        boolean isSure = own.filter(one -> one.outcome().isPresent() || (one.accepted() && one.sentAt().orElse(due) >= due)).isPresent();
+        return isSure ? own.flatMap(SentTransaction::outcome) : ofOthers(hash, latest);
     }
 
     private Optional<SentTransaction> own(Bytes32 hash, BlockInfo latest) throws InterruptedException {

@@ -3,9 +3,14 @@ package org.morphogen.gateway.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
@@ -31,6 +36,42 @@ class BlockStoreTest {
         assertThat(requestsFor(576)).isEqualTo(requestsFor(601)).isEqualTo(requestsFor(639));
         assertThat(requestsFor(640)).isEqualTo(requestsFor(696)).isNotEqualTo(requestsFor(639));
         assertThat(requestsFor(700)).hasSize(1);
+    }
+
+    @Test
+    void afterEvictionsAllBlocksOfARangeStillCauseTheSameRequests() throws InterruptedException {
+        for (long first = 448; first < 640; first += BlockRange.ALIGNED) {
+            Set<List<String>> requests = new HashSet<>();
+            for (long number : List.of(first, first + 30, first + 63)) {
+                BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 256);
+                for (BlockRange range : new BlockRange(384, 700).pieces().reversed()) {
+                    var _ = store.find(node.newest(), range, Bytes32.ZERO);
+                }
+                var _ = node.takeRequests();
+                var _ = store.block(node.newest(), number);
+                requests.add(node.takeRequests());
+            }
+            assertThat(requests).hasSize(1);
+        }
+    }
+
+    @Test
+    void aNewBlockThatFailedIsAskedForAgainByTheClockAlone() throws InterruptedException {
+        AtomicBoolean fails = new AtomicBoolean(true);
+        Upstream.Node failing = (method, parameters) -> {
+            JsonNode result = node.call(method, parameters);
+            return fails.get() ? NullNode.getInstance() : result;
+        };
+        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), new Upstream(failing, Duration.ZERO), 256);
+        BlockRange newest = new BlockRange(700, 700);
+        assertThatThrownBy(() -> store.withReceipts(node.newest(), newest)).isInstanceOf(RpcError.class);
+        var _ = node.takeRequests();
+        fails.set(false);
+
+        assertThatThrownBy(() -> store.withReceipts(node.newest(), newest)).isInstanceOf(RpcError.class);
+        assertThat(node.takeRequests()).isEmpty();
+        store.retry(node.newest());
+        assertThat(store.withReceipts(node.newest(), newest)).hasSize(1);
     }
 
     @Test

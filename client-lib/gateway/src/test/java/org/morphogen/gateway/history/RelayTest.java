@@ -63,6 +63,30 @@ class RelayTest {
     }
 
     @Test
+    void aTransactionThatIsSentAgainMuchLaterIsPendingAgain() throws IOException {
+        relay(TAKEN).send(RAW);
+        JsonNode taken = new ObjectMapper().readTree(TAKEN);
+        new Relay((_, _) -> taken, new SentStore(folder), () -> Optional.of(block(5000))).send(RAW);
+
+        assertThat(relay(TAKEN).nextNonce(SENDER, NINE, block(5001))).isEqualTo(10);
+        assertThat(new SentStore(folder).all().getFirst().sentAt()).hasValue(100);
+    }
+
+    @Test
+    void aRefusalDoesNotUndoWhatWasTakenMeanwhile() throws IOException {
+        SentStore sent = new SentStore(folder);
+        Relay other = new Relay(relay(TAKEN).node(), sent, () -> Optional.of(block(100)));
+        JsonNode refusal = new ObjectMapper().readTree("{\"error\":{\"message\":\"too many requests\"}}");
+        Relay.Node slow = (_, _) -> {
+            other.send(RAW);
+            return refusal;
+        };
+
+        assertThatThrownBy(() -> new Relay(slow, sent, other.latest()).send(RAW)).isInstanceOf(RpcError.class);
+        assertThat(other.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
+    }
+
+    @Test
     void aRefusalHasTheNodesWordsAndLeavesNothing() throws IOException {
         Relay relay = relay("{\"error\":{\"code\":-32003,\"message\":\"nonce too low\"}}");
 
