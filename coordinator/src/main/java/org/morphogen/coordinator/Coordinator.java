@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.admin.AdminEndpoint;
 import org.morphogen.coordinator.admin.AdmissionReader;
@@ -49,7 +50,7 @@ import org.morphogen.coordinator.transfer.SnapshotParts;
 import org.morphogen.coordinator.view.ClusterViewEndpoint;
 import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.ServedView;
-import org.morphogen.coordinator.view.WindowHeaders;
+import org.morphogen.coordinator.view.WindowParts;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -221,10 +222,12 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private List<BindableService> publicServices() {
-        WindowHeaders headers =
-                parts.add(new WindowHeaders(settings.chain().openNodes(), archiving.near(), InstantSource.system()));
+        Function<WindowParts.Part, WindowParts> window = part -> parts.add(
+                new WindowParts(part, settings.chain().openNodes(), archiving.near(), InstantSource.system()));
+        ClusterViewEndpoint views = new ClusterViewEndpoint(
+                cluster.view(), window.apply(WindowParts.Part.HEADER), window.apply(WindowParts.Part.ACCESS_LIST));
         List<BindableService> open = new ArrayList<>(List.of(
-                PartyHeader.withParty(settings.party(), new ClusterViewEndpoint(cluster.view(), headers)),
+                PartyHeader.withParty(settings.party(), views),
                 PartyHeader.withParty(settings.party(), new SnapshotEndpoint(library)),
                 new HealthEndpoint(health())));
         BindableService rounds = settings.rounds().isOn()

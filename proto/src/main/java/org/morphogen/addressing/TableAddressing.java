@@ -31,6 +31,11 @@ public final class TableAddressing {
         return seeds.ways().size();
     }
 
+    /** Returns the lanes of a way. */
+    public Lanes lanes(int way, int lanes, int keysPerLane, int rowBytes) {
+        return new Lanes(lanes, keysPerLane, seeds.ways().get(way), rowBytes);
+    }
+
     public long rowsPerWay() {
         return rowsPerWay;
     }

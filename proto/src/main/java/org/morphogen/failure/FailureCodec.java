@@ -81,7 +81,10 @@ public final class FailureCodec {
 
     /** Returns the failure that a node sent as the answer to a query; see {@link #fromStatus} for {@code what}. */
     public static MorphogenException fromMessage(String what, Failure failure) {
-        FailureReason reason = FailureReason.named(failure.getReason()).orElse(FailureReason.INTERNAL);
+        // Only a client can find a proof invalid. It would count the claim as a corrupted answer.
+        FailureReason reason = FailureReason.named(failure.getReason())
+                .filter(named -> named != FailureReason.PROOF_INVALID)
+                .orElse(FailureReason.INTERNAL);
         return reason.because(what + ": " + FailureText.message(failure.getMessage()))
                 .with(FailureText.facts(failure.getFactsMap()));
     }

@@ -88,7 +88,10 @@ public record NodeSettings(
         @Setting(value = "Maximum queries at once; more are refused with BUSY.", byDefault = "256")
         int maxQueriesInFlight,
 
-        @Setting(value = "Maximum keys of all queries at once; more are refused with BUSY.", byDefault = "16384")
+        @Setting(
+                value =
+                        "Maximum keys of all queries at once, fewer counted for those with lanes; more are refused with BUSY.",
+                byDefault = "16384")
         int maxKeysInFlight,
 
         @Setting(value = "Maximum queries at once on one stream; then the stream waits.", byDefault = "64")

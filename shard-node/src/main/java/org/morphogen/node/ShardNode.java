@@ -21,6 +21,7 @@ import org.morphogen.node.control.NodeState;
 import org.morphogen.node.control.NodeStateTracker;
 import org.morphogen.node.disk.DataDirectory;
 import org.morphogen.node.disk.UnfinishedDiskFile;
+import org.morphogen.node.engine.HostEngine;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.generation.LoadingSettings;
@@ -211,7 +212,12 @@ public final class ShardNode implements AutoCloseable {
         SendingPace pace = new SendingPace(settings.transferRate());
         NodeControlEndpoint control = new NodeControlEndpoint(
                 new NodeControlEndpoint.Identity(
-                        settings.nodeId(), engine.name(), endpoints.clients(), endpoints.web(), settings.zone()),
+                        settings.nodeId(),
+                        engine.name(),
+                        engine instanceof HostEngine,
+                        endpoints.clients(),
+                        endpoints.web(),
+                        settings.zone()),
                 generations,
                 rounds,
                 budget,

@@ -149,11 +149,12 @@ final class ViewPublisher {
                 .values()
                 .forEach(node -> addresses.put(
                         node.registration().nodeId(),
-                        new NodeAddress(node.registration().endpoint(), "")));
+                        new NodeAddress(node.registration().endpoint(), "", false)));
         store.view().getServing().getShardsList().stream()
                 .flatMap(shard -> shard.getReplicasList().stream())
                 .forEach(replica -> addresses.put(
-                        replica.getNodeId(), new NodeAddress(replica.getEndpoint(), replica.getWebEndpoint())));
+                        replica.getNodeId(),
+                        new NodeAddress(replica.getEndpoint(), replica.getWebEndpoint(), replica.getLanes())));
         now.nodes()
                 .values()
                 .forEach(node -> node.status()
@@ -163,7 +164,8 @@ final class ViewPublisher {
                                         status.getClientEndpoint().isEmpty()
                                                 ? node.registration().endpoint()
                                                 : status.getClientEndpoint(),
-                                        status.getWebEndpoint()))));
+                                        status.getWebEndpoint(),
+                                        status.getLanes()))));
         return addresses;
     }
 

@@ -1,26 +1,35 @@
 package org.morphogen.coordinator.view;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.BlockHeaders;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.GetAccessListRequest;
 import org.morphogen.protocol.v1.GetHeadersRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.protocol.v1.PackedAccessList;
 import org.morphogen.protocol.v1.WatchViewRequest;
+import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Serves the cluster view to clients: on which nodes they find which chunks, at which epochs, and the headers of these
+ * Serves the cluster view to clients: on which nodes they find which chunks, at which epochs, and the headers and access lists of these
  * epochs' blocks. Thread-safe.
  */
 public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterViewServiceImplBase {
     private static final int MAX_HEADERS = 100;
 
     private final ServedView view;
-    private final WindowHeaders headers;
+    private final WindowParts headers;
+    private final WindowParts accessLists;
 
-    public ClusterViewEndpoint(ServedView view, WindowHeaders headers) {
+    public ClusterViewEndpoint(ServedView view, WindowParts headers, WindowParts accessLists) {
+        this.accessLists = accessLists;
         this.view = view;
         this.headers = headers;
     }
@@ -41,11 +50,25 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
         if (request.getBlockNumbersCount() > MAX_HEADERS) {
             throw FailureReason.REQUEST_INVALID.because("block_numbers: must be at most " + MAX_HEADERS + ".");
         }
+        Set<Long> numbers = Set.copyOf(request.getBlockNumbersList());
+        reply.onNext(BlockHeaders.newBuilder()
+                .addAllHeaders(find(headers, block -> numbers.contains(block.number())))
+                .build());
+        reply.onCompleted();
+    }
+
+    @Override
+    public void getAccessList(GetAccessListRequest request, StreamObserver<PackedAccessList> reply) {
+        byte[] hash = request.getBlockHash().toByteArray();
+        PackedAccessList.Builder list = PackedAccessList.newBuilder();
+        find(accessLists, block -> Arrays.equals(block.hash().bytes(), hash)).forEach(list::setGzip);
+        reply.onNext(list.build());
+        reply.onCompleted();
+    }
+
+    private List<ByteString> find(WindowParts parts, Predicate<BlockInfo> isWanted) {
         try {
-            reply.onNext(BlockHeaders.newBuilder()
-                    .addAllHeaders(headers.find(view.current(), Set.copyOf(request.getBlockNumbersList())))
-                    .build());
-            reply.onCompleted();
+            return parts.find(view.current(), isWanted);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE.because("The coordinator is stopping.");

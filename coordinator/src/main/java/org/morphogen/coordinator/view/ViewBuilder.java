@@ -98,11 +98,12 @@ public final class ViewBuilder {
     }
 
     private Replica replica(ReplicaRecord record, ShardRecord shard) {
-        NodeAddress address = addresses.getOrDefault(record.nodeId(), new NodeAddress(record.endpoint(), ""));
+        NodeAddress address = addresses.getOrDefault(record.nodeId(), new NodeAddress(record.endpoint(), "", false));
         return Replica.newBuilder()
                 .setNodeId(record.nodeId())
                 .setEndpoint(address.endpoint())
                 .setWebEndpoint(address.webEndpoint())
+                .setLanes(address.lanes())
                 .setReady(ready.test(record.nodeId(), shard))
                 .build();
     }

@@ -55,11 +55,13 @@ final class ActiveScan {
 
     /**
      * XORs the sums from scanning one segment into this query's sums for one way. The batch has keys of several
-     * queries; those of this query and way begin at {@code firstKey}.
+     * queries; these {@code keys} of this query and way begin at {@code firstKey}.
      */
-    void add(int wayIndex, Accumulators batch, int firstKey) {
+    void add(int wayIndex, int[] keys, Accumulators batch, int firstKey) {
         synchronized (sums) {
-            sums.get(wayIndex).xor(batch, firstKey);
+            for (int i = 0; i < keys.length; i++) {
+                sums.get(wayIndex).xor(keys[i], batch, firstKey + i);
+            }
         }
     }
 

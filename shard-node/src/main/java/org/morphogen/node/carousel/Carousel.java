@@ -166,7 +166,7 @@ public final class Carousel implements AutoCloseable {
         List<ActiveScan> done = new ArrayList<>(0);
         lock.lock();
         try {
-            counters.scanned(segment.bytes());
+            counters.scanned(segment);
             for (ChunkScan chunkScan : segment.chunkScans()) {
                 ActiveScan scan = chunkScan.scan();
                 if (chunkScan.remaining() == 0) {

@@ -7,6 +7,7 @@ package org.morphogen.node.carousel;
  * @param keys number of keys of these queries
  * @param segmentsScanned segments scanned since the start; a segment shared by several queries counts once
  * @param bytesScanned size of the segments scanned since the start
+ * @param keyBytesScanned the same, each segment times the keys that it was scanned with
  * @param completed queries that were scanned to the end
  * @param cancelled queries that ended early because their clients no longer waited
  * @param expired queries that ended early because their deadline passed
@@ -21,6 +22,7 @@ public record CarouselState(
         int keys,
         long segmentsScanned,
         long bytesScanned,
+        double keyBytesScanned,
         long completed,
         long cancelled,
         long expired,

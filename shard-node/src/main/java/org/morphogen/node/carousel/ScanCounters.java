@@ -5,6 +5,7 @@ final class ScanCounters {
     private int keys;
     private long segments;
     private long bytes;
+    private double keyBytes;
     private long arrived;
     private long cancelled;
     private long expired;
@@ -23,9 +24,11 @@ final class ScanCounters {
         allWaitsNanos += waitNanos;
     }
 
-    void scanned(long segmentBytes) {
+    void scanned(SegmentTask segment) {
         segments++;
-        bytes += segmentBytes;
+        bytes += segment.bytes();
+        segment.chunkScans()
+                .forEach(one -> keyBytes += (double) segment.bytes() * one.way().keysPerRow());
     }
 
     void completed(ActiveScan scan, long turnNanos) {
@@ -50,6 +53,7 @@ final class ScanCounters {
                 keys,
                 segments,
                 bytes,
+                keyBytes,
                 arrived,
                 cancelled,
                 expired,

@@ -42,19 +42,19 @@ final class SegmentScanner {
             batch.begin(segment.geometry(), segment.rows(), segment.index(), segment.node());
             while (to < chunkScans.size() && batch.hasRoom(keysOf(chunkScans.get(to)))) {
                 correct(chunkScans.get(to), segment.index());
-                gather(chunkScans.get(to));
+                gather(chunkScans.get(to), segment.firstRow());
                 to++;
             }
             sums.reshape(batch.count(), segment.geometry().rowBytes());
             scan.scan(batch, sums);
-            distribute(chunkScans, from, to);
+            distribute(chunkScans.subList(from, to), segment.firstRow());
             from = to;
         }
         batch.clear();
     }
 
     private static int keysOf(ChunkScan chunkScan) {
-        return chunkScan.way().keys().size();
+        return chunkScan.way().keysPerRow();
     }
 
     private void correct(ChunkScan chunkScan, int segment) {
@@ -66,18 +66,17 @@ final class SegmentScanner {
         }
     }
 
-    private void gather(ChunkScan chunkScan) {
+    private void gather(ChunkScan chunkScan, long row) {
         DpfNodes[] own = chunkScan.nodes(evaluator);
-        for (int key = 0; key < own.length; key++) {
+        for (int key : chunkScan.way().keysOf(row)) {
             batch.add(chunkScan.way().keys().get(key), own[key]);
         }
     }
 
-    private void distribute(List<ChunkScan> chunkScans, int from, int to) {
+    private void distribute(List<ChunkScan> chunkScans, long row) {
         int firstKey = 0;
-        for (int i = from; i < to; i++) {
-            ChunkScan chunkScan = chunkScans.get(i);
-            chunkScan.scan().add(chunkScan.wayIndex(), sums, firstKey);
+        for (ChunkScan chunkScan : chunkScans) {
+            chunkScan.scan().add(chunkScan.wayIndex(), chunkScan.way().keysOf(row), sums, firstKey);
             firstKey += keysOf(chunkScan);
         }
     }

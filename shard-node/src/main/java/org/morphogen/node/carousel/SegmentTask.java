@@ -41,6 +41,11 @@ final class SegmentTask {
         return geometry().firstNode(present(chunk).index()) + segment;
     }
 
+    /** Returns the number of the segment's first row in its way. */
+    long firstRow() {
+        return node() * geometry().segmentRows();
+    }
+
     /** Returns the segment's index in its chunk. */
     int index() {
         return segment;

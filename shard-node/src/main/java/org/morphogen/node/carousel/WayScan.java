@@ -2,6 +2,8 @@ package org.morphogen.node.carousel;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.node.engine.SegmentKeyBatch;
 import org.morphogen.node.epoch.ChunkAtEpoch;
@@ -20,6 +22,8 @@ public final class WayScan {
     private final int way;
     private final List<DpfKey> keys;
     private final List<Chunk> chunks;
+    private final Optional<Lanes> lanes;
+    private final int[] allKeys;
 
     /**
      * A chunk to scan.
@@ -50,13 +54,37 @@ public final class WayScan {
      * @param chunks at least one chunk, each at most once
      */
     public WayScan(int way, List<DpfKey> keys, List<Chunk> chunks) {
-        if (keys.isEmpty() || keys.size() > MAX_KEYS || chunks.isEmpty()) {
+        this(way, keys, chunks, Optional.empty());
+    }
+
+    /** Creates the scan of a way whose keys may lie in lanes. No segment may then be longer than a stripe. */
+    public WayScan(int way, List<DpfKey> keys, List<Chunk> chunks, Optional<Lanes> lanes) {
+        if (keys.isEmpty()
+                || lanes.map(of -> of.keys() != keys.size()).orElse(keys.size() > MAX_KEYS)
+                || chunks.isEmpty()) {
             throw new IllegalArgumentException(
                     "a way needs 1 to " + MAX_KEYS + " keys and a chunk, has " + keys.size() + " and " + chunks.size());
         }
         this.way = way;
         this.keys = List.copyOf(keys);
         this.chunks = List.copyOf(chunks);
+        this.lanes = lanes;
+        this.allKeys = IntStream.range(0, keys.size()).toArray();
+    }
+
+    /** Returns the number of lanes; 0 without. */
+    public int lanes() {
+        return lanes.map(Lanes::lanes).orElse(0);
+    }
+
+    /** Returns with how many keys each row is scanned. */
+    public int keysPerRow() {
+        return lanes.map(Lanes::lanes).orElse(keys.size());
+    }
+
+    /** Returns which keys scan a row. That is public. Nobody may modify the array. */
+    int[] keysOf(long row) {
+        return lanes.map(of -> of.keysOf(row)).orElse(allKeys);
     }
 
     /** Returns the number of the way in its table. */
@@ -64,7 +92,7 @@ public final class WayScan {
         return way;
     }
 
-    int rowBytes() {
+    public int rowBytes() {
         return chunks.getFirst().rows().rowBytes();
     }
 

@@ -64,6 +64,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
      * What the node's status says about the node itself.
      *
      * @param engine name of its scan engine
+     * @param lanes whether that takes queries with lanes
      * @param clientEndpoint where clients reach it, if they have a port of their own
      * @param webEndpoint where web pages reach it, if they do
      * @param zone what it shares with others that can fail with it, if it says so
@@ -71,6 +72,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     public record Identity(
             String nodeId,
             String engine,
+            boolean lanes,
             Optional<Endpoint> clientEndpoint,
             Optional<Endpoint> webEndpoint,
             Optional<String> zone) {}
@@ -194,6 +196,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setNodeId(identity.nodeId())
                 .setState(NodeStatus.State.valueOf(condition.state().name()))
                 .setEngine(identity.engine())
+                .setLanes(identity.lanes())
                 .setMemoryLimitBytes(budget.limitBytes())
                 .setMemoryUsedBytes(budget.usedBytes())
                 .setClusterId(generations.cluster().id().map(ClusterId::hex).orElse(""))

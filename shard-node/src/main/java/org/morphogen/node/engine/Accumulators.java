@@ -59,6 +59,15 @@ public final class Accumulators {
         }
     }
 
+    /** XORs the sum of one key of a batch into that of one of these keys. */
+    public void xor(int key, Accumulators batch, int batchKey) {
+        int to = offset(key);
+        int from = batch.offset(batchKey);
+        for (int i = 0; i < rowBytes / Long.BYTES; i++) {
+            words[to + i] ^= batch.words[from + i];
+        }
+    }
+
     /** Returns the sums as bytes, one row for each key. */
     public byte[] toBytes() {
         ByteBuffer bytes =

@@ -89,6 +89,11 @@ public final class NodeMetrics {
                 carousel,
                 state -> state.segmentsScanned());
         counter("morphogen.scanned.bytes", "Bytes of those segments.", carousel, state -> state.bytesScanned());
+        counter(
+                "morphogen.scanned.key.bytes",
+                "Those bytes times the keys that they were scanned with.",
+                carousel,
+                CarouselState::keyBytesScanned);
         outcome("answered", carousel, CarouselState::completed);
         outcome("cancelled", carousel, CarouselState::cancelled);
         outcome("expired", carousel, CarouselState::expired);

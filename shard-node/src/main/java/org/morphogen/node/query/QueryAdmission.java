@@ -3,6 +3,8 @@ package org.morphogen.node.query;
 import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.carousel.ScanRequest;
+import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.server.grpc.FairShares;
 import org.morphogen.server.grpc.Peer;
 import org.morphogen.server.grpc.RefusalCounters;
@@ -13,6 +15,11 @@ import org.morphogen.server.grpc.RefusalCounters.Refusal;
  * Thread-safe.
  */
 final class QueryAdmission {
+    /** What a key takes of the heap beside its sum, and with the widest row. */
+    private static final int KEY_BYTES = 512;
+
+    private static final int MAX_BYTES_OF_A_KEY = KEY_BYTES + 4096;
+
     private final int maxKeys;
     private final FairShares queries;
     private final FairShares keys;
@@ -47,6 +54,27 @@ final class QueryAdmission {
             queries.giveBack(from, 1);
             throw busy();
         }
+    }
+
+    /** Returns how many keys a query counts for at least: those that each row is scanned with. */
+    static int work(QueryRequest request) {
+        return request.getWaysList().stream()
+                .mapToInt(way -> way.getLanes() > 0 ? Math.min(way.getLanes(), way.getKeysCount()) : way.getKeysCount())
+                .sum();
+    }
+
+    /** Lets an admitted query count for more keys, if those in its lanes take more memory. Returns how many more. */
+    int addMemory(Peer from, ScanRequest request) {
+        int more = request.ways().stream()
+                .mapToInt(way -> Math.max(
+                        0,
+                        Math.ceilDiv(way.keys().size() * (KEY_BYTES + way.rowBytes()), MAX_BYTES_OF_A_KEY)
+                                - way.keysPerRow()))
+                .sum();
+        if (more > 0 && !keys.take(from, more)) {
+            throw busy();
+        }
+        return more;
     }
 
     private MorphogenException busy() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
@@ -76,8 +77,8 @@ final class QueryCheck {
         List<List<DpfKey>> keys = new ArrayList<>();
         for (int way = 0; way < RoundShape.WAYS; way++) {
             WayKeys asked = request.getWays(way);
-            if (asked.getWay() != way || asked.getChunksCount() > 0) {
-                throw invalid("ways: a round's are 0 and 1, without chunks");
+            if (asked.getWay() != way || asked.getChunksCount() > 0 || asked.getLanes() != 0) {
+                throw invalid("ways: a round's are 0 and 1, without chunks or lanes");
             }
             checkSize("keys of one way", asked.getKeysCount(), Limits.MAX_KEYS_PER_WAY);
             checkSize(
@@ -138,7 +139,11 @@ final class QueryCheck {
     private static void checkSizes(QueryRequest request, int rowBytes) {
         long answerBytes = 0;
         for (WayKeys way : request.getWaysList()) {
-            checkSize("keys of one way", way.getKeysCount(), Limits.MAX_KEYS_PER_WAY);
+            int lanes = way.getLanes();
+            checkSize("keys of one way", way.getKeysCount(), lanes == 0 ? Limits.MAX_KEYS_PER_WAY : Lanes.MAX_KEYS);
+            if (lanes != 0 && (lanes < 0 || lanes > Lanes.MAX_LANES || way.getKeysCount() % lanes != 0)) {
+                throw invalid("lanes: must be at most " + Lanes.MAX_LANES + ", with as many keys in each");
+            }
             checkSize("chunk ranges of one way", way.getChunksCount(), Limits.MAX_RANGES_PER_WAY);
             answerBytes += (long) way.getKeysCount() * rowBytes;
         }

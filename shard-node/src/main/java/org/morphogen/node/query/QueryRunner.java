@@ -15,7 +15,6 @@ import org.morphogen.node.engine.Accumulators;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
-import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.protocol.v1.WayRows;
 import org.morphogen.server.grpc.Peer;
 import org.slf4j.Logger;
@@ -42,8 +41,7 @@ final class QueryRunner {
      * @param answer called exactly once: within this call if the query is refused, else from a scanning thread
      */
     void submit(Peer from, QueryRequest request, BooleanSupplier cancelled, Consumer<QueryAnswer> answer) {
-        int keys =
-                request.getWaysList().stream().mapToInt(WayKeys::getKeysCount).sum();
+        int keys = QueryAdmission.work(request);
         try {
             admission.enter(from, keys);
         } catch (MorphogenException e) {
@@ -51,7 +49,17 @@ final class QueryRunner {
             return;
         }
         try {
-            startScan(from, request, check.scanRequest(request), cancelled, answer);
+            ScanRequest scanRequest = check.scanRequest(request);
+            try {
+                keys += admission.addMemory(from, scanRequest);
+                carousel.submit(
+                        scanRequest,
+                        deadlineMillis(request),
+                        new Answering(from, keys, request, scanRequest, cancelled, answer));
+            } catch (RuntimeException | Error e) {
+                scanRequest.close();
+                throw e;
+            }
         } catch (MorphogenException e) {
             admission.leave(from, keys);
             answer.accept(failure(request.getQueryId(), e));
@@ -59,21 +67,6 @@ final class QueryRunner {
             admission.leave(from, keys);
             LOG.error("Starting a query failed", e);
             answer.accept(failure(request.getQueryId(), internal()));
-        }
-    }
-
-    private void startScan(
-            Peer from,
-            QueryRequest request,
-            ScanRequest scanRequest,
-            BooleanSupplier cancelled,
-            Consumer<QueryAnswer> answer) {
-        try {
-            carousel.submit(
-                    scanRequest, deadlineMillis(request), new Answering(from, request, scanRequest, cancelled, answer));
-        } catch (RuntimeException | Error e) {
-            scanRequest.close();
-            throw e;
         }
     }
 
@@ -96,6 +89,7 @@ final class QueryRunner {
 
     private final class Answering implements ScanListener {
         private final Peer from;
+        private final int admittedKeys;
         private final long queryId;
         /** Whether the client gets the sum over all ways. */
         private final boolean isOfRound;
@@ -106,11 +100,13 @@ final class QueryRunner {
 
         Answering(
                 Peer from,
+                int admittedKeys,
                 QueryRequest request,
                 ScanRequest scanRequest,
                 BooleanSupplier cancelled,
                 Consumer<QueryAnswer> answer) {
             this.from = from;
+            this.admittedKeys = admittedKeys;
             this.queryId = request.getQueryId();
             this.isOfRound = !request.getRound().isEmpty();
             this.scanRequest = scanRequest;
@@ -138,6 +134,7 @@ final class QueryRunner {
                 for (int i = 0; i < (isOfRound ? 1 : rows.size()); i++) {
                     ways.addWays(WayRows.newBuilder()
                             .setWay(scanRequest.ways().get(i).way())
+                            .setLanes(scanRequest.ways().get(i).lanes())
                             .setRows(UnsafeByteOperations.unsafeWrap(rows.get(i).toBytes())));
                 }
                 return QueryAnswer.newBuilder()
@@ -160,7 +157,7 @@ final class QueryRunner {
             try {
                 scanRequest.close();
             } finally {
-                admission.leave(from, scanRequest.keys());
+                admission.leave(from, admittedKeys);
             }
         }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.failure.FailureReason;
@@ -61,7 +62,16 @@ final class ScanRequestBuilder {
             }
             next = end;
         }
-        ways.add(new WayScan(way.getWay(), keys, chunks));
+        ways.add(new WayScan(
+                way.getWay(), keys, chunks, way.getLanes() == 0 ? Optional.empty() : Optional.of(lanes(way, chunks))));
+    }
+
+    private Lanes lanes(WayKeys way, List<WayScan.Chunk> chunks) {
+        if (chunks.stream().anyMatch(chunk -> chunk.geometry().segmentRows() > Lanes.stripeRows(table.rowBytes()))) {
+            throw FailureReason.UNAVAILABLE.because("lanes: this node's engine has none.");
+        }
+        return table.addressing()
+                .lanes(way.getWay(), way.getLanes(), way.getKeysCount() / way.getLanes(), table.rowBytes());
     }
 
     ScanRequest build() {

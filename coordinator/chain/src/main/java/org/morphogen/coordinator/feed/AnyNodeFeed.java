@@ -62,12 +62,20 @@ public final class AnyNodeFeed implements NodeFeed {
 
     @Override
     public Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
-        Map<Bytes32, ByteString> headers = ask(node -> node.rawHeaders(numbers));
-        if (headers.size() < numbers.size()) {
+        return expect(numbers.size(), ask(node -> node.rawHeaders(numbers)));
+    }
+
+    @Override
+    public Map<Bytes32, ByteString> rawAccessLists(List<Long> numbers) throws InterruptedException {
+        return expect(numbers.size(), ask(node -> node.rawAccessLists(numbers)));
+    }
+
+    private Map<Bytes32, ByteString> expect(int count, Map<Bytes32, ByteString> found) {
+        if (found.size() < count) {
             // This one may lag.
             current++;
         }
-        return headers;
+        return found;
     }
 
     @Override

@@ -113,6 +113,14 @@ final class EthereumBlockReader implements AutoCloseable {
         return lists.isPresent() && header.accessListHash().isPresent();
     }
 
+    Optional<ByteString> rawAccessList(BlockHeader header) throws InterruptedException {
+        return lists.isPresent()
+                        && header.accessListHash().isPresent()
+                        && lists.get().fetch(header) instanceof AccessListReader.Outcome.Found found
+                ? Optional.of(found.rlp())
+                : Optional.empty();
+    }
+
     /** Returns what a block changed according to its access list; empty if it has none, or the node gives none that fits. */
     private Optional<BlockChanges> listed(BlockHeader header) throws InterruptedException {
         if (!isListed(header)) {

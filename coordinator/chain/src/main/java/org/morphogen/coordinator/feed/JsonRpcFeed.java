@@ -115,10 +115,23 @@ public final class JsonRpcFeed implements NodeFeed {
 
     @Override
     public Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
+        return raw(numbers, chain::rawHeader);
+    }
+
+    @Override
+    public Map<Bytes32, ByteString> rawAccessLists(List<Long> numbers) throws InterruptedException {
+        return raw(numbers, chain::rawAccessList);
+    }
+
+    private interface RawPart {
+        Optional<ByteString> of(BlockHeader header) throws InterruptedException;
+    }
+
+    private Map<Bytes32, ByteString> raw(List<Long> numbers, RawPart part) throws InterruptedException {
         Map<Bytes32, ByteString> raw = new HashMap<>();
         for (List<Long> batch : Lists.partition(numbers, RpcCall.MOST_IN_A_BATCH)) {
             for (BlockHeader header : chain.headers(batch).values()) {
-                chain.rawHeader(header).ifPresent(rlp -> raw.put(header.block().hash(), rlp));
+                part.of(header).ifPresent(rlp -> raw.put(header.block().hash(), rlp));
             }
         }
         return raw;

@@ -26,4 +26,9 @@ public interface NodeFeed extends BlockFeed {
     default Map<Bytes32, ByteString> rawHeaders(List<Long> numbers) throws InterruptedException {
         return Map.of();
     }
+
+    /** Returns the RLP of these blocks' access lists, as {@link #rawHeaders} returns headers. */
+    default Map<Bytes32, ByteString> rawAccessLists(List<Long> numbers) throws InterruptedException {
+        return Map.of();
+    }
 }

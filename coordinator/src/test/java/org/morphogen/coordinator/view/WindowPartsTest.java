@@ -3,15 +3,17 @@ package org.morphogen.coordinator.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FeedStep;
@@ -22,12 +24,13 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.snapshot.BlockInfo;
 
-class WindowHeadersTest {
+class WindowPartsTest {
     private final List<List<Long>> asked = new ArrayList<>();
     private Instant now = Instant.EPOCH.plusSeconds(100);
     private long newestAtNode = 11;
 
-    private final WindowHeaders headers = new WindowHeaders(Optional.of(new Node()), List.of(), () -> now);
+    private final WindowParts headers =
+            new WindowParts(WindowParts.Part.HEADER, Optional.of(new Node()), List.of(), () -> now);
 
     private static ByteString header(long number) {
         return ByteString.copyFromUtf8("header " + number);
@@ -53,7 +56,12 @@ class WindowHeadersTest {
             asked.add(numbers.stream().sorted().toList());
             return numbers.stream()
                     .filter(number -> number <= newestAtNode)
-                    .collect(Collectors.toMap(WindowHeadersTest::hash, WindowHeadersTest::header));
+                    .collect(Collectors.toMap(WindowPartsTest::hash, WindowPartsTest::header));
+        }
+
+        @Override
+        public Map<Bytes32, ByteString> rawAccessLists(List<Long> numbers) {
+            return Map.of(hash(10), ByteString.copyFrom(new byte[100_000]));
         }
 
         @Override
@@ -70,16 +78,33 @@ class WindowHeadersTest {
         public void close() {}
     }
 
+    private static Predicate<BlockInfo> numbered(Long... numbers) {
+        return block -> List.of(numbers).contains(block.number());
+    }
+
+    @Test
+    void accessListsAreCompressed() throws IOException, InterruptedException {
+        WindowParts lists =
+                new WindowParts(WindowParts.Part.ACCESS_LIST, Optional.of(new Node()), List.of(), () -> now);
+
+        ByteString packed = lists.find(view(10, 11), numbered(10L)).getFirst();
+
+        assertThat(packed.size()).isLessThan(1000);
+        assertThat(new GZIPInputStream(packed.newInput())).hasBinaryContent(new byte[100_000]);
+        assertThat(lists.find(view(10, 11), numbered(11L))).isEmpty();
+    }
+
     @Test
     void clientsCannotMakeItAskTheNodeMoreThanOnceOrOutsideTheWindow() throws InterruptedException {
         for (int i = 0; i < 3; i++) {
-            assertThat(headers.find(view(10, 12), Set.of(5L, 10L, 11L, 12L)))
+            assertThat(headers.find(view(10, 12), numbered(5L, 10L, 11L, 12L)))
                     .containsExactlyInAnyOrder(header(10), header(11));
         }
         newestAtNode = 12;
         now = now.plusSeconds(1);
 
-        assertThat(headers.find(view(11, 12), Set.of(10L, 11L, 12L))).containsExactlyInAnyOrder(header(11), header(12));
+        assertThat(headers.find(view(11, 12), numbered(10L, 11L, 12L)))
+                .containsExactlyInAnyOrder(header(11), header(12));
         assertThat(asked).containsExactly(List.of(10L, 11L, 12L), List.of(12L));
     }
 }
