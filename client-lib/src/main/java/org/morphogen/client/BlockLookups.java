@@ -15,6 +15,8 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
 import org.morphogen.failure.MorphogenException;
@@ -105,6 +107,17 @@ public final class BlockLookups {
      */
     public ProvenCode code(Address address) {
         return counts.counted(() -> state.code(address, block));
+    }
+
+    /**
+     * Reads accounts, slots and codes in a stated shape, with Merkle proofs. Both parties see the shape alone. A large wave
+     * uses lanes, so it costs them far less than as many lookups. It is never repeated, and no corrupted answer makes the
+     * client fall silent: both are the caller's to decide.
+     *
+     * @throws MorphogenException if an answer is missing; see {@link #lookup}
+     */
+    public ProvenWave wave(Wave wave) {
+        return counts.counted(() -> state.wave(wave, block));
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.query.ReplicaOrder;
@@ -15,10 +16,10 @@ import org.morphogen.client.internal.round.BothParties;
 import org.morphogen.client.internal.round.OpenRound;
 import org.morphogen.client.internal.round.PartyRounds;
 import org.morphogen.client.internal.state.StateReader;
+import org.morphogen.client.internal.view.BlockPartFetcher;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.CommonViewFollower;
 import org.morphogen.client.internal.view.Coordinators;
-import org.morphogen.client.internal.view.HeaderFetcher;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.LookupKey;
@@ -70,7 +71,7 @@ public final class MorphogenClient implements AutoCloseable {
     private static final int SECRET_BYTES = 32;
 
     private final CommonViewFollower views;
-    private final HeaderFetcher headerFetcher;
+    private final BlockPartFetcher blockParts;
     private final List<NodeStreams> streams;
     private final Lookups lookups;
     private final StateReader state;
@@ -85,17 +86,18 @@ public final class MorphogenClient implements AutoCloseable {
             ExecutorService executor,
             Optional<HeaderSource> headers,
             ReplicaOrder order,
+            LaneChoice.Chooser lanes,
             QueryObserver observer) {
         this.settings = settings;
         this.views = views;
         this.executor = executor;
-        this.headerFetcher = new HeaderFetcher(
+        this.blockParts = new BlockPartFetcher(
                 List.of(coordinators(0, settings.party0(), executor), coordinators(1, settings.party1(), executor)));
         this.streams = List.of(
                 new NodeStreams(0, settings.party0().tls(), executor, observer),
                 new NodeStreams(1, settings.party1().tls(), executor, observer));
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
-        this.lookups = new Lookups(views, streams, generator, order, settings.lookupLimits(), executor);
+        this.lookups = new Lookups(views, streams, generator, order, lanes, settings.lookupLimits(), executor);
         this.state = new StateReader(lookups, headers, settings.stateReaderSettings(), executor);
         this.latest = atBlock(BlockChoice.LATEST);
     }
@@ -133,8 +135,22 @@ public final class MorphogenClient implements AutoCloseable {
         return connect(settings, Optional.empty(), order, QueryObserver.NONE);
     }
 
+    /** Connects like {@link #connect(ClientSettings)}, with other lanes than the protocol's table has. */
+    static MorphogenClient connectWithLanes(ClientSettings settings, LaneChoice.Chooser lanes) {
+        return connect(settings, Optional.empty(), ReplicaOrder.RANDOM, lanes, QueryObserver.NONE);
+    }
+
     private static MorphogenClient connect(
             ClientSettings settings, Optional<HeaderSource> headers, ReplicaOrder order, QueryObserver observer) {
+        return connect(settings, headers, order, LaneChoice::of, observer);
+    }
+
+    private static MorphogenClient connect(
+            ClientSettings settings,
+            Optional<HeaderSource> headers,
+            ReplicaOrder order,
+            LaneChoice.Chooser lanes,
+            QueryObserver observer) {
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -142,7 +158,7 @@ public final class MorphogenClient implements AutoCloseable {
                 coordinators(0, settings.party0(), executor),
                 coordinators(1, settings.party1(), executor),
                 Deadline.after(settings.connectTimeout().toNanos(), TimeUnit.NANOSECONDS));
-        return new MorphogenClient(settings, views, executor, headers, order, observer);
+        return new MorphogenClient(settings, views, executor, headers, order, lanes, observer);
     }
 
     /** Returns the state that lookups use unless a block is chosen: the newest that both parties can answer. */
@@ -175,7 +191,15 @@ public final class MorphogenClient implements AutoCloseable {
      * @throws MorphogenException PARTY_MISBEHAVES if a header contradicts the state root or number that the parties state
      */
     public List<BlockHeader> headers(List<BlockInfo> blocks) {
-        return headerFetcher.fetch(List.copyOf(blocks));
+        return blockParts.headers(List.copyOf(blocks));
+    }
+
+    /**
+     * Fetches the block access list (EIP-7928) of one of the {@link #blocks}: the RLP of all that it changed, checked against its
+     * header. Empty if the block has none, or no party sends it. Both parties may see which block.
+     */
+    public Optional<byte[]> accessList(BlockHeader header) {
+        return blockParts.accessList(header);
     }
 
     /** Returns how many lookups came to which end. */

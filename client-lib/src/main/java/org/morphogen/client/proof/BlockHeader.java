@@ -19,6 +19,7 @@ public final class BlockHeader {
     private static final int STATE_ROOT = 3;
     private static final int NUMBER = 8;
     private static final int TIMESTAMP = 11;
+    private static final int ACCESS_LIST_HASH = 21;
     private static final int FRONTIER_FIELDS = 15;
 
     private final byte[] rlp;
@@ -63,6 +64,15 @@ public final class BlockHeader {
     /** Returns the block's timestamp. */
     public Instant time() {
         return time;
+    }
+
+    /** Returns the Keccak-256 of the block's access list (EIP-7928); empty before Amsterdam. */
+    public Optional<Bytes32> accessListHash() {
+        return fields().stream()
+                .skip(ACCESS_LIST_HASH)
+                .findFirst()
+                .filter(field -> field.length == Bytes32.LENGTH)
+                .map(Bytes32::of);
     }
 
     /** Returns the bytes of each field, in Ethereum's order; later forks have more. */

@@ -17,7 +17,9 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc.ClusterViewServiceImplBase;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
+import org.morphogen.protocol.v1.GetAccessListRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.protocol.v1.PackedAccessList;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc.SnapshotServiceImplBase;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.server.grpc.GrpcServers;
@@ -26,6 +28,7 @@ import org.morphogen.transport.TlsSettings;
 
 /** A coordinator with a real server that sends the view and the files it was given. */
 public final class FakeCoordinator implements AutoCloseable {
+    private volatile ByteString accessList = ByteString.EMPTY;
     private final List<StreamObserver<ClusterView>> watchers = new CopyOnWriteArrayList<>();
     private final List<FetchRequest> fetches = new CopyOnWriteArrayList<>();
     private final Map<String, byte[]> files = new HashMap<>();
@@ -164,6 +167,12 @@ public final class FakeCoordinator implements AutoCloseable {
         }
 
         @Override
+        public void getAccessList(GetAccessListRequest request, StreamObserver<PackedAccessList> answer) {
+            answer.onNext(PackedAccessList.newBuilder().setGzip(accessList).build());
+            answer.onCompleted();
+        }
+
+        @Override
         public void watch(WatchViewRequest request, StreamObserver<ClusterView> answer) {
             synchronized (FakeCoordinator.this) {
                 ((ServerCallStreamObserver<ClusterView>) answer).setOnCancelHandler(() -> watchers.remove(answer));
@@ -180,6 +189,11 @@ public final class FakeCoordinator implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Sends these bytes for any block's access list. */
+    public void serveAccessList(ByteString gzip) {
+        accessList = gzip;
     }
 
     private final class Files extends SnapshotServiceImplBase {

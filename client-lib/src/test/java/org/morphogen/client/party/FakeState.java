@@ -1,8 +1,12 @@
 package org.morphogen.client.party;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.primitives.Bytes;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +26,11 @@ import org.morphogen.row.BinsN;
 import org.morphogen.row.BytesN;
 import org.morphogen.row.BytesValue;
 import org.morphogen.row.RowSchema;
+import org.morphogen.row.RowValue;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.TrieManifest;
 import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.Nibbles;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
@@ -59,6 +65,16 @@ public record FakeState(
     /** Returns such a state whose contracts have code of this length. */
     public static FakeState of(long seed, int codeBytes) {
         return new Builder(new Random(seed), seed, codeBytes).state();
+    }
+
+    /**
+     * Returns such a state in which a stranger has found keys with the tags of others: a branch stands under the key of the top
+     * of the small contract's storage, and a further page under each of the code's keys.
+     */
+    public static FakeState withCollidingTags(long seed) {
+        Builder builder = new Builder(new Random(seed), seed, 2 * PAGE_BYTES + 77);
+        builder.collides = true;
+        return builder.state();
     }
 
     /** Returns the words in a contract's storage, by slot. */
@@ -112,6 +128,7 @@ public record FakeState(
         private final Map<String, List<Entry>> entries = new TreeMap<>();
         private final Map<PieceKey, byte[]> deepBranches = new LinkedHashMap<>();
         private final byte[] code;
+        private boolean collides;
 
         Builder(Random random, long seed, int codeBytes) {
             this.random = random;
@@ -158,7 +175,38 @@ public record FakeState(
                 deep.add(new OverflowEntry(
                         tableOf(key), addressing.row(0, key.bytes()), addressing.tag(key.bytes()), piece));
             });
+            if (collides) {
+                deep.addAll(collisions(snapshot));
+            }
             return Overflow.of(deep).orElseThrow();
+        }
+
+        private List<OverflowEntry> collisions(FakeSnapshot snapshot) {
+            Map<Integer, byte[]> tops = new HashMap<>();
+            slots.forEach((address, words) -> tops.put(
+                    words.size(),
+                    PieceKey.branch(TrieId.storageOf(Bytes32.of(address.secretBytes())), Nibbles.NONE)
+                            .bytes()));
+            RowValue branch = snapshot.table("slot-branches").entries().stream()
+                    .filter(entry -> entry.key().equals(BytesKey.of(requireNonNull(tops.get(MANY_SLOTS)))))
+                    .findFirst()
+                    .orElseThrow()
+                    .value();
+            List<OverflowEntry> planted = new ArrayList<>(List.of(planted(
+                    snapshot, "slot-branches", requireNonNull(tops.get(FEW_SLOTS)), ((BytesValue) branch).bytes())));
+            for (int page = 0; page < 4; page++) {
+                planted.add(planted(
+                        snapshot,
+                        "code",
+                        Bytes.concat(Keccak256.of(code).bytes(), new byte[] {(byte) page}),
+                        new byte[PAGE_BYTES]));
+            }
+            return planted;
+        }
+
+        private static OverflowEntry planted(FakeSnapshot snapshot, String table, byte[] key, byte[] content) {
+            TableAddressing addressing = snapshot.table(table).addressing();
+            return new OverflowEntry(table, addressing.row(0, key), addressing.tag(key), content);
         }
 
         /**

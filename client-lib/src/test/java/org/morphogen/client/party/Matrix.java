@@ -1,5 +1,6 @@
 package org.morphogen.client.party;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
@@ -21,13 +22,32 @@ public record Matrix(int party, FakeSnapshot snapshot) {
         AnswerRows.Builder answer = AnswerRows.newBuilder();
         for (WayKeys way : query.getWaysList()) {
             ByteString.Output rows = ByteString.newOutput();
-            for (ByteString key : way.getKeysList()) {
-                byte[] row = row(table, way, key);
+            for (int key = 0; key < way.getKeysCount(); key++) {
+                byte[] row = scans(table, way, key)
+                        ? row(table, way, way.getKeys(key))
+                        : new byte[table.schema().rowBytes()];
                 rows.write(row, 0, row.length);
             }
-            answer.addWays(WayRows.newBuilder().setWay(way.getWay()).setRows(rows.toByteString()));
+            answer.addWays(WayRows.newBuilder()
+                    .setWay(way.getWay())
+                    .setLanes(way.getLanes())
+                    .setRows(rows.toByteString()));
         }
         return answer.build();
+    }
+
+    /** Tables with lanes are one stripe here. */
+    private static boolean scans(FakeTable table, WayKeys way, int key) {
+        return way.getLanes() == 0
+                || Ints.contains(
+                        table.addressing()
+                                .lanes(
+                                        way.getWay(),
+                                        way.getLanes(),
+                                        way.getKeysCount() / way.getLanes(),
+                                        table.schema().rowBytes())
+                                .keysOf(0),
+                        key);
     }
 
     private byte[] row(FakeTable table, WayKeys way, ByteString encoded) {

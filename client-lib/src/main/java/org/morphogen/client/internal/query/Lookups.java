@@ -9,14 +9,18 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.CommonViewFollower;
@@ -49,6 +53,7 @@ public final class Lookups {
     private final List<NodeStreams> streams;
     private final DpfKeyGenerator generator;
     private final ReplicaChoice choice;
+    private final LaneChoice.Chooser laneChooser;
     private final LookupLimits limits;
     private final ExecutorService executor;
     private final Overflows overflows;
@@ -68,12 +73,14 @@ public final class Lookups {
             List<NodeStreams> streams,
             DpfKeyGenerator generator,
             ReplicaOrder order,
+            LaneChoice.Chooser laneChooser,
             LookupLimits limits,
             ExecutorService executor) {
         this.views = views;
         this.streams = List.copyOf(streams);
         this.generator = generator;
         this.choice = new ReplicaChoice(order, limits.maxAttempts());
+        this.laneChooser = laneChooser;
         this.limits = limits;
         this.executor = executor;
         this.overflows = new Overflows(streams, choice, limits, executor);
@@ -87,7 +94,7 @@ public final class Lookups {
     public Answers ask(String table, List<LookupKey> keys, BlockChoice block) throws InterruptedException {
         List<LookupKey> asked = BatchSizes.filledUp(keys, () -> randomKey(keys.getFirst()));
         TableAnswers answers =
-                at(block).ask(List.of(new TableKeys(table, asked))).getFirst();
+                at(block).prepare(List.of(new TableKeys(table, asked))).send().getFirst();
         return () -> {
             List<LookupOutcome> outcomes = answers.outcomes();
             if (outcomes.stream().anyMatch(Unreadable.class::isInstance)) {
@@ -110,7 +117,12 @@ public final class Lookups {
      */
     public PinnedLookups at(BlockChoice block) {
         corruption.check();
-        return new PinnedLookups(this, currentView(), block);
+        return new PinnedLookups(this, currentView(), block, OptionalInt.empty());
+    }
+
+    /** Begins the lookups of a wave. No number of corrupted answers stops them: that would end a burst early. */
+    public PinnedLookups forWave(BlockChoice block, int replica) {
+        return new PinnedLookups(this, currentView(), block, OptionalInt.of(replica));
     }
 
     /** Returns the limit on corrupted answers, which counts those of all lookups of this client. */
@@ -118,14 +130,27 @@ public final class Lookups {
         return corruption;
     }
 
-    List<TableAnswers> ask(CommonView view, BlockChoice block, List<TableKeys> tables) throws InterruptedException {
-        CompletableFuture<Overflow> overflow = overflows.of(view, view.epoch(block));
+    PinnedLookups.Prepared prepare(
+            CommonView view, BlockChoice block, List<TableKeys> tables, OptionalInt waveReplica) {
+        boolean isWave = waveReplica.isPresent();
         List<TableLookup> questions = new ArrayList<>();
         for (TableKeys table : tables) {
-            questions.add(TableLookup.of(
-                    TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage()), table, random));
+            TableQueryPlan plan = TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage());
+            // Only a wave can leave a misfit for the next one.
+            Optional<LaneChoice> lanes =
+                    plan.lanes(table.keys().size(), laneChooser).filter(line -> isWave);
+            TableLookup question = TableLookup.of(plan, table, lanes, generator, random);
+            questions.add(isWave ? question.withKeys() : question);
         }
-        Iterator<RowSum> sums = send(questions).iterator();
+        ReplicaChoice replicas =
+                isWave ? new ReplicaChoice(ReplicaOrder.from(waveReplica.getAsInt()), choice.maxAttempts()) : choice;
+        return () -> ask(overflows.of(view, view.epoch(block)), questions, replicas);
+    }
+
+    private List<TableAnswers> ask(
+            CompletableFuture<Overflow> overflow, List<TableLookup> questions, ReplicaChoice replicas)
+            throws InterruptedException {
+        Iterator<RowSum> sums = send(questions, replicas).iterator();
         Overflow unplaced = Overflows.await(overflow, limits.deadline());
         List<TableAnswers> answers = new ArrayList<>();
         for (TableLookup question : questions) {
@@ -138,19 +163,19 @@ public final class Lookups {
     }
 
     /** Sends the messages of all questions, a few at a time, and returns the answers in the order of the messages. */
-    private List<RowSum> send(List<TableLookup> questions) throws InterruptedException {
+    private List<RowSum> send(List<TableLookup> questions, ReplicaChoice replicas) throws InterruptedException {
         List<RowSum> answered = new ArrayList<>();
         Deque<SentBatch> sent = new ArrayDeque<>();
         try {
             for (TableLookup question : questions) {
-                for (List<LookupKey> keys : question.messages()) {
+                for (Supplier<KeyBatch> keys : question.messages()) {
                     while (!sent.isEmpty() && !(sent.size() < MAX_BATCHES_OF_ONE_CALL && batches.tryAcquire())) {
                         finish(sent, answered);
                     }
                     if (sent.isEmpty()) {
                         acquireBatchPermit();
                     }
-                    sent.add(send(question.plan(), keys));
+                    sent.add(send(question.plan(), keys, replicas));
                 }
             }
             while (!sent.isEmpty()) {
@@ -196,20 +221,20 @@ public final class Lookups {
     }
 
     /**
-     * Sends DPF keys for these lookup keys to all shards of both parties, one right after another. The caller has
+     * Sends DPF keys to all shards of both parties, one right after another. The caller has
      * acquired a permit of {@link #batches}, which limits the batches in progress.
      */
-    private SentBatch send(TableQueryPlan plan, List<LookupKey> keys) {
+    private SentBatch send(TableQueryPlan plan, Supplier<KeyBatch> keys, ReplicaChoice replicas) {
         List<ShardCall> calls = new ArrayList<>();
         try {
-            KeyBatch batch = KeyBatch.generate(plan, keys, generator);
+            KeyBatch batch = keys.get();
             Deadline deadline = deadline();
             for (ShardPlan shard : plan.shards()) {
                 NodeStreams nodes = streams.get(shard.party());
                 calls.add(ShardCall.send(
                         shard,
                         shard.request(batch, limits.deadline()),
-                        choice.attempts(shard.replicas(), nodes),
+                        replicas.attempts(shard.replicas(), nodes),
                         nodes,
                         deadline));
             }

@@ -1,6 +1,7 @@
 package org.morphogen.client.internal.query;
 
 import java.util.List;
+import java.util.OptionalInt;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.StateVersion;
@@ -14,8 +15,17 @@ public final class PinnedLookups {
     private final Lookups lookups;
     private final CommonView view;
     private final BlockChoice block;
+    private final OptionalInt waveReplica;
 
-    PinnedLookups(Lookups lookups, CommonView view, BlockChoice block) {
+    /** Lookups that are ready to be sent, once. */
+    public interface Prepared {
+        /** Returns the answers of each table before they are decoded. */
+        List<TableAnswers> send() throws InterruptedException;
+    }
+
+    /** @param waveReplica for the lookups of a wave, which replica of each shard to ask first */
+    PinnedLookups(Lookups lookups, CommonView view, BlockChoice block, OptionalInt waveReplica) {
+        this.waveReplica = waveReplica;
         this.lookups = lookups;
         this.view = view;
         this.block = block;
@@ -37,10 +47,10 @@ public final class PinnedLookups {
     }
 
     /**
-     * Looks keys up in several tables at once, and returns the answers of each table before they are decoded. The same key
-     * may be there more than once.
+     * Prepares lookups in several tables at once. The same key may be there more than once. A wave's rows are matched to lanes
+     * now, which takes a time that depends on them: pause before sending.
      */
-    public List<TableAnswers> ask(List<TableKeys> tables) throws InterruptedException {
-        return lookups.ask(view, block, tables);
+    public Prepared prepare(List<TableKeys> tables) {
+        return lookups.prepare(view, block, tables, waveReplica);
     }
 }

@@ -2,6 +2,7 @@ package org.morphogen.client.internal.query;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.morphogen.client.internal.view.ShardReplica;
@@ -15,6 +16,16 @@ public interface ReplicaOrder {
         Collections.shuffle(order, ThreadLocalRandom.current());
         return order;
     };
+
+    /** Returns the order that begins with the replica with this number, counted round. */
+    static ReplicaOrder from(int number) {
+        return replicas -> {
+            List<ShardReplica> order = new ArrayList<>(replicas);
+            order.sort(Comparator.comparing(ShardReplica::nodeId));
+            Collections.rotate(order, -Math.floorMod(number, order.size()));
+            return order;
+        };
+    }
 
     /** Returns the given replicas of a shard in the order in which to ask them. */
     List<ShardReplica> order(List<ShardReplica> replicas);

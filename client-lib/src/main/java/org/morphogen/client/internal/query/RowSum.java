@@ -30,8 +30,10 @@ import org.morphogen.row.Seal;
 final class RowSum {
     private final TableQueryPlan plan;
     private final List<Target> targets;
+    private final int[][] keyOf;
+    private final long[][] rowsOfKeys;
     private final int rowBytes;
-    /** The XOR of the answers so far: for each way, one row per lookup, one after another. */
+    /** The XOR of the answers so far: for each way, one row per key, one after another. */
     private final byte[][] rows;
 
     RowSum(TableQueryPlan plan, KeyBatch batch) {
@@ -39,6 +41,14 @@ final class RowSum {
         this.targets = batch.targets();
         this.rowBytes = plan.schema().rowBytes();
         this.rows = new byte[plan.addressing().ways()][batch.size() * rowBytes];
+        this.keyOf = new int[rows.length][];
+        this.rowsOfKeys = new long[rows.length][];
+        Arrays.setAll(
+                keyOf,
+                way -> IntStream.range(0, targets.size())
+                        .map(lookup -> batch.keyOf(way, lookup))
+                        .toArray());
+        Arrays.setAll(rowsOfKeys, batch::rowsOfKeys);
     }
 
     /** Fails with PARTY_MISBEHAVES unless a shard's answer has exactly the requested ways and number of rows. */
@@ -67,7 +77,7 @@ final class RowSum {
     }
 
     /**
-     * Returns the outcomes of the lookups, in the order of the batch.
+     * Returns the outcomes of the lookups of a batch without lanes, in their order.
      *
      * @param overflow the table's keys without a row
      */
@@ -83,21 +93,35 @@ final class RowSum {
      */
     Stream<FoundItems> items(List<OverflowEntry> overflow) {
         Seal seal = plan.schema().seal();
-        return IntStream.range(0, targets.size()).mapToObj(lookup -> items(lookup, seal, overflow));
+        boolean intact = true;
+        byte[] zeros = new byte[rowBytes];
+        for (int way = 0; way < rows.length; way++) {
+            for (int key = 0, at = 0; key < rowsOfKeys[way].length; key++, at += rowBytes) {
+                long row = rowsOfKeys[way][key];
+                intact &= row < 0
+                        ? Arrays.equals(rows[way], at, at + rowBytes, zeros, 0, rowBytes)
+                        : seal.matches(way, row, rows[way], at, rowBytes);
+            }
+        }
+        boolean allIntact = intact;
+        return IntStream.range(0, targets.size()).mapToObj(lookup -> items(lookup, allIntact, overflow));
     }
 
-    private FoundItems items(int lookup, Seal seal, List<OverflowEntry> overflow) {
+    private FoundItems items(int lookup, boolean intact, List<OverflowEntry> overflow) {
         Target target = targets.get(lookup);
         List<byte[]> contents = new ArrayList<>();
-        boolean intact = true;
-        int at = lookup * rowBytes;
+        boolean misfit = false;
         for (int way = 0; way < rows.length; way++) {
-            intact &= seal.matches(way, target.row(way), rows[way], at, rowBytes);
-            byte[] row = Arrays.copyOfRange(rows[way], at, at + rowBytes);
-            contents.addAll(FoundItems.in(plan.schema(), row, target.tag()));
+            int key = keyOf[way][lookup];
+            if (key == RowMatching.MISFIT) {
+                misfit = true;
+            } else {
+                byte[] row = Arrays.copyOfRange(rows[way], key * rowBytes, (key + 1) * rowBytes);
+                contents.addAll(FoundItems.in(plan.schema(), row, target.tag()));
+            }
         }
         contents.addAll(FoundItems.in(plan.schema(), overflow, target.row(0), target.tag()));
-        return new FoundItems(intact, contents);
+        return new FoundItems(intact, misfit, contents);
     }
 
     /**
@@ -112,7 +136,7 @@ final class RowSum {
         int matches = 0;
         boolean sealed = true;
         for (int way = 0; way < rows.length; way++) {
-            int at = lookup * rowBytes;
+            int at = keyOf[way][lookup] * rowBytes;
             sealed &= seal.matches(way, target.row(way), rows[way], at, rowBytes);
             matches += addIf(RowTag.matches(rows[way], at, target.tag()), rows[way], at, found);
         }

@@ -64,7 +64,7 @@ final class ShardCall {
         Optional<MorphogenException> epochGone = Optional.empty();
         while (true) {
             try {
-                return awaitAttempt();
+                return withItsLanes(awaitAttempt());
             } catch (MorphogenException e) {
                 ShardReplica replica = replicas.get(attempt);
                 if (!e.reason().isRetryableAtAnotherReplica()) {
@@ -80,6 +80,16 @@ final class ShardCall {
                 answer = streams.ask(replicas.get(attempt).endpoint(), request);
             }
         }
+    }
+
+    /** A node of an earlier release scans as if there were no lanes. */
+    private AnswerRows withItsLanes(AnswerRows rows) {
+        if (rows.getWaysList().stream()
+                .anyMatch(way -> way.getLanes() != request.getWays(0).getLanes())) {
+            throw FailureReason.UNAVAILABLE.because("Party " + plan.party() + ", node "
+                    + replicas.get(attempt).endpoint() + ": answers with other lanes than it was asked for.");
+        }
+        return rows;
     }
 
     /** Cancels the query to the shard; {@link #await} then fails. */

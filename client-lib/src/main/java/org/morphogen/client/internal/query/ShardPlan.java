@@ -55,7 +55,7 @@ record ShardPlan(int party, int shard, QueryRequest skeleton, List<ShardReplica>
         QueryRequest.Builder request =
                 skeleton.toBuilder().setDeadlineMillis(Math.clamp(deadline.toMillis(), 1, Integer.MAX_VALUE));
         for (WayKeys.Builder way : request.getWaysBuilderList()) {
-            way.addAllKeys(batch.keys(party, way.getWay()));
+            way.addAllKeys(batch.keys(party, way.getWay())).setLanes(batch.lanes());
         }
         return request.build();
     }

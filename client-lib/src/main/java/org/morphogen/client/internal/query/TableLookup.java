@@ -1,31 +1,57 @@
 package org.morphogen.client.internal.query;
 
+import com.google.common.collect.Lists;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.lookup.LookupKey;
+import org.morphogen.dpf.DpfKeyGenerator;
 
 /**
  * The lookups in one table, divided into messages. The keys are in random order: a party that lies about one row would have
  * to guess its place in the message too. Secret.
  *
  * @param order for each key in the order of the messages, its place in the caller's list
+ * @param messages make their DPF keys when they are sent
  */
-record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<List<LookupKey>> messages) {
+record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<Supplier<KeyBatch>> messages) {
     /** Shuffles the keys and divides them. Fails with REQUEST_INVALID if the table cannot have one of them. */
-    static TableLookup of(TableQueryPlan plan, TableKeys asked, SecureRandom random) {
+    static TableLookup of(
+            TableQueryPlan plan,
+            TableKeys asked,
+            Optional<LaneChoice> lanes,
+            DpfKeyGenerator generator,
+            SecureRandom random) {
         asked.keys().forEach(key -> plan.schema().checkKey(key.secretBytes()));
         List<Integer> order =
                 new ArrayList<>(IntStream.range(0, asked.keys().size()).boxed().toList());
         Collections.shuffle(order, random);
         List<LookupKey> keys = order.stream().map(asked.keys()::get).toList();
-        List<List<LookupKey>> messages = new ArrayList<>();
-        for (int from = 0; from < keys.size(); from += plan.keysPerMessage()) {
-            messages.add(keys.subList(from, Math.min(from + plan.keysPerMessage(), keys.size())));
-        }
+        List<Supplier<KeyBatch>> messages = lanes.isPresent()
+                ? List.of(() ->
+                        KeyBatch.inLanes(plan, keys, lanes.get(), generator, new SplittableRandom(random.nextLong())))
+                : Lists.partition(keys, plan.keysPerMessage()).stream()
+                        .<Supplier<KeyBatch>>map(some -> () -> KeyBatch.generate(plan, some, generator))
+                        .toList();
         return new TableLookup(asked.table(), plan, order, messages);
+    }
+
+    /** Returns the same lookups with their DPF keys made now. */
+    TableLookup withKeys() {
+        return new TableLookup(
+                table,
+                plan,
+                order,
+                messages.stream()
+                        .map(Supplier::get)
+                        .<Supplier<KeyBatch>>map(made -> () -> made)
+                        .toList());
     }
 
     @Override

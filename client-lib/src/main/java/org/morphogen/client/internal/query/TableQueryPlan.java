@@ -3,9 +3,12 @@ package org.morphogen.client.internal.query;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import org.morphogen.addressing.LaneChoice;
 import org.morphogen.addressing.TableAddressing;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.internal.view.HeldWay;
+import org.morphogen.client.internal.view.ShardReplica;
 import org.morphogen.client.internal.view.ShardView;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.StateVersion;
@@ -46,6 +49,17 @@ record TableQueryPlan(
                 table.rowSchema(),
                 Math.min(maxKeysPerMessage, mostKeys(table, shards)),
                 List.copyOf(shards));
+    }
+
+    /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
+    Optional<LaneChoice> lanes(int lookups, LaneChoice.Chooser chooser) {
+        return chooser.of(lookups, addressing.rowsPerWay(), schema.rowBytes())
+                .filter(line -> shards.stream()
+                        .flatMap(shard -> shard.replicas().stream())
+                        .allMatch(ShardReplica::lanes))
+                // With three ways, a message has room for a quarter more keys than it may have without lanes.
+                .filter(line -> addressing.ways() <= 3
+                        && line.lanes() * line.keysPerLane() <= keysPerMessage + keysPerMessage / 4);
     }
 
     DpfDomain domain() {

@@ -1,62 +1,60 @@
 package org.morphogen.client.internal.state;
 
-import java.io.ByteArrayOutputStream;
+import com.google.common.primitives.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.internal.query.FoundItems;
 import org.morphogen.client.internal.query.PinnedLookups;
+import org.morphogen.client.internal.query.TableAnswers;
 import org.morphogen.client.internal.query.TableKeys;
 import org.morphogen.client.lookup.BytesKey;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
-import org.morphogen.trie.AccountLeaf;
 
 /**
- * The round of lookups for code. It always asks for all pages that the longest code has; random keys take the places of pages
- * that are not needed, all of them if the code is known or the account has none. Used once, by one thread.
+ * The round of lookups for some codes. For each it asks for all pages that the longest code has; random keys take the places of
+ * codes that are not wanted. Secret; used once, by one thread.
  */
 final class CodePages {
     /** Name of the table with the code of all accounts. */
     private static final String TABLE = "code";
+    /** The most ways to join a code's pages that are tried. Each further page under a tag costs its maker hours of a GPU. */
+    private static final int MAX_TRIES = 256;
 
-    private final PinnedLookups lookups;
+    private final List<Bytes32> wanted;
     private final int pages;
-    private final KnownCode known;
+    private final PinnedLookups.Prepared prepared;
+    private List<FoundItems> found = List.of();
     private long answeredAt;
-    private boolean cutOff;
+    private int tries;
 
-    CodePages(PinnedLookups lookups, int pages, KnownCode known) {
-        this.lookups = lookups;
+    /** @param wanted the hashes of up to {@code count} codes */
+    CodePages(PinnedLookups lookups, List<Bytes32> wanted, int count, int pages) {
+        this.wanted = List.copyOf(wanted);
         this.pages = pages;
-        this.known = known;
-    }
-
-    /**
-     * Returns the code with this hash, or empty if the answers do not contain it.
-     *
-     * @param hash empty if the account's proof has failed
-     */
-    Optional<byte[]> ask(Optional<Bytes32> hash) throws InterruptedException {
-        Optional<byte[]> atHand = hash.flatMap(this::atHand);
-        Optional<Bytes32> wanted = atHand.isPresent() ? Optional.empty() : hash;
         List<LookupKey> keys = new ArrayList<>();
-        for (int page = 0; page < pages; page++) {
-            keys.add(BytesKey.of(key(wanted, page)));
+        for (int i = 0; i < count * pages; i++) {
+            keys.add(BytesKey.of(
+                    i < wanted.size() * pages ? key(wanted.get(i / pages), i % pages) : TrieRoundTrips.randomKey()));
         }
-        List<FoundItems> found =
-                lookups.ask(List.of(new TableKeys(TABLE, keys))).getFirst().items();
-        answeredAt = System.nanoTime();
-        if (!found.stream().allMatch(FoundItems::intact)) {
-            return Optional.empty();
-        }
-        return atHand.or(() -> wanted.flatMap(codeHash -> joined(codeHash, found)));
+        this.prepared = lookups.prepare(List.of(new TableKeys(TABLE, keys)));
     }
 
-    /** Whether the answers were intact and all their pages full, and yet not the code: it is longer than what was asked for. */
-    boolean isCutOff() {
-        return cutOff;
+    private static byte[] key(Bytes32 hash, int page) {
+        byte[] key = new byte[Bytes32.LENGTH + 1];
+        hash.write(key, 0);
+        key[Bytes32.LENGTH] = (byte) page;
+        return key;
+    }
+
+    /** Sends the lookups, and returns whether all rows had the right seals. */
+    boolean ask() throws InterruptedException {
+        TableAnswers answers = prepared.send().getFirst();
+        answeredAt = System.nanoTime();
+        found = answers.items();
+        return found.stream().allMatch(FoundItems::intact);
     }
 
     /** Returns when the last answer arrived, as {@link System#nanoTime} tells it. */
@@ -64,29 +62,44 @@ final class CodePages {
         return answeredAt;
     }
 
-    private Optional<byte[]> atHand(Bytes32 hash) {
-        return hash.equals(AccountLeaf.NO_CODE) ? Optional.of(new byte[0]) : known.find(hash);
+    /** Returns a wanted code, or empty if the answers do not contain it. */
+    Optional<byte[]> code(Bytes32 hash) {
+        tries = 0;
+        return joined(hash, new byte[0], pagesOf(hash));
     }
 
-    private static byte[] key(Optional<Bytes32> wanted, int page) {
-        if (wanted.isEmpty()) {
-            return TrieRoundTrips.randomKey();
-        }
-        byte[] key = new byte[Bytes32.LENGTH + 1];
-        wanted.get().write(key, 0);
-        key[Bytes32.LENGTH] = (byte) page;
-        return key;
+    /** Whether all pages of a code that was not found are full: it is longer than what was asked for. */
+    boolean isCutOff(Bytes32 hash) {
+        return pagesOf(hash).stream().allMatch(page -> page.contents().stream().anyMatch(CodePages::isFull));
     }
 
-    private Optional<byte[]> joined(Bytes32 hash, List<FoundItems> found) {
-        ByteArrayOutputStream code = new ByteArrayOutputStream();
-        found.forEach(page -> page.contents().stream().findFirst().ifPresent(code::writeBytes));
-        byte[] bytes = code.toByteArray();
-        if (!Keccak256.of(bytes).equals(hash)) {
-            cutOff = bytes.length == pages * StateReaderSettings.PAGE_BYTES;
-            return Optional.empty();
+    /** Whether a row of a code has found no key in the lanes. */
+    boolean hasMisfit(Bytes32 hash) {
+        return pagesOf(hash).stream().anyMatch(FoundItems::misfit);
+    }
+
+    private List<FoundItems> pagesOf(Bytes32 hash) {
+        int first = wanted.indexOf(hash) * pages;
+        return found.subList(first, first + pages);
+    }
+
+    private static boolean isFull(byte[] page) {
+        return page.length == StateReaderSettings.PAGE_BYTES;
+    }
+
+    /** Tries every page under a tag, the longest code first. */
+    private Optional<byte[]> joined(Bytes32 hash, byte[] start, List<FoundItems> rest) {
+        for (byte[] page : rest.isEmpty() ? List.<byte[]>of() : rest.getFirst().contents()) {
+            if (tries >= MAX_TRIES) {
+                break;
+            }
+            Optional<byte[]> code =
+                    joined(hash, Bytes.concat(start, page), isFull(page) ? rest.subList(1, rest.size()) : List.of());
+            if (code.isPresent()) {
+                return code;
+            }
         }
-        known.add(hash, bytes);
-        return Optional.of(bytes);
+        tries++;
+        return Optional.of(start).filter(code -> Keccak256.of(code).equals(hash));
     }
 }

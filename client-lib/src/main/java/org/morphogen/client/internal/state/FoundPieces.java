@@ -13,6 +13,7 @@ final class FoundPieces implements PieceItems {
     private final Map<PieceKey, List<byte[]>> items = new HashMap<>();
     private PieceItems withoutRow = key -> List.of();
     private boolean intact = true;
+    private boolean misfit;
 
     /**
      * Adds what was found under these keys, in the same order. An empty one stands for a random key: what it finds is of no
@@ -23,6 +24,7 @@ final class FoundPieces implements PieceItems {
             FoundItems item = found.get(i);
             keys.get(i).ifPresent(key -> items.put(key, item.contents()));
             intact &= item.intact();
+            misfit |= item.misfit();
         }
     }
 
@@ -38,6 +40,11 @@ final class FoundPieces implements PieceItems {
     /** Returns whether all rows so far had the right seals, wanted or not. */
     boolean areIntact() {
         return intact;
+    }
+
+    /** Returns whether a piece may be missing although the parties have answered rightly. */
+    boolean mayLack(Optional<PieceKey> group) {
+        return misfit || !group.map(items::containsKey).orElse(true);
     }
 
     @Override

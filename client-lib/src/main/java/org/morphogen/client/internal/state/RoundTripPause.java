@@ -15,7 +15,11 @@ record RoundTripPause(Duration pause) {
 
     /** Returns the pause for a question of this size. It follows from the sizes of the batches, which the parties see anyway. */
     RoundTripPause forQuestion(int accounts, int slots) {
-        int leaves = BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots);
+        return forLeaves(BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots));
+    }
+
+    /** Returns the pause for so many accounts and slots, random ones included. */
+    RoundTripPause forLeaves(int leaves) {
         return new RoundTripPause(pause.multipliedBy(Math.max(1, Math.ceilDiv(leaves, LEAVES_PER_PAUSE))));
     }
 

@@ -14,8 +14,12 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.proof.ProofVerifier;
 
 /**
@@ -57,6 +61,11 @@ public final class StateReader {
         return ask(block, at -> code(at, address));
     }
 
+    /** Sends one wave. It is never repeated here, and what it finds counts towards no limit. */
+    public ProvenWave wave(Wave wave, BlockChoice block) throws InterruptedException {
+        return new WaveRead(lookups.forWave(block, wave.replica()), wave, headers, settings).ask();
+    }
+
     /**
      * Waits until a whole number of pauses has passed since the last answer, for one pause at most. Connections that are
      * closed then do not tell whether the caller got an answer or a failure, which takes longer to throw and to catch.
@@ -90,19 +99,25 @@ public final class StateReader {
         Optional<ProvenAccount> account = question.ask().map(List::getFirst);
         pause.await(question.answeredAt());
         int pageCount = settings.codePages(at.maxCodeBytes());
-        CodePages pages = new CodePages(at, pageCount, knownCode);
-        Optional<byte[]> code = pages.ask(account.map(ProvenAccount::codeHash));
+        Optional<Bytes32> hash = account.map(ProvenAccount::codeHash);
+        Optional<byte[]> atHand =
+                hash.flatMap(one -> one.equals(AccountLeaf.NO_CODE) ? Optional.of(new byte[0]) : knownCode.find(one));
+        Optional<Bytes32> wanted = hash.filter(one -> atHand.isEmpty());
+        CodePages pages = new CodePages(at, wanted.stream().toList(), 1, pageCount);
+        boolean intact = pages.ask();
+        Optional<byte[]> code = intact ? atHand.or(() -> wanted.flatMap(pages::code)) : Optional.empty();
+        code.ifPresent(bytes -> wanted.ifPresent(one -> knownCode.add(one, bytes)));
         MorphogenException invalid = ProofVerifier.invalid();
         MorphogenException tooLong = tooLong(pageCount);
         return afterPause(
                 pause,
                 account.flatMap(found -> code.map(bytes -> new ProvenCode(found, bytes))),
-                pages.isCutOff() ? tooLong : invalid,
+                intact && wanted.filter(pages::isCutOff).isPresent() ? tooLong : invalid,
                 pages.answeredAt());
     }
 
     /** Is no lie, and must not count as one: the silence after three would tell the parties that the code was long. */
-    private static MorphogenException tooLong(int pages) {
+    static MorphogenException tooLong(int pages) {
         return FailureReason.SETTINGS_INVALID.because(
                 "maxCodeBytes: the code is longer than the " + pages * StateReaderSettings.PAGE_BYTES
                         + " bytes that this client fetches, and the parties do not both state a higher limit. Raise the setting; Amsterdam allows 65536.");

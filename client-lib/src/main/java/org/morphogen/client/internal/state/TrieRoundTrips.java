@@ -4,11 +4,14 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.morphogen.client.internal.query.BatchSizes;
+import java.util.stream.Stream;
 import org.morphogen.client.internal.query.PinnedLookups;
 import org.morphogen.client.internal.query.TableAnswers;
 import org.morphogen.client.internal.query.TableKeys;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.BytesKey;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.hash.Bytes32;
@@ -16,12 +19,13 @@ import org.morphogen.snapshot.TrieManifest;
 import org.morphogen.trie.Nibbles;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieId;
+import org.morphogen.trie.TrieKind;
 import org.morphogen.trie.TrieProver;
 
 /**
  * The rounds of lookups for some leaves of tries. The first asks for the branches of all prefixes that a key may have, the
  * second for the groups below them. Number, size and order of the messages depend only on the numbers of accounts and slots,
- * which random ones fill up to one of the {@link BatchSizes}. Where a group is not needed, a random key takes its place. Used
+ * which random ones fill up. Where a group is not needed, a random key takes its place. Used
  * once, by one thread.
  */
 final class TrieRoundTrips {
@@ -37,46 +41,80 @@ final class TrieRoundTrips {
     private final FoundPieces found = new FoundPieces();
     private long answeredAt;
 
-    /** A leaf by its key in a trie. */
-    record Leaf(TrieId trie, Bytes32 key) {}
+    /**
+     * A leaf by its key in a trie.
+     *
+     * @param root the trie's, if it is known
+     */
+    record Leaf(TrieId trie, Optional<Bytes32> root, Bytes32 key) {
+        static Leaf ofAccount(Bytes32 stateRoot, Address account) {
+            return new Leaf(TrieId.WORLD, Optional.of(stateRoot), Bytes32.of(account.secretBytes()));
+        }
+
+        static Leaf ofSlot(Address account, Optional<Bytes32> storageRoot, Bytes32 slot) {
+            return new Leaf(
+                    TrieId.storageOf(Bytes32.of(account.secretBytes())),
+                    storageRoot,
+                    TrieKind.ofEthereum().slotKey(slot));
+        }
+
+        @Override
+        public String toString() {
+            return "Leaf[hidden]";
+        }
+    }
 
     /**
      * Prepares the rounds.
      *
-     * @param accounts leaves of the world trie
-     * @param slots leaves of storage tries
+     * @param accounts leaves of the world trie, which are filled up to {@code accountCount}
+     * @param slots leaves of storage tries, likewise
      */
-    TrieRoundTrips(PinnedLookups lookups, RoundTripPause pause, List<Leaf> accounts, List<Leaf> slots) {
+    TrieRoundTrips(
+            PinnedLookups lookups,
+            RoundTripPause pause,
+            List<Leaf> accounts,
+            int accountCount,
+            List<Leaf> slots,
+            int slotCount) {
         this.lookups = lookups;
         this.tables = TrieTableNames.of(lookups.manifest());
         this.pause = pause;
-        this.accounts = BatchSizes.filledUp(accounts, () -> new Leaf(TrieId.WORLD, randomWord()));
-        this.slots = BatchSizes.filledUp(slots, () -> new Leaf(TrieId.storageOf(randomWord()), randomWord()));
+        Optional<Bytes32> stateRoot = Optional.of(lookups.asOf().block().stateRoot());
+        this.accounts = filledUp(accounts, accountCount, () -> new Leaf(TrieId.WORLD, stateRoot, randomWord()));
+        this.slots = filledUp(
+                slots, slotCount, () -> new Leaf(TrieId.storageOf(randomWord()), Optional.empty(), randomWord()));
+    }
+
+    private static List<Leaf> filledUp(List<Leaf> leaves, int count, Supplier<Leaf> random) {
+        return Stream.concat(leaves.stream(), Stream.generate(random))
+                .limit(count)
+                .toList();
     }
 
     private static Bytes32 randomWord() {
         return Bytes32.read(randomKey(), 0);
     }
 
+    /** Waits until a round trip may be sent. */
+    interface Wait {
+        void await() throws InterruptedException;
+    }
+
     /** Performs both rounds, whatever the first one finds. */
-    FoundPieces ask() throws InterruptedException {
+    FoundPieces ask(Wait first) throws InterruptedException {
         List<TableAnswers> branches = ask(
-                tables.accounts().branches(),
-                branches(accounts, tables.accounts()),
-                tables.slots().branches(),
-                branches(slots, tables.slots()));
+                TrieManifest::branches, branches(accounts, tables.accounts()), branches(slots, tables.slots()), first);
         found.addWithoutRow(key ->
                 (key.trie().contract().isPresent() ? branches.getLast() : branches.getFirst()).withoutRow(key.bytes()));
-        Optional<Bytes32> stateRoot = Optional.of(lookups.asOf().block().stateRoot());
-        List<Optional<PieceKey>> accountGroups = accounts.stream()
-                .map(leaf -> prover.group(leaf.trie(), stateRoot, leaf.key(), found))
-                .toList();
-        List<Optional<PieceKey>> slotGroups = slots.stream()
-                .map(leaf -> prover.group(leaf.trie(), Optional.empty(), leaf.key(), found))
-                .toList();
-        pause.await(answeredAt);
-        ask(tables.accounts().groups(), accountGroups, tables.slots().groups(), slotGroups);
+        ask(TrieManifest::groups, groups(accounts), groups(slots), () -> pause.await(answeredAt));
         return found;
+    }
+
+    private List<Optional<PieceKey>> groups(List<Leaf> leaves) {
+        return leaves.stream()
+                .map(leaf -> prover.group(leaf.trie(), leaf.root(), leaf.key(), found))
+                .toList();
     }
 
     /** Returns when the last answer arrived, as {@link System#nanoTime} tells it. */
@@ -94,14 +132,19 @@ final class TrieRoundTrips {
 
     /** Asks for pieces in two tables at once; asks for nothing in the second if no slots are wanted. */
     private List<TableAnswers> ask(
-            String accountTable, List<Optional<PieceKey>> ofAccount, String slotTable, List<Optional<PieceKey>> ofSlots)
+            Function<TrieManifest, String> table,
+            List<Optional<PieceKey>> ofAccount,
+            List<Optional<PieceKey>> ofSlots,
+            Wait wait)
             throws InterruptedException {
         List<TableKeys> asked = new ArrayList<>();
-        asked.add(new TableKeys(accountTable, keys(ofAccount)));
+        asked.add(new TableKeys(table.apply(tables.accounts()), keys(ofAccount)));
         if (!ofSlots.isEmpty()) {
-            asked.add(new TableKeys(slotTable, keys(ofSlots)));
+            asked.add(new TableKeys(table.apply(tables.slots()), keys(ofSlots)));
         }
-        List<TableAnswers> answers = lookups.ask(asked);
+        PinnedLookups.Prepared prepared = lookups.prepare(asked);
+        wait.await();
+        List<TableAnswers> answers = prepared.send();
         answeredAt = System.nanoTime();
         found.add(ofAccount, answers.getFirst().items());
         if (!ofSlots.isEmpty()) {

@@ -7,5 +7,6 @@ import org.morphogen.transport.Endpoint;
  *
  * @param endpoint endpoint of the node's query service
  * @param ready whether the node is alive and holds all chunks of the shard
+ * @param lanes whether it takes queries with lanes
  */
-public record ShardReplica(String nodeId, Endpoint endpoint, boolean ready) {}
+public record ShardReplica(String nodeId, Endpoint endpoint, boolean ready, boolean lanes) {}

@@ -116,7 +116,8 @@ final class ViewDecoder {
         return new ShardReplica(
                 name("node_id", replica.getNodeId()),
                 Endpoint.parse(name("endpoint", replica.getEndpoint())),
-                replica.getReady());
+                replica.getReady(),
+                replica.getLanes());
     }
 
     /**

@@ -45,7 +45,7 @@ final class FoundPiecesTest {
             if (key.shape() == PieceKey.Shape.BRANCH && key.prefix().length() >= LEVELS) {
                 withoutRow.put(key, piece);
             } else {
-                found.add(List.of(Optional.of(key)), List.of(new FoundItems(true, List.of(piece))));
+                found.add(List.of(Optional.of(key)), List.of(new FoundItems(true, false, List.of(piece))));
             }
         });
         found.addWithoutRow(

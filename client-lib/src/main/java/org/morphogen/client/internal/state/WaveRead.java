@@ -1,0 +1,155 @@
+package org.morphogen.client.internal.state;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.morphogen.client.internal.query.PinnedLookups;
+import org.morphogen.client.lookup.AccountSlots;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.ProvenAccount;
+import org.morphogen.client.proof.ProvenSlot;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.rlp.RlpException;
+import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.proof.ProofVerifier;
+
+/** The round trips of one wave. What they send, and when, depends on its shape alone. Secret; used once, by one thread. */
+final class WaveRead {
+    private final PinnedLookups lookups;
+    private final StateVersion asOf;
+    private final Wave wave;
+    private final HeaderCheck headers;
+    private final StateReaderSettings settings;
+    private final Map<Address, ProvenAccount> accounts = new HashMap<>();
+    private final Map<Bytes32, byte[]> codes = new HashMap<>();
+    private final Map<Address, MorphogenException> failures = new HashMap<>();
+    /** Made in any case, since that takes time. */
+    private final MorphogenException invalid = ProofVerifier.invalid();
+
+    WaveRead(PinnedLookups lookups, Wave wave, HeaderCheck headers, StateReaderSettings settings) {
+        this.lookups = lookups;
+        this.asOf = lookups.asOf();
+        this.wave = wave;
+        this.headers = headers;
+        this.settings = settings;
+        if (wave.known().values().stream().anyMatch(one -> !one.asOf().block().equals(asOf.block()))) {
+            throw FailureReason.REQUEST_INVALID.because("known: has an account that was proven at another block.");
+        }
+    }
+
+    ProvenWave ask() throws InterruptedException {
+        RoundTripPause base = new RoundTripPause(settings.roundPause());
+        WaveShape shape = wave.shape();
+        RoundTripPause pause = base.forLeaves(shape.accounts() + shape.slots());
+        TrieRoundTrips rounds =
+                new TrieRoundTrips(lookups, pause, accountLeaves(), shape.accounts(), slotLeaves(), shape.slots());
+        CompletableFuture<Optional<Bytes32>> header = headers.begin(asOf.block());
+        FoundPieces found = rounds.ask(() -> base.await(wave.begin()));
+        headers.finish(header, asOf.block());
+        LeafProofs proofs = new LeafProofs(asOf, headers.root(), found);
+        wave.leaves().forEach(one -> prove(one, proofs));
+        if (shape.codes() == 0) {
+            return after(pause, rounds.answeredAt(), found.areIntact());
+        }
+        int pageCount = settings.codePages(lookups.maxCodeBytes());
+        List<Bytes32> lacking = lackingCodes();
+        CodePages pages = new CodePages(lookups, lacking, shape.codes(), pageCount);
+        pause.await(rounds.answeredAt());
+        boolean arePagesIntact = pages.ask();
+        MorphogenException tooLong = StateReader.tooLong(pageCount);
+        lacking.forEach(hash -> join(hash, pages, tooLong));
+        return after(base.forLeaves(shape.codes()), pages.answeredAt(), found.areIntact() && arePagesIntact);
+    }
+
+    private ProvenWave after(RoundTripPause pause, long answeredAt, boolean intact) throws InterruptedException {
+        ProvenWave result = intact
+                ? new ProvenWave(asOf, true, accounts, codes, failures)
+                : new ProvenWave(asOf, false, Map.of(), Map.of(), Map.of());
+        pause.await(answeredAt);
+        return result;
+    }
+
+    private List<TrieRoundTrips.Leaf> accountLeaves() {
+        return wave.leaves().stream()
+                .filter(one -> !wave.known().containsKey(one.account()))
+                .map(one -> TrieRoundTrips.Leaf.ofAccount(asOf.block().stateRoot(), one.account()))
+                .toList();
+    }
+
+    private List<TrieRoundTrips.Leaf> slotLeaves() {
+        return wave.leaves().stream()
+                .flatMap(one -> one.slots().stream()
+                        .map(slot -> TrieRoundTrips.Leaf.ofSlot(
+                                one.account(), known(one.account()).map(ProvenAccount::storageRoot), slot)))
+                .toList();
+    }
+
+    private Optional<ProvenAccount> known(Address address) {
+        return Optional.ofNullable(wave.known().get(address));
+    }
+
+    private void prove(AccountSlots wanted, LeafProofs proofs) {
+        Address address = wanted.account();
+        TrieRoundTrips.Leaf leaf = TrieRoundTrips.Leaf.ofAccount(asOf.block().stateRoot(), address);
+        known(address)
+                .or(() -> attempt(address, () -> proofs.account(address), () -> proofs.isExcused(leaf)))
+                .ifPresent(account ->
+                        accounts.put(address, LeafProofs.with(account, slots(wanted, account.storageRoot(), proofs))));
+    }
+
+    private List<ProvenSlot> slots(AccountSlots wanted, Bytes32 root, LeafProofs proofs) {
+        Address address = wanted.account();
+        return wanted.slots().stream()
+                .flatMap(slot -> attempt(
+                        address,
+                        () -> proofs.slot(address, root, slot),
+                        () -> proofs.isExcused(TrieRoundTrips.Leaf.ofSlot(address, Optional.of(root), slot)))
+                        .stream())
+                .toList();
+    }
+
+    private <T> Optional<T> attempt(Address address, Supplier<T> proof, BooleanSupplier isExcused) {
+        try {
+            return Optional.of(proof.get());
+        } catch (MorphogenException | RlpException e) {
+            if (!isExcused.getAsBoolean()) {
+                failures.put(address, invalid);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Bytes32> codeHash(Address address) {
+        return Optional.ofNullable(accounts.get(address)).map(ProvenAccount::codeHash);
+    }
+
+    private List<Bytes32> lackingCodes() {
+        return wave.codes().stream()
+                .flatMap(address -> codeHash(address).stream())
+                .distinct()
+                .filter(hash ->
+                        !hash.equals(AccountLeaf.NO_CODE) && !wave.hasCode().test(hash))
+                .limit(wave.shape().codes())
+                .toList();
+    }
+
+    private void join(Bytes32 hash, CodePages pages, MorphogenException tooLong) {
+        Optional<byte[]> code = pages.code(hash);
+        code.ifPresent(bytes -> codes.put(hash, bytes));
+        if (code.isEmpty() && !pages.hasMisfit(hash)) {
+            wave.codes().stream()
+                    .filter(address -> codeHash(address).equals(Optional.of(hash)))
+                    .forEach(address -> failures.putIfAbsent(address, pages.isCutOff(hash) ? tooLong : invalid));
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package org.morphogen.client;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.addressing.LaneChoice;
+import org.morphogen.client.lookup.AccountSlots;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.BlockChoice;
+import org.morphogen.client.party.FakeParty;
+import org.morphogen.client.party.FakeState;
+import org.morphogen.client.party.ForgedRow;
+import org.morphogen.client.party.Layout;
+import org.morphogen.client.party.Reaction;
+import org.morphogen.client.party.TwoParties;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.protocol.v1.WayKeys;
+import org.morphogen.rlp.Rlp;
+import org.morphogen.trie.Nibbles;
+import org.morphogen.trie.PieceKey;
+import org.morphogen.trie.TrieId;
+
+/** A wave proves what it has places for, and the parties see its shape alone. */
+final class WaveTest {
+    private static final FakeState STATE = FakeState.of(52);
+    private static final WaveShape SHAPE = new WaveShape(4, 4, 1);
+    private static final Address ABSENT = Address.of(new byte[20]);
+
+    private TwoParties parties = start(STATE);
+
+    private static TwoParties start(FakeState state) {
+        TwoParties both = TwoParties.start(state.snapshot(), Layout.TWO_BY_TWO);
+        both.both().forEach(party -> party.serve(state.chain()));
+        return both;
+    }
+
+    @AfterEach
+    void stop() {
+        parties.close();
+    }
+
+    private static AccountSlots withSlot(FakeState state, Address contract) {
+        return new AccountSlots(contract, List.of(state.slotOf(contract)));
+    }
+
+    private static Wave full() {
+        List<Address> contracts = List.of(STATE.smallContract(), STATE.largeContract(), STATE.deepContract());
+        return new Wave(
+                SHAPE,
+                Stream.concat(
+                                Stream.of(new AccountSlots(ABSENT, List.of(Bytes32.ZERO))),
+                                contracts.stream().map(one -> withSlot(STATE, one)))
+                        .toList(),
+                Stream.concat(Stream.of(ABSENT), contracts.stream()).toList());
+    }
+
+    private static ProvenWave send(MorphogenClient client, Wave wave) {
+        return client.atBlock(BlockChoice.LATEST).wave(wave);
+    }
+
+    private ProvenWave send(Wave wave) {
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            return send(client, wave);
+        }
+    }
+
+    private static void assertWhole(ProvenWave found) {
+        assertThat(found.intact()).isTrue();
+        assertThat(found.failures()).isEmpty();
+        assertThat(found.accounts()).hasSize(4).allSatisfy((address, account) -> {
+            assertThat(account.leaf())
+                    .isEqualTo(Optional.ofNullable(STATE.accounts().get(address)));
+            assertThat(account.slots().getFirst().value())
+                    .isEqualTo(
+                            address.equals(ABSENT)
+                                    ? Bytes32.ZERO
+                                    : STATE.words(address).get(STATE.slotOf(address)));
+        });
+        assertThat(found.codes().values()).containsExactly(STATE.code().bytes());
+    }
+
+    private Transcripts traffic(Wave wave) {
+        return Transcripts.ofNewClient(parties, client -> send(client, wave));
+    }
+
+    @Test
+    void aFullWaveLooksLikeAnEmptyOneWhateverThePartiesAnswer() {
+        assertWhole(send(full()));
+        Transcripts empty = traffic(new Wave(SHAPE, List.of(), List.of()));
+
+        assertThat(traffic(full())).isEqualTo(empty);
+        parties.party1()
+                .nodes()
+                .forEach(node -> node.react(Reaction.adding(_ -> new byte[] {1}).onlyIn("slot-branches")));
+        assertThat(traffic(full())).isEqualTo(empty);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"account-branches", "slot-groups", "code"})
+    void aWrongSealSpoilsAllOfItAndSilencesNothing(String table) {
+        parties.party1()
+                .nodes()
+                .forEach(node -> node.react(Reaction.adding(_ -> new byte[] {1}).onlyIn(table)));
+
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            for (Wave wave : List.of(full(), new Wave(SHAPE, List.of(), List.of()), full(), full())) {
+                ProvenWave found = send(client, wave);
+                assertThat(found.intact()).isFalse();
+                assertThat(found.accounts()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void theNextNumberAvoidsADamagedReplica() {
+        parties.party1().nodes().getFirst().react(Reaction.adding(_ -> new byte[] {1}));
+
+        assertThat(IntStream.range(0, 4)
+                        .mapToObj(replica -> send(new Wave(
+                                        SHAPE, List.of(), List.of(), Map.of(), _ -> false, replica, System.nanoTime()))
+                                .intact()))
+                .containsExactly(false, true, false, true);
+    }
+
+    @Test
+    void aProofThatFailsUnderRightSealsFailsItsAccountAlone() {
+        Address guess = STATE.smallContract();
+        byte[] top = PieceKey.group(TrieId.storageOf(Bytes32.of(guess.secretBytes())), Nibbles.NONE)
+                .bytes();
+        Reaction lie = ForgedRow.withWrongContent(STATE.snapshot().table("slot-groups"), top)
+                .withLuck();
+        parties.both().forEach(party -> party.nodes().forEach(node -> node.react(lie)));
+
+        ProvenWave found = send(full());
+
+        assertThat(found.intact()).isTrue();
+        assertThat(found.failures()).containsOnlyKeys(guess);
+        assertThat(found.accounts())
+                .hasSize(4)
+                .allSatisfy((address, account) -> assertThat(account.slots()).hasSize(address.equals(guess) ? 0 : 1));
+    }
+
+    @Test
+    void collidingTagsCostOneWaveAndFailNothing() {
+        FakeState state = FakeState.withCollidingTags(52);
+        parties.close();
+        parties = start(state);
+        Address contract = state.smallContract();
+        List<AccountSlots> leaves = List.of(
+                new AccountSlots(contract, List.copyOf(state.words(contract).keySet())));
+
+        ProvenWave first = send(new Wave(SHAPE, leaves, List.of(contract)));
+        ProvenWave second =
+                send(new Wave(SHAPE, leaves, List.of(), first.accounts(), _ -> false, 0, System.nanoTime()));
+
+        assertThat(first.failures()).isEmpty();
+        assertThat(first.codes().values()).containsExactly(state.code().bytes());
+        assertThat(requireNonNull(first.accounts().get(contract)).slots()).isEmpty();
+        assertThat(requireNonNull(second.accounts().get(contract)).slots())
+                .hasSize(3)
+                .allSatisfy(slot ->
+                        assertThat(slot.value()).isEqualTo(state.words(contract).get(slot.slot())));
+    }
+
+    private MorphogenClient withLanes(int lanes, int nodesWithout) {
+        for (FakeParty party : parties.both()) {
+            party.changeServing(serving -> serving.getShardsBuilderList()
+                    .forEach(shard -> shard.getReplicasBuilderList()
+                            .forEach(replica -> replica.setLanes(party == parties.party0()
+                                    || !replica.getNodeId().equals("node-" + (nodesWithout - 1))))));
+        }
+        return MorphogenClient.connectWithLanes(
+                parties.settings(), (lookups, _, _) -> Optional.of(new LaneChoice(lookups, 1, lanes, 2)));
+    }
+
+    private Stream<Integer> lanesAsked() {
+        return parties.both().stream()
+                .flatMap(party -> party.nodes().stream())
+                .flatMap(node -> node.received().stream())
+                .map(one -> one.query().getWays(0).getLanes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 32", "1, 0"})
+    void lanesAreUsedOnlyIfAllNodesHaveThem(int nodesWithout, int asked) {
+        try (MorphogenClient client = withLanes(32, nodesWithout)) {
+            assertWhole(send(client, full()));
+        }
+        assertThat(lanesAsked()).containsOnly(asked);
+    }
+
+    @Test
+    void aNodeThatSkipsTheLanesCountsAsFailed() {
+        parties.party1().nodes().getFirst().react((query, matrix, answers) -> {
+            QueryRequest.Builder old = query.toBuilder();
+            old.getWaysBuilderList().forEach(WayKeys.Builder::clearLanes);
+            Reaction.ANSWER.to(old.build(), matrix, answers);
+        });
+
+        try (MorphogenClient client = withLanes(32, 0)) {
+            assertWhole(send(
+                    client,
+                    new Wave(SHAPE, full().leaves(), full().codes(), Map.of(), _ -> false, 0, System.nanoTime())));
+        }
+        assertThat(parties.party1().nodes().getFirst().received()).isNotEmpty();
+    }
+
+    @Test
+    void aMisfitIsNoFailureAndAKeyWithoutARowMustGetZeros() {
+        try (MorphogenClient client = withLanes(1, 0)) {
+            ProvenWave found = send(client, full());
+            assertThat(found.intact()).isTrue();
+            assertThat(found.failures()).isEmpty();
+            assertThat(found.accounts()).hasSizeLessThan(4);
+
+            parties.party1()
+                    .nodes()
+                    .forEach(node -> node.react((query, matrix, answers) ->
+                            Reaction.adding(_ -> new byte[] {1}).to(query, matrix, answers)));
+            assertThat(send(client, full()).intact()).isFalse();
+        }
+    }
+
+    @Test
+    void moreLeavesThanPlacesAreRefused() {
+        assertThatThrownBy(() -> new Wave(new WaveShape(3, 4, 1), full().leaves(), List.of()))
+                .hasMessageContaining("more than the shape");
+        assertThatThrownBy(() -> new Wave(new WaveShape(4, 3, 1), full().leaves(), List.of()))
+                .hasMessageContaining("more than the shape");
+        assertThatThrownBy(() -> new Wave(SHAPE, List.of(), List.of(ABSENT)))
+                .hasMessageContaining("those of the codes");
+    }
+
+    @Test
+    void aListThatBothPartiesFalsifyAlikeIsRefused() throws IOException {
+        byte[] list = Rlp.list(Rlp.list(Rlp.string(new byte[20])));
+        byte[][] fields = new byte[23][];
+        Arrays.setAll(
+                fields,
+                i -> Rlp.string(i == 21 ? Keccak256.of(list).bytes() : i == 0 || i == 3 ? new byte[32] : new byte[0]));
+        BlockHeader header = BlockHeader.parse(Rlp.list(fields)).orElseThrow();
+
+        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+            for (ByteString wrong :
+                    List.of(gzip(Rlp.list()), ByteString.copyFrom(list), ByteString.EMPTY, gzip(new byte[40 << 20]))) {
+                parties.both().forEach(party -> party.coordinators().forEach(one -> one.serveAccessList(wrong)));
+                assertThat(client.accessList(header)).isEmpty();
+            }
+            parties.party1().coordinators().getLast().serveAccessList(gzip(list));
+            assertThat(client.accessList(header)).contains(list);
+        }
+    }
+
+    private static ByteString gzip(byte[] bytes) throws IOException {
+        ByteString.Output packed = ByteString.newOutput();
+        try (OutputStream out = new GZIPOutputStream(packed)) {
+            out.write(bytes);
+        }
+        return packed.toByteString();
+    }
+}
