@@ -1,13 +1,13 @@
 // The EVM in the gateway's child process. Each line of input and output is a JSON object:
 //   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
-//   in    {"id", "method", "params", "header", "ancestors"}    a request
+//   in    {"id", "method", "params", "header", "ancestors", "found"}    a request
 //   out   {"id", "lacks"}                                      answered by {"id", "found"}, or {"id"} to give up
-//   out   {"id", "result"} or {"id", "error"}                  its end
+//   out   {"id", "read", "result"} or {"id", "read", "error"}  its end; without "read" if it has not run
 // The process ends with its input.
 import { createInterface } from 'node:readline';
 import { readHeader } from '../src/block-header.js';
-import { Evm, type EvmMethod, type EvmSettings } from '../src/evm/evm.js';
-import type { Found, Lacks } from '../src/evm/leaves.js';
+import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../src/evm/evm.js';
+import type { Found, Leaf } from '../src/evm/leaves.js';
 import type { Hex } from '../src/hex.js';
 import { failed, ProviderError } from '../src/rpc/error.js';
 
@@ -17,6 +17,7 @@ interface Request {
   readonly params: unknown[];
   readonly header: Hex;
   readonly ancestors: Hex[];
+  readonly found: Found;
 }
 
 const reading = new Map<number, (found: Found | undefined) => void>();
@@ -25,7 +26,7 @@ function send(message: object): void {
   process.stdout.write(`${JSON.stringify(message)}\n`);
 }
 
-async function read(id: number, lacks: Lacks): Promise<Found> {
+async function ask(id: number, lacks: readonly Leaf[]): Promise<Found> {
   const found = await new Promise<Found | undefined>((resolve) => {
     reading.set(id, resolve);
     send({ id, lacks });
@@ -37,13 +38,16 @@ async function read(id: number, lacks: Lacks): Promise<Found> {
   return found;
 }
 
-async function answer(evm: Evm, { id, method, params, header, ancestors }: Request): Promise<void> {
+async function answer(evm: Evm, { id, method, params, header, ancestors, found }: Request): Promise<void> {
+  let read: readonly Leaf[] | undefined;
+  const state: CallState = { first: found, read: (lacks) => ask(id, lacks), done: (all) => (read = all) };
   try {
     const block = { header: readHeader(header)!, ancestors };
-    send({ id, result: await evm.answer(method, params, block, (lacks) => read(id, lacks)) });
+    const result = await evm.answer(method, params, block, state);
+    send({ id, read, result });
   } catch (error) {
     const { code, message, data } = error instanceof ProviderError ? error : failed('The EVM cannot run this call.');
-    send({ id, error: { code, message, data } });
+    send({ id, read, error: { code, message, data } });
   }
 }
 

@@ -17,6 +17,7 @@ import { isExposed, requireSeparate } from './separation.js';
 import { invalidProof } from './trie/verifier.js';
 import type { BlockInfo } from './view.js';
 import { warnOnce } from './warning.js';
+import { type ProvenWave, type Wave, WaveRead } from './wave.js';
 
 export interface Settings {
   /** The URLs of party 0's coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`. */
@@ -74,6 +75,8 @@ export class Client implements Reader {
   private readonly corruption: CorruptionLimit;
   private readonly maxCodeBytes: number;
   private readonly latest = this.atBlock('latest');
+  /** Spreads clients over replicas, and over the parties for access lists. */
+  private readonly anyNumber = Math.floor(Math.random() * 2 ** 30);
   /** Ends the rehearsal, with the first question or when the client is closed. */
   private readonly asked = new AbortController();
 
@@ -157,6 +160,26 @@ export class Client implements Reader {
       }
       return header ?? [];
     });
+  }
+
+  /**
+   * Fetches the block access list (EIP-7928) of a block in the window: the RLP of all that it changed, checked against
+   * its header. Returns nothing if the block has none, or no party sends it. Both parties may see which block.
+   */
+  async accessList(header: BlockHeader): Promise<Uint8Array | undefined> {
+    const from = (i: number) => this.parties[(this.anyNumber + i) % 2].accessList(header);
+    return header.fields.blockAccessListHash && ((await from(0)) ?? (await from(1)));
+  }
+
+  /**
+   * Reads accounts, slots and codes in a stated shape, at the block with this number or hash. Both parties see the shape
+   * alone. A large wave uses lanes, so it costs them far less than as many lookups. It is never repeated, and no corrupted
+   * answer makes the client fall silent: both are the caller's to decide.
+   */
+  async wave(block: number | Hex, wave: Wave): Promise<ProvenWave> {
+    this.asked.abort();
+    const at = await this.lookups.at(choiceOf(block), wave.replica ?? this.anyNumber);
+    return new WaveRead(at, this.vouching, wave, wave.leaves.map(wantedOf)).ask(this.maxCodeBytes);
   }
 
   /**

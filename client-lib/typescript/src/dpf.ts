@@ -32,9 +32,11 @@ export function keyBytes(depth: number): number {
  * the row to whoever has both, and nothing to whoever has one (docs/protocol.md, section 1).
  *
  * @param rows rows of the way, up to 2^40
+ * @param wanted the row; without one, the pair selects nothing, and looks like any other
  * @param seeds 32 random bytes, never used before
  */
-export function keyPair(rows: number, row: number, seeds: Uint8Array): [Uint8Array, Uint8Array] {
+export function keyPair(rows: number, wanted: number | undefined, seeds: Uint8Array): [Uint8Array, Uint8Array] {
+  const row = wanted ?? 0;
   const depth = depthOf(rows);
   const leaf = Math.floor(row / ROWS_PER_LEAF);
   const halves = new Uint32Array(2 * WORDS);
@@ -56,7 +58,7 @@ export function keyPair(rows: number, row: number, seeds: Uint8Array): [Uint8Arr
   for (let word = 0; word < WORDS; word++) {
     correction[word] = values[word] ^ values[WORDS + word];
   }
-  correction[(row % ROWS_PER_LEAF) >> 5] ^= 1 << (row & 31);
+  correction[(row % ROWS_PER_LEAF) >> 5] ^= Number(wanted !== undefined) << (row & 31);
   write(correction, fields, common.length - BLOCK);
   return [
     concatBytes(Uint8Array.of(VERSION, 0, depth), seeds.subarray(0, BLOCK), common),

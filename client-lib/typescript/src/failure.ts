@@ -54,9 +54,12 @@ export class MorphogenError extends Error {
   }
 }
 
-/** Returns the failure that a process has reported. A reason that this version does not know counts as INTERNAL. */
+/**
+ * Returns the failure that a process has reported. A reason that this version does not know, or that only a client can
+ * find, counts as INTERNAL.
+ */
 export function reported(by: string, reason: string, message: string, facts: Record<string, string>): MorphogenError {
-  const known = Object.hasOwn(ASK_NEXT, reason) ? (reason as Reason) : 'INTERNAL';
+  const known = Object.hasOwn(ASK_NEXT, reason) && reason !== 'PROOF_INVALID' ? (reason as Reason) : 'INTERNAL';
   return new MorphogenError(known, `${by}: ${message}`, facts);
 }
 

@@ -8,3 +8,4 @@ export type { Headers, KnownBlock, Requests } from './headers.js';
 export type { Hex } from './hex.js';
 export { type Events, provider, type ProviderSettings } from './provider.js';
 export { ProviderError } from './rpc/error.js';
+export type { ProvenWave, Wave, WaveShape } from './wave.js';

@@ -1,17 +1,16 @@
-import { randomBytes } from '@noble/hashes/utils.js';
 import { type Target, targetOf } from './addressing.js';
 import { type BlockChoice, epochOf } from './agreement.js';
 import { shuffled } from './batch.js';
 import type { CommonView, CommonViews } from './common.js';
-import { keyPair } from './dpf.js';
 import { misbehaves, MorphogenError } from './failure.js';
+import { type Found, KeyBatch } from './key-batch.js';
+import { type Lanes, lanesFor } from './lanes.js';
 import type { Manifest } from './manifest.js';
 import type { WayRows } from './messages.js';
 import type { Nodes } from './nodes.js';
 import { contentsWithoutRow, type OverflowEntry } from './overflow.js';
 import type { Overflows } from './overflows.js';
 import { DEADLINE_MILLIS, planOf, queryTo, type ShardPlan, type TablePlan } from './plan.js';
-import { contentsIn, isSealed } from './rows.js';
 import { Turns } from './turns.js';
 import type { Epoch } from './view.js';
 
@@ -27,13 +26,8 @@ export interface TableKeys {
   readonly keys: readonly Uint8Array[];
 }
 
-/** What the rows of one key hold. */
-export interface Found {
-  /** Whether all rows had the right seals, those without the key included. */
-  readonly isIntact: boolean;
-  /** All contents with the key's tag: usually one or none. */
-  readonly contents: readonly Uint8Array[];
-}
+/** Lookups that are ready to be sent, once. */
+export type Prepared = () => Promise<TableAnswers[]>;
 
 export interface TableAnswers {
   /** When the last answer of the call arrived, as `performance.now()` tells it. */
@@ -58,60 +52,82 @@ export class Lookups {
     private readonly views: Pick<CommonViews, 'current'>,
     private readonly nodes: readonly [Nodes, Nodes],
     private readonly overflows: Overflows,
+    private readonly chooseLanes = lanesFor,
   ) {}
 
-  /** Begins lookups in the state after one block, all with the same views. */
-  async at(block: BlockChoice): Promise<EpochLookups> {
+  /**
+   * Begins lookups in the state after one block, all with the same views.
+   *
+   * @param waveReplica for the lookups of a wave, which replica of each shard to ask first
+   */
+  async at(block: BlockChoice, waveReplica?: number): Promise<EpochLookups> {
     const view = await this.views.current();
-    return new EpochLookups(this, view, epochOf(view.agreement, block));
+    return new EpochLookups(this, view, epochOf(view.agreement, block), waveReplica);
   }
 
-  /** Looks keys up in several tables at once. Reads the answers when all of them are there. */
-  async ask(view: CommonView, epoch: Epoch, tables: readonly TableKeys[]): Promise<TableAnswers[]> {
-    const unplaced = this.overflows.of(view, epoch);
-    const plans = tables.map(({ table }) => planOf(view, epoch, table));
-    const turns = new Turns(MOST_MESSAGES_OF_ONE_CALL);
-    const asked = tables.map(({ keys }, i) => {
-      const plan = plans[i];
+  /** Prepares lookups in several tables at once. Their answers are read when all of them are there. */
+  prepare(view: CommonView, epoch: Epoch, tables: readonly TableKeys[], waveReplica?: number): Prepared {
+    const isWave = waveReplica !== undefined;
+    const asked = tables.map(({ table, keys }) => {
+      const plan = planOf(view, epoch, table);
       const { seeds, rowsPerWay } = plan.table;
       // Keys are in random order: a party that lies about one row would have to guess its place in the message too.
-      const order = shuffled(keys.map((key, place) => ({ place, target: targetOf(seeds, rowsPerWay, key) })));
-      const sums = dividedBy(plan.keysPerMessage, order).map((message) => {
-        const targets = message.map(({ target }) => target);
-        return turns.run(() => this.turns.run(() => this.send(plan, targets)));
+      const order = shuffled([...keys.keys()]);
+      const targets = order.map((place) => targetOf(seeds, rowsPerWay, keys[place]));
+      // Only a wave can leave a misfit for the next one.
+      const lanes = isWave ? this.lanesOf(plan, keys.length) : undefined;
+      const messages = (lanes ? [targets] : dividedBy(plan.keysPerMessage, targets)).map((some) => {
+        const made = isWave ? new KeyBatch(plan.table, some, lanes) : undefined;
+        return () => made ?? new KeyBatch(plan.table, some);
       });
-      return { plan, order, sums: Promise.all(sums) };
+      return { plan, order, messages };
     });
-    try {
-      const [overflow, ...sums] = await Promise.all([unplaced, ...asked.map((table) => table.sums)]);
-      const answeredAt = performance.now();
-      return asked.map(({ plan, order }, i) => ({ answeredAt, ...answersOf(plan, order, sums[i], overflow) }));
-    } catch (error) {
-      turns.dropWaiting();
-      throw error;
-    }
+    return async () => {
+      const turns = new Turns(MOST_MESSAGES_OF_ONE_CALL);
+      const unplaced = this.overflows.of(view, epoch);
+      const sent = asked.map(({ plan, messages }) =>
+        Promise.all(
+          messages.map((keys) => turns.run(() => this.turns.run(() => this.send(plan, keys(), waveReplica)))),
+        ),
+      );
+      try {
+        const [overflow, ...sums] = await Promise.all([unplaced, ...sent]);
+        const answeredAt = performance.now();
+        return asked.map(({ plan, order }, i) => ({ answeredAt, ...answersOf(plan, order, sums[i], overflow) }));
+      } catch (error) {
+        turns.dropWaiting();
+        throw error;
+      }
+    };
   }
 
-  /** Sends keys for these targets to all shards of both parties, and returns the sum of their answers: rows by way. */
-  private async send({ table, shards }: TablePlan, targets: readonly Target[]): Promise<Uint8Array[]> {
-    const pairs = table.seeds.ways.map((_, way) =>
-      targets.map(({ rows }) => keyPair(table.rowsPerWay, rows[way], randomBytes(32))),
-    );
-    const sums = pairs.map(() => new Uint32Array((targets.length * table.schema.rowBytes) / 4));
+  /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
+  private lanesOf({ table, shards, keysPerMessage }: TablePlan, lookups: number): Lanes | undefined {
+    const lanes = this.chooseLanes(lookups, table.rowsPerWay, table.schema.rowBytes);
+    // With three ways, a message has room for a quarter more keys than it may have without lanes.
+    const fit =
+      lanes !== undefined && table.seeds.ways.length <= 3 && lanes.lanes * lanes.keysPerLane <= 1.25 * keysPerMessage;
+    return fit && shards.every(({ replicas }) => replicas.every(({ hasLanes }) => hasLanes)) ? lanes : undefined;
+  }
+
+  /** Sends keys to all shards of both parties, and returns the sum of their answers. */
+  private async send({ table, shards }: TablePlan, batch: KeyBatch, waveReplica?: number): Promise<Sum> {
+    const { pairs, lanes } = batch;
+    const sums = pairs.map((keys) => new Uint32Array((keys.length * table.schema.rowBytes) / 4));
     await Promise.all(
       shards.map(async (shard) => {
         const nodes = this.nodes[shard.party];
-        const attempts = nodes.attempts(shard.replicas);
+        const attempts = nodes.attempts(shard.replicas, waveReplica);
         if (attempts.length === 0) {
           throw new MorphogenError('UNAVAILABLE', `Party ${shard.party} has a shard without a node for browsers.`);
         }
-        const query = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]));
-        const answer = await nodes.ask(attempts, query, DEADLINE_MILLIS);
+        const query = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), lanes);
+        const answer = await nodes.ask(attempts, query, DEADLINE_MILLIS, lanes);
         requireAsked(shard, sums[0].byteLength, answer);
         answer.forEach(({ way, rows }) => add(rows, sums[way]));
       }),
     );
-    return sums.map((sum) => new Uint8Array(sum.buffer));
+    return { batch, rows: sums.map((sum) => new Uint8Array(sum.buffer)) };
   }
 }
 
@@ -129,6 +145,7 @@ export class EpochLookups {
     private readonly lookups: Lookups,
     private readonly view: CommonView,
     readonly epoch: Epoch,
+    private readonly waveReplica: number | undefined,
   ) {}
 
   get manifest(): Manifest {
@@ -141,8 +158,9 @@ export class EpochLookups {
     return zero === one && zero <= MOST_STATED_CODE_BYTES ? zero : 0;
   }
 
-  ask(tables: readonly TableKeys[]): Promise<TableAnswers[]> {
-    return this.lookups.ask(this.view, this.epoch, tables);
+  /** A wave's rows are matched to lanes now, which takes a time that depends on them: pause before sending. */
+  prepare(tables: readonly TableKeys[]): Prepared {
+    return this.lookups.prepare(this.view, this.epoch, tables, this.waveReplica);
   }
 }
 
@@ -160,29 +178,26 @@ function requireAsked({ party, ways }: ShardPlan, rowBytes: number, answer: read
   }
 }
 
-interface Placed {
-  readonly target: Target;
-  /** The key's place in the caller's list. */
-  readonly place: number;
+interface Sum {
+  readonly batch: KeyBatch;
+  /** By way. */
+  readonly rows: readonly Uint8Array[];
 }
 
-/** Reads the answers for all keys alike, whatever their rows hold. */
+/** @param order for each key in the order of the messages, its place in the caller's list */
 function answersOf(
-  { table, keysPerMessage }: TablePlan,
-  order: readonly Placed[],
-  sums: readonly Uint8Array[][],
+  { table }: TablePlan,
+  order: readonly number[],
+  sums: readonly Sum[],
   overflow: readonly OverflowEntry[],
 ): Omit<TableAnswers, 'answeredAt'> {
   const { schema, seeds, rowsPerWay, name } = table;
   const unplaced = overflow.filter((entry) => entry.table === name);
   const without = ({ rows, tag }: Target) => contentsWithoutRow(schema, unplaced, rows[0], tag);
   const found: Found[] = [];
-  order.forEach(({ target, place }, i) => {
-    const at = (i % keysPerMessage) * schema.rowBytes;
-    const rows = sums[Math.floor(i / keysPerMessage)].map((way) => way.subarray(at, at + schema.rowBytes));
-    const seals = rows.map((row, way) => isSealed(way, target.rows[way], row));
-    const contents = [...rows.flatMap((row) => contentsIn(schema, row, target.tag)), ...without(target)];
-    found[place] = { isIntact: !seals.includes(false), contents };
-  });
+  const targets = sums.flatMap(({ batch }) => batch.targets);
+  sums
+    .flatMap(({ batch, rows }) => batch.read(rows))
+    .forEach((one, i) => (found[order[i]] = { ...one, contents: [...one.contents, ...without(targets[i])] }));
   return { found, withoutRow: (key) => without(targetOf(seeds, rowsPerWay, key)) };
 }

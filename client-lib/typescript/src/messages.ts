@@ -27,11 +27,13 @@ export interface WayKeys {
   readonly way: number;
   readonly chunks: readonly Span[];
   readonly keys: readonly Uint8Array[];
+  readonly lanes?: number;
 }
 
 export interface WayRows {
   readonly way: number;
   readonly rows: Uint8Array;
+  readonly lanes: number;
 }
 
 /** Returns a QueryRequest without its id. */
@@ -40,7 +42,7 @@ export function query(at: EpochName, table: string, ways: readonly WayKeys[], de
     generation: BigInt(at.generation),
     epoch: BigInt(at.epoch),
     table,
-    ways: ways.map(({ way, chunks, keys }) => ({ way, chunks: [...chunks], keys: [...keys] })),
+    ways: ways.map(({ way, chunks, keys, lanes = 0 }) => ({ way, chunks: [...chunks], keys: [...keys], lanes })),
     deadlineMillis,
     epochMark: markOf(at),
   });
@@ -63,7 +65,7 @@ export function readAnswer(by: string, encoded: Uint8Array): QueryAnswer {
   const id = safeNumber(queryId);
   switch (outcome.case) {
     case 'rows':
-      return { id, outcome: outcome.value.ways.map(({ way, rows }) => ({ way, rows })) };
+      return { id, outcome: outcome.value.ways.map(({ way, rows, lanes }) => ({ way, rows, lanes })) };
     case 'failure':
       return { id, outcome: reported(by, outcome.value.reason, outcome.value.message, outcome.value.facts) };
     default:

@@ -23,13 +23,16 @@ export class Nodes {
   /**
    * Returns the replicas to ask, one after another: in random order, but those with a connection first, and those that
    * failed recently last. If the view calls none ready, all of them, because it may be older than what they hold.
+   *
+   * @param first for a wave: which replica to begin with, counted round
    */
-  attempts(replicas: readonly Replica[]): string[] {
+  attempts(replicas: readonly Replica[], first?: number): string[] {
     const reachable = replicas.filter(({ web }) => web !== '');
     const ready = reachable.filter(({ isReady }) => isReady);
     const hasFailed = (web: string) => Date.now() - (this.failedAt.get(web) ?? 0) < FAILED_RECENTLY_MILLIS;
-    const rank = (web: string) => (hasFailed(web) ? 2 : this.streams.has(web) ? 0 : 1);
-    return shuffled([...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))])
+    const rank = (web: string) => (hasFailed(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1);
+    const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))].sort();
+    return (first === undefined ? shuffled(all) : all.map((_, i) => all[(first + i) % all.length]))
       .sort((one, other) => rank(one) - rank(other))
       .slice(0, MOST_ATTEMPTS);
   }
@@ -45,12 +48,17 @@ export class Nodes {
    * Sends a query to one of these nodes, and the same bytes to the next if that fails or stays silent. Each gets an
    * equal part of the remaining time.
    */
-  async ask(nodes: readonly string[], query: Uint8Array, millis: number): Promise<readonly WayRows[]> {
+  async ask(nodes: readonly string[], query: Uint8Array, millis: number, lanes = 0): Promise<readonly WayRows[]> {
     const end = Date.now() + millis;
     for (let attempt = 0; ; attempt++) {
       const share = Math.max(0, end - Date.now()) / (nodes.length - attempt);
       try {
-        return await this.stream(nodes[attempt]).ask(query, share);
+        const answer = await this.stream(nodes[attempt]).ask(query, share);
+        // A node of an earlier release scans as if there were no lanes.
+        if (answer.some((way) => way.lanes !== lanes)) {
+          throw new MorphogenError('UNAVAILABLE', `${nodes[attempt]}: answers with other lanes than it was asked for.`);
+        }
+        return answer;
       } catch (error) {
         if (!(error instanceof MorphogenError && error.isForAnotherReplica)) {
           throw error;

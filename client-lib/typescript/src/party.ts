@@ -1,11 +1,17 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, concatBytes } from '@noble/hashes/utils.js';
+import { keccak_256 } from '@noble/hashes/sha3.js';
+import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import type { Block } from './account.js';
 import { type BlockHeader, readHeader } from './block-header.js';
 import { ask, Call, type Door } from './call.js';
 import { asFailure, misbehaves, MorphogenError } from './failure.js';
-import { BlockHeadersSchema, GetHeadersRequestSchema } from './generated/morphogen/v1/cluster_view_pb.js';
+import {
+  BlockHeadersSchema,
+  GetAccessListRequestSchema,
+  GetHeadersRequestSchema,
+  PackedAccessListSchema,
+} from './generated/morphogen/v1/cluster_view_pb.js';
 import { fetchRequest, readPiece } from './messages.js';
 import { type PartyView, readView } from './view.js';
 
@@ -13,7 +19,10 @@ const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
 const FETCH = 'morphogen.v1.SnapshotService/Fetch';
 const HEADERS = 'morphogen.v1.ClusterViewService/GetHeaders';
+const ACCESS_LIST = 'morphogen.v1.ClusterViewService/GetAccessList';
 const HEADERS_MILLIS = 3_000;
+/** Twice what a block of 200 million gas can list. */
+const MOST_LIST_BYTES = 32 << 20;
 const MOST_HEADERS = 100;
 const EMPTY_REQUEST = new Uint8Array(0);
 const PATIENCE_MILLIS = 10_000;
@@ -25,6 +34,21 @@ const SILENCE_MILLIS = 60_000;
 const ALONE_MILLIS = 6_000;
 /** The time in which a new view reaches all coordinators. */
 const LAG_MILLIS = 10_000;
+
+async function unpacked(gzip: Uint8Array): Promise<Uint8Array> {
+  const reader = new Blob([gzip.slice()]).stream().pipeThrough<Uint8Array>(new DecompressionStream('gzip')).getReader();
+  const pieces: Uint8Array[] = [];
+  for (let length = 0; length <= MOST_LIST_BYTES;) {
+    const { value } = await reader.read();
+    if (value === undefined) {
+      return concatBytes(...pieces);
+    }
+    pieces.push(value);
+    length += value.length;
+  }
+  await reader.cancel();
+  throw new RangeError('a list is too long');
+}
 
 /**
  * Follows the cluster view of one party at one of its coordinators. It asks another one only when a lookup needs the
@@ -119,6 +143,22 @@ export class Party {
       }
     }
     return found;
+  }
+
+  /** Returns the RLP of a block's access list, if a coordinator sends one with the hash in the header. */
+  async accessList({ hash, fields }: BlockHeader): Promise<Uint8Array | undefined> {
+    const blockHash = hexToBytes(hash.slice(2));
+    const request = toBinary(GetAccessListRequestSchema, create(GetAccessListRequestSchema, { blockHash }));
+    const read = (message: Uint8Array) => fromBinary(PackedAccessListSchema, message).gzip;
+    for (const url of this.isClosed ? [] : this.coordinators) {
+      const list = await ask(this.door, url, ACCESS_LIST, request, HEADERS_MILLIS, read)
+        .then(unpacked)
+        .catch(() => undefined);
+      if (list !== undefined && `0x${bytesToHex(keccak_256(list))}` === fields.blockAccessListHash) {
+        return list;
+      }
+    }
+    return undefined;
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 /** Time from the last answer of a round of lookups to the next round. Longer than a phone needs to check a proof. */
-const PAUSE_MILLIS = 50;
+export const PAUSE_MILLIS = 50;
 /** A question with more accounts and slots takes longer to check, so it pauses once for each so many. */
 const LEAVES_PER_PAUSE = 16;
 

@@ -51,8 +51,8 @@ export function planOf({ agreement, manifest }: CommonView, epoch: Epoch, name: 
 }
 
 /** Returns the query to a shard; `keysOf` gives the keys for a way. */
-export function queryTo(shard: ShardPlan, table: string, keysOf: (way: number) => Uint8Array[]): Uint8Array {
-  const ways: WayKeys[] = shard.ways.map(({ way, spans }) => ({ way, chunks: spans, keys: keysOf(way) }));
+export function queryTo(shard: ShardPlan, table: string, keysOf: (way: number) => Uint8Array[], lanes = 0): Uint8Array {
+  const ways: WayKeys[] = shard.ways.map(({ way, spans }) => ({ way, chunks: spans, keys: keysOf(way), lanes }));
   return query(shard.at, table, ways, DEADLINE_MILLIS);
 }
 

@@ -1,11 +1,11 @@
-import type { Client } from './client.js';
+import type { Client, Reader } from './client.js';
 import type { Requests } from './headers.js';
 import { Latest } from './latest.js';
 import { blockNameOf } from './rpc/block-name.js';
 import { asProviderError, CODE, failed, invalid, ProviderError } from './rpc/error.js';
 import { isHarmless } from './rpc/forwarding.js';
-import { type AtBlock, type Method, stateMethods } from './rpc/state-methods.js';
-import { quantity } from './rpc/values.js';
+import { type Method, stateMethods } from './rpc/state-methods.js';
+import { quantity, word } from './rpc/values.js';
 import { warnOnce } from './warning.js';
 
 export interface ProviderSettings {
@@ -48,17 +48,25 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
         });
     };
   const latest = new Latest(client, settings.maxAgeSeconds);
-  const at: AtBlock = async (given, read) => {
+  const at = async (given: unknown): Promise<Reader> => {
     const block = blockNameOf(given);
     if (block === 'safe' || block === 'finalized') {
       throw invalid("block: must be 'latest', or the number or hash of one of the newest blocks.");
     }
     // A light client may know a block a few seconds before the parties do.
     await (block === 'latest' ? latest.block() : client.reached(block));
-    return read(client.atBlock(block));
+    return client.atBlock(block);
   };
   const methods: Record<string, Method> = {
-    ...stateMethods(at),
+    ...stateMethods({
+      account: async (block, address) => (await at(block)).account(address),
+      words: async (block, wanted) =>
+        (await (await at(block)).accounts(wanted)).map(({ storageProof }) =>
+          storageProof.map(({ value }) => word(value)),
+        ),
+      code: async (block, address) => (await (await at(block)).code(address)).code,
+      proof: async (block, { address, slots }) => (await at(block)).storage(address, slots),
+    }),
     eth_chainId: async () => quantity(chainId),
     eth_blockNumber: async () => quantity((await latest.block()).number),
     eth_call: run('eth_call'),

@@ -1,11 +1,11 @@
-import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
-import type { Account } from './account.js';
-import { MorphogenError } from './failure.js';
+import type { Account, Slot } from './account.js';
+import { batchSize } from './batch.js';
+import { CodePages } from './code-pages.js';
 import type { Vouching } from './headers.js';
 import type { Hex } from './hex.js';
 import type { EpochLookups } from './lookup.js';
 import { pauseAfter } from './pause.js';
-import { askForPieces, type FoundPieces, randomKey } from './rounds.js';
+import { askForPieces, type FoundPieces, type LeafKey } from './rounds.js';
 import { NO_ACCOUNT, NO_CODE, numberOf, readAccount } from './trie/account.js';
 import { keccak } from './trie/keccak.js';
 import { proofOf } from './trie/prover.js';
@@ -18,10 +18,15 @@ export interface Wanted {
   readonly slots: readonly string[];
 }
 
-/** Bytes of code in one row of the table of code. */
-const PAGE_BYTES = 2028;
-
 const hex = (digits: string): Hex => `0x${digits}`;
+
+export function accountLeaf(at: EpochLookups, address: string): LeafKey {
+  return { trie: '', key: keccak(address), root: at.epoch.block.stateRoot };
+}
+
+export function slotLeaf(address: string, slot: string, root = ''): LeafKey {
+  return { trie: keccak(address), key: keccak(slot), root };
+}
 
 /**
  * Looks accounts and slots up. Returns nothing if the answers for one of them prove nothing, whatever is wrong with
@@ -33,12 +38,16 @@ export async function askForAccounts(
   headers: Vouching,
   wanted: readonly Wanted[],
 ): Promise<Account[] | undefined> {
-  const accounts = wanted.map(({ address }) => ({ trie: '', key: keccak(address) }));
-  const slots = wanted.flatMap(({ slots }, i) => slots.map((slot) => ({ trie: accounts[i].key, key: keccak(slot) })));
-  const [found] = await Promise.all([askForPieces(at, accounts, slots), headers.require(at.epoch.block)]);
+  const accounts = wanted.map(({ address }) => accountLeaf(at, address));
+  const slots = wanted.flatMap((one) => one.slots.map((slot) => slotLeaf(one.address, slot)));
+  const places = { accounts: batchSize(accounts.length), slots: batchSize(slots.length) };
+  const [found] = await Promise.all([askForPieces(at, accounts, slots, places), headers.require(at.epoch.block)]);
   const proven = orNothing(() => {
     require(found.isIntact, 'a row has a wrong seal');
-    return wanted.map((one) => prove(at, headers, one, found));
+    return wanted.map((one) => {
+      const account = proveAccount(at, headers, one.address, found);
+      return { ...account, storageProof: one.slots.map((slot) => proveSlot(account, slot, found)) };
+    });
   });
   await pauseAfter(found.answeredAt, found.leaves);
   return proven;
@@ -53,40 +62,31 @@ export async function askForAccounts(
  */
 export async function askForCode(at: EpochLookups, hash: string, maxCodeBytes: number): Promise<string | undefined> {
   const isWanted = hash !== '' && hash !== NO_CODE;
-  const pageCount = Math.ceil(Math.max(maxCodeBytes, at.maxCodeBytes) / PAGE_BYTES);
-  const keys = Array.from({ length: pageCount }, (_, page) =>
-    isWanted ? Uint8Array.of(...hexToBytes(hash), page) : randomKey(),
-  );
-  // No lie, and must not count as one: the silence after three would tell the parties that the code was long.
-  const tooLong = new MorphogenError(
-    'REQUEST_INVALID',
-    `maxCodeBytes: the code is longer than the ${pageCount * PAGE_BYTES} bytes that this client fetches, and the parties do not both state a higher limit. Raise the setting; Amsterdam allows 65536.`,
-  );
-  const [{ found, answeredAt }] = await at.ask([{ table: 'code', keys }]);
-  const isIntact = found.every((page) => page.isIntact);
-  const joined = concatBytes(...(isWanted ? found.flatMap(({ contents }) => contents.slice(0, 1)) : []));
-  const code = bytesToHex(joined);
-  const isWhole = keccak(code) === hash;
-  await pauseAfter(answeredAt);
-  if (isIntact && !isWhole && joined.length === pageCount * PAGE_BYTES) {
-    throw tooLong;
+  const pages = new CodePages(at, isWanted ? [hash] : [], 1, maxCodeBytes);
+  const isIntact = await pages.ask();
+  const code = isWanted ? pages.code(hash) : hash === NO_CODE ? '' : undefined;
+  await pauseAfter(pages.answeredAt);
+  if (isIntact && isWanted && code === undefined && pages.isCutOff(hash)) {
+    throw pages.tooLong;
   }
-  return isIntact && isWhole ? code : undefined;
+  return isIntact ? code : undefined;
 }
 
-function prove(at: EpochLookups, headers: Vouching, { address, slots }: Wanted, found: FoundPieces): Account {
-  const { branches, groups } = found;
+/** Returns a slot with its proof; throws if the pieces prove nothing. */
+export function proveSlot({ address, storageHash }: Account, slot: string, { branches, groups }: FoundPieces): Slot {
+  const { trie, key, root } = slotLeaf(address.slice(2), slot, storageHash.slice(2));
+  const proof = proofOf(trie, root, key, branches, groups);
+  const word = verify(root, key, proof);
+  return { key: hex(slot), value: word === undefined ? 0n : wordOf(word), proof: proof.map(hex) };
+}
+
+/** Returns an account without slots; throws if the pieces prove nothing. */
+export function proveAccount(at: EpochLookups, headers: Vouching, address: string, found: FoundPieces): Account {
   const { number, hash, stateRoot } = at.epoch.block;
   const account = keccak(address);
-  const accountProof = proofOf('', stateRoot, account, branches, groups);
+  const accountProof = proofOf('', stateRoot, account, found.branches, found.groups);
   const value = verify(stateRoot, account, accountProof);
   const leaf = value === undefined ? NO_ACCOUNT : readAccount(value);
-  const storageProof = slots.map((slot) => {
-    const key = keccak(slot);
-    const proof = proofOf(account, leaf.storageHash, key, branches, groups);
-    const word = verify(leaf.storageHash, key, proof);
-    return { key: hex(slot), value: word === undefined ? 0n : wordOf(word), proof: proof.map(hex) };
-  });
   return {
     address: hex(address),
     balance: leaf.balance,
@@ -94,7 +94,7 @@ function prove(at: EpochLookups, headers: Vouching, { address, slots }: Wanted, 
     codeHash: hex(leaf.codeHash),
     storageHash: hex(leaf.storageHash),
     accountProof: accountProof.map(hex),
-    storageProof,
+    storageProof: [],
     block: { number, hash: hex(hash), stateRoot: hex(stateRoot) },
     root: headers.root,
   };
@@ -107,7 +107,7 @@ function wordOf(value: string): bigint {
   return numberOf(contentOf(item), 32);
 }
 
-function orNothing<T>(prove: () => T): T | undefined {
+export function orNothing<T>(prove: () => T): T | undefined {
   try {
     return prove();
   } catch {

@@ -9,6 +9,15 @@ export class Recent<K, V> {
     private readonly weigh: (value: V) => number = () => 1,
   ) {}
 
+  get size(): number {
+    return this.entries.size;
+  }
+
+  /** Oldest first. */
+  [Symbol.iterator](): IterableIterator<[K, V]> {
+    return this.entries.entries();
+  }
+
   get(key: K): V | undefined {
     return this.entries.get(key);
   }

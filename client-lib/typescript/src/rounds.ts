@@ -1,6 +1,6 @@
 import { bytesToHex, hexToBytes, randomBytes } from '@noble/hashes/utils.js';
 import { filledUp } from './batch.js';
-import type { EpochLookups, Found, TableAnswers } from './lookup.js';
+import type { EpochLookups, TableAnswers } from './lookup.js';
 import { pauseAfter } from './pause.js';
 import { type Items, pieceKey } from './trie/pieces.js';
 import { groupOf } from './trie/prover.js';
@@ -10,6 +10,8 @@ export interface LeafKey {
   /** The leaf key of the contract whose storage it is; empty for accounts. */
   readonly trie: string;
   readonly key: string;
+  /** The trie's root hash; empty if it is not known yet. */
+  readonly root: string;
 }
 
 /** What both rounds have found. Secret. */
@@ -18,6 +20,11 @@ export interface FoundPieces {
   readonly groups: Items;
   /** Whether all rows had the right seals, wanted or not. */
   readonly isIntact: boolean;
+  /**
+   * Returns whether a proof may have failed without a lie: a row has found no key in the lanes, or another contract's
+   * branch with the same tag has led to the wrong group while the root was not known.
+   */
+  isExcused(leaf: LeafKey): boolean;
   /** When the last answer arrived, as `performance.now()` tells it. */
   readonly answeredAt: number;
   /** How many accounts and slots were asked for, with the random ones. */
@@ -38,44 +45,50 @@ export async function askForPieces(
   at: EpochLookups,
   accounts: readonly LeafKey[],
   slots: readonly LeafKey[],
+  places: { readonly accounts: number; readonly slots: number },
+  beforeSending?: () => Promise<void>,
 ): Promise<FoundPieces> {
   const { manifest, epoch } = at;
   const randomHash = () => bytesToHex(randomBytes(32));
   const tries = [
     {
       tables: manifest.accounts,
-      leaves: filledUp(accounts, () => ({ trie: '', key: randomHash() })),
-      root: epoch.block.stateRoot,
+      leaves: filledUp(accounts, places.accounts, () => ({ trie: '', key: randomHash(), root: epoch.block.stateRoot })),
     },
     {
       tables: manifest.slots,
-      leaves: filledUp(slots, () => ({ trie: randomHash(), key: randomHash() })),
-      root: '',
+      leaves: filledUp(slots, places.slots, () => ({ trie: randomHash(), key: randomHash(), root: '' })),
     },
   ].filter(({ leaves }) => leaves.length > 0);
 
   const branchKeys = tries.map(({ tables, leaves }) =>
     leaves.flatMap(({ trie, key }) => Array.from({ length: tables.levels }, (_, i) => pieceKey(trie, key.slice(0, i)))),
   );
-  const first = await at.ask(
+  const sendFirst = at.prepare(
     tries.map(({ tables }, i) => ({ table: tables.branches, keys: branchKeys[i].map(hexToBytes) })),
   );
+  await beforeSending?.();
+  const first = await sendFirst();
   const branches = itemsOf(branchKeys, first);
 
-  const groupKeys = tries.map(({ leaves, root }) => leaves.map(({ trie, key }) => groupOf(trie, root, key, branches)));
-  const leaves = tries.reduce((sum, trie) => sum + trie.leaves.length, 0);
-  await pauseAfter(first[0].answeredAt, leaves);
-  const second = await at.ask(
+  const groupFor = ({ trie, root, key }: LeafKey) => groupOf(trie, root, key, branches);
+  const groupKeys = tries.map(({ leaves }) => leaves.map(groupFor));
+  const leaves = places.accounts + places.slots;
+  const sendSecond = at.prepare(
     tries.map(({ tables }, i) => ({
       table: tables.groups,
       keys: groupKeys[i].map((key) => (key === undefined ? randomKey() : hexToBytes(key))),
     })),
   );
-  const all: Found[] = [...first, ...second].flatMap(({ found }) => found);
+  await pauseAfter(first[0].answeredAt, leaves);
+  const second = await sendSecond();
+  const all = [...first, ...second].flatMap(({ found }) => found);
   return {
     branches,
     groups: itemsOf(groupKeys, second),
     isIntact: all.every(({ isIntact }) => isIntact),
+    isExcused: (leaf) =>
+      all.some(({ isMisfit }) => isMisfit) || ![undefined, ...groupKeys.flat()].includes(groupFor(leaf)),
     answeredAt: second[0].answeredAt,
     leaves,
   };

@@ -18,39 +18,56 @@ export function seedOf(hex: string): Seed {
   return { k0: word(0), k1: word(16) };
 }
 
+/** The four words of the state, each as its low and its high half: a large wave takes 10,000 hashes, and bigints are slow. */
+const state = new Uint32Array(8);
+const words = new BigUint64Array(state.buffer);
+const [V0, V1, V2, V3] = [0, 2, 4, 6];
+
 /** Returns SipHash-2-4 of the data (Aumasson and Bernstein, 2012). */
 export function sipHash({ k0, k1 }: Seed, data: Uint8Array): bigint {
-  let v0 = k0 ^ 0x736f6d6570736575n;
-  let v1 = k1 ^ 0x646f72616e646f6dn;
-  let v2 = k0 ^ 0x6c7967656e657261n;
-  let v3 = k1 ^ 0x7465646279746573n;
+  words[0] = k0 ^ 0x736f6d6570736575n;
+  words[1] = k1 ^ 0x646f72616e646f6dn;
+  words[2] = k0 ^ 0x6c7967656e657261n;
+  words[3] = k1 ^ 0x7465646279746573n;
   // The data is followed by zeros up to the last byte of a word, which has the data's length.
-  const padded = new Uint8Array(8 * Math.floor(data.length / 8) + 8);
-  padded.set(data);
-  padded[padded.length - 1] = data.length;
-  const words = new DataView(padded.buffer);
+  const length = 8 * Math.floor(data.length / 8) + 8;
+  const half = (at: number): number => data[at] | (data[at + 1] << 8) | (data[at + 2] << 16) | (data[at + 3] << 24);
   // Two rounds for each word, and then four more.
-  for (let at = 0; at < padded.length + 16; at += 8) {
-    const word = at < padded.length ? words.getBigUint64(at, true) : 0n;
-    v2 ^= at === padded.length ? 0xffn : 0n;
-    v3 ^= word;
-    for (let round = 0; round < 2; round++) {
-      v0 = BigInt.asUintN(64, v0 + v1);
-      v2 = BigInt.asUintN(64, v2 + v3);
-      v1 = rotated(v1, 13n) ^ v0;
-      v3 = rotated(v3, 16n) ^ v2;
-      v0 = rotated(v0, 32n);
-      v2 = BigInt.asUintN(64, v2 + v1);
-      v0 = BigInt.asUintN(64, v0 + v3);
-      v1 = rotated(v1, 17n) ^ v2;
-      v3 = rotated(v3, 21n) ^ v0;
-      v2 = rotated(v2, 32n);
-    }
-    v0 ^= word;
+  for (let at = 0; at < length + 16; at += 8) {
+    const low = half(at);
+    const high = half(at + 4) | (at === length - 8 ? data.length << 24 : 0);
+    state[V2] ^= at === length ? 0xff : 0;
+    state[V3] ^= low;
+    state[V3 + 1] ^= high;
+    round();
+    round();
+    state[V0] ^= low;
+    state[V0 + 1] ^= high;
   }
-  return v0 ^ v1 ^ v2 ^ v3;
+  return words[0] ^ words[1] ^ words[2] ^ words[3];
 }
 
-function rotated(word: bigint, by: bigint): bigint {
-  return BigInt.asUintN(64, word << by) | (word >> (64n - by));
+function round(): void {
+  mix(V0, V1, 13);
+  mix(V2, V3, 16);
+  swap(V0);
+  mix(V2, V1, 17);
+  mix(V0, V3, 21);
+  swap(V2);
+}
+
+/** Adds the second word to the first, then rotates it and XORs the sum into it. */
+function mix(sum: number, other: number, by: number): void {
+  const [low, high] = [state[other], state[other + 1]];
+  const lows = state[sum] + low;
+  state[sum] = lows;
+  state[sum + 1] += high + Math.floor(lows / 2 ** 32);
+  state[other] = ((low << by) | (high >>> (32 - by))) ^ state[sum];
+  state[other + 1] = ((high << by) | (low >>> (32 - by))) ^ state[sum + 1];
+}
+
+function swap(word: number): void {
+  const low = state[word];
+  state[word] = state[word + 1];
+  state[word + 1] = low;
 }

@@ -33,6 +33,7 @@ export interface Replica {
   /** host:port for WebSockets; empty if the node has none. */
   readonly web: string;
   readonly isReady: boolean;
+  readonly hasLanes: boolean;
 }
 
 export interface Shard {
@@ -141,6 +142,7 @@ function readShard(shard: wire.Shard): Shard {
     endpoint: endpointOf(replica.endpoint),
     web: endpointOf(replica.webEndpoint),
     isReady: replica.ready,
+    hasLanes: replica.lanes,
   }));
   require(replicas.length <= MOST_REPLICAS, 'a shard has too many replicas');
   require(new Set(ways.map(({ table, way }) => `${table}/${way}`)).size === ways.length, 'a way stands twice');

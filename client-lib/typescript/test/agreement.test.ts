@@ -14,7 +14,7 @@ function epoch(number: number, branch = 'a'): Epoch {
 }
 
 function generation(number: number, snapshot: string, window: Epoch[], endpoint = ''): Generation {
-  const replicas = endpoint === '' ? [] : [{ endpoint, web: '', isReady: true }];
+  const replicas = endpoint === '' ? [] : [{ endpoint, web: '', isReady: true, hasLanes: false }];
   return { number, snapshot, headSince: 0, base: epoch(0, snapshot), window, shards: [{ id: 0, ways: [], replicas }] };
 }
 

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHeader } from '../src/block-header.js';
 import { Evm, type EvmSettings } from '../src/evm/evm.js';
-import type { Found, Lacks } from '../src/evm/leaves.js';
+import type { Found, Leaf } from '../src/evm/leaves.js';
+import { accountOf, isCode, slotOf } from '../src/state/leaf.js';
 import type { Hex } from '../src/index.js';
 import { word } from '../src/rpc/values.js';
 import { keccak } from '../src/trie/keccak.js';
@@ -21,26 +22,27 @@ const LOOP = '5b5f56';
 
 /** One contract, and a list of what was read of it. */
 class State {
-  readonly asked: Lacks[] = [];
+  readonly asked: (readonly Leaf[])[] = [];
+  readonly first = {};
+  lastRead: readonly Leaf[] = [];
+  readonly done = (read: readonly Leaf[]) => (this.lastRead = read);
 
   constructor(
     private readonly code: string,
     public slots: Record<number, bigint> = {},
   ) {}
 
-  readonly read = async (lacks: Lacks): Promise<Found> => {
+  readonly read = async (lacks: readonly Leaf[]): Promise<Found> => {
     this.asked.push(lacks);
     const leaf = { nonce: '0x1', balance: '0x0', storageHash: word(2n), codeHash: `0x${keccak(this.code)}` } as const;
-    return {
-      accounts: lacks.accounts.map((address) => ({ address, leaf: address === CONTRACT ? leaf : null })),
-      slots: lacks.slots.map((one) => ({ ...one, value: word(this.slots[Number(one.slot)] ?? 0n) })),
-      codes: lacks.codes.includes(CONTRACT) ? [`0x${this.code}`] : [],
-    };
+    const valueOf = (name: Leaf) =>
+      isCode(name) ? (`0x${this.code}` as const) : slotOf(name) ? word(this.slots[Number(slotOf(name))] ?? 0n) : leaf;
+    return Object.fromEntries(lacks.map((name) => [name, accountOf(name) === CONTRACT ? valueOf(name) : null]));
   };
 
   /** Returns the slots of each read that had any, and forgets them. */
   slotsAsked(): number[][] {
-    const all = this.asked.splice(0).map(({ slots }) => slots.map(({ slot }) => Number(slot)));
+    const all = this.asked.splice(0).map((lacks) => lacks.flatMap((name) => slotOf(name) ?? []).map(Number));
     return all.filter((slots) => slots.length > 0);
   }
 }
@@ -51,7 +53,7 @@ function evmWith(settings: Partial<EvmSettings> = {}): Evm {
 
 async function call(evm: Evm, state: State, root = 1n, moreFields = 0): Promise<bigint> {
   const header = readHeader(`0x${headerOf('00'.repeat(32), word(root).slice(2), 5, 1_800_000_000, moreFields)}`)!;
-  return BigInt((await evm.answer('eth_call', [{ to: CONTRACT }], { header, ancestors: [] }, state.read)) as Hex);
+  return BigInt((await evm.answer('eth_call', [{ to: CONTRACT }], { header, ancestors: [] }, state)) as Hex);
 }
 
 test('a call names all slots at once that do not depend on each other', async () => {
@@ -71,6 +73,7 @@ test('a wrong guess gives no result, and the values of an earlier block make bet
   state.slots[7] = 43n;
   assert.equal(await call(evm, state, 2n), 43n);
   assert.deepEqual(state.slotsAsked(), [[1, 7]]);
+  assert.deepEqual(state.lastRead.flatMap((name) => slotOf(name) ?? []).map(Number), [1, 7]);
 });
 
 test('a run guesses at most 40 slots of a contract', async () => {

@@ -55,5 +55,5 @@ test('Helios vouches for blocks', { skip }, async (t) => {
 });
 
 test('the client reads without a provider', async (t) => {
-  assert.deepEqual(await printedBy(t, 2), [balance, WORD, 2, 2 + code.length, nonce]);
+  assert.deepEqual(await printedBy(t, 2), [balance, WORD, 2, 2 + code.length, nonce, true, 1]);
 });

@@ -59,6 +59,56 @@ test("a header that is not the block's is ignored, and one party's right one is 
   assert.match(await (await both.provider()).request(CALL), /^0x[0-9a-f]{64}$/);
 });
 
+test('a flipped bit costs a pause that outlives the page, not a day', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const kept = new Map<string, string>();
+  const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
+  const balance = { method: 'eth_getBalance', params: [contract] };
+  const ethereum = await both.provider({ notes });
+  both.parties[0].behaviour.lie = (_table, _way, rows) => (rows[0] ^= 1);
+  await assert.rejects(ethereum.request(balance), /wrong seal/);
+  both.parties[0].behaviour = {};
+  while (!kept.has('morphogen-pause')) {
+    await new Promise((go) => setTimeout(go, 10));
+  }
+  assert.equal(JSON.parse(kept.get('morphogen-pause')!).millis, 1000);
+  assert.equal(await ethereum.request(balance), '0x0');
+
+  kept.set('morphogen-pause', JSON.stringify({ millis: 3_600_000, until: Number.MAX_SAFE_INTEGER }));
+  const reloaded = await both.provider({ notes });
+  await assert.rejects(reloaded.request(balance), /Lookups go on in/);
+  reloaded.resume();
+  assert.equal(await reloaded.request(balance), '0x0');
+});
+
+test('a page that is opened again knows its calls, unless it is told not to remember', async () => {
+  for (const remember of [true, false]) {
+    const kept = new Map<string, string>();
+    const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
+    const before = await both.provider({ notes, remember });
+    const result = await before.request(CALL);
+    before.close();
+    const ethereum = await both.provider({ notes, remember });
+    const wave = ethereum.client.wave.bind(ethereum.client);
+    const codes: number[] = [];
+    ethereum.client.wave = (block, asked) => (codes.push(asked.shape.codes), wave(block, asked));
+
+    assert.equal(await ethereum.request(CALL), result);
+    assert.deepEqual([codes[0], kept.size], remember ? [0, 2] : [1, 0]);
+  }
+});
+
+test('a page that is opened again reads a known code', async () => {
+  const kept = new Map<string, string>();
+  const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
+  const request = { method: 'eth_getCode', params: [contract] };
+  const before = await both.provider({ notes });
+  const code = await before.request(request);
+  before.close();
+
+  assert.equal(await (await both.provider({ notes })).request(request), code);
+});
+
 test('the latest block is refused once it is two minutes old', async () => {
   let seconds = 4_102_444_836 + 120;
   const latest = new Latest(await both.connect(), undefined, () => 1000 * seconds);

@@ -5,7 +5,7 @@ import { call } from './call.js';
 import { type CallBlock, Environment } from './environment.js';
 import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
-import { type Found, type Lacks, Leaves, RememberedLeaves } from './leaves.js';
+import { type Found, type Leaf, Leaves, RememberedLeaves } from './leaves.js';
 import { Machine, rulesOf } from './machine.js';
 import { MOST_PRECOMPILE_GAS, PrecompileTooLong } from './precompiles.js';
 import { EnoughGuesses, Reads } from './reads.js';
@@ -23,8 +23,15 @@ export interface EvmSettings {
   readonly now?: () => number;
 }
 
-/** Proves what a call lacks, at the call's block. */
-export type ReadLeaves = (lacks: Lacks) => Promise<Found>;
+/** The state at a call's block. */
+export interface CallState {
+  /** The leaves with which the call begins. */
+  readonly first: Found;
+  /** Returns the first of these leaves, and any others. */
+  read(lacks: readonly Leaf[]): Promise<Found>;
+  /** Hears what the call has read in the end. */
+  done(read: readonly Leaf[]): void;
+}
 
 const MOST_MILLIS = 20_000;
 /** For so long an attempt goes on after its first guess. */
@@ -33,7 +40,7 @@ const MOST_LEAVES = 8192;
 
 /**
  * Runs calls on proven state. An attempt never waits for a leaf: it runs ahead on guesses and names all that it lacked.
- * That is read at once, and the call begins anew. Only an attempt without a guess gives a result or an error.
+ * Once the first of that is read, the call begins anew. Only an attempt without a guess gives a result or an error.
  */
 export class Evm {
   private readonly remembered = new RememberedLeaves();
@@ -46,12 +53,12 @@ export class Evm {
     }
   }
 
-  /** Answers as a node would. Fails with a ProviderError, or as `read` does. */
+  /** Answers as a node would. Fails with a ProviderError, or as reading does. */
   async answer(
     method: EvmMethod,
     parameters: readonly unknown[],
     block: CallBlock,
-    read: ReadLeaves,
+    state: CallState,
   ): Promise<unknown> {
     const { chainId, now = () => performance.now() } = this.settings;
     const request = readRequest(parameters, BigInt(chainId));
@@ -61,6 +68,7 @@ export class Evm {
     const environment = new Environment(fork, block, request.block);
     const leaves = new Leaves(this.remembered, block.header.stateRoot);
     const budget = new Budget(this.slices, MOST_MILLIS, now);
+    leaves.add(state.first);
     for (;;) {
       const reads = new Reads(leaves);
       const machine = new Machine(rules, environment, request.accounts, reads, paceOf(budget, reads));
@@ -73,8 +81,15 @@ export class Evm {
         if (reads.isProven) {
           throw explained(error);
         }
+      } finally {
+        if (reads.isProven) {
+          state.done([...reads.all]);
+        }
       }
-      await prove(reads.lacks, leaves, read);
+      if (reads.all.size > MOST_LEAVES) {
+        throw failed(`The call reads more than ${MOST_LEAVES} accounts and slots. Split it.`);
+      }
+      leaves.add(await state.read([...reads.lacks]));
     }
   }
 }
@@ -89,13 +104,6 @@ function paceOf(budget: Budget, reads: Reads): () => Promise<void> | undefined {
     }
     return budget.pace();
   };
-}
-
-async function prove(lacks: Lacks, leaves: Leaves, read: ReadLeaves): Promise<void> {
-  if (leaves.size > MOST_LEAVES) {
-    throw failed(`The call reads more than ${MOST_LEAVES} accounts and slots. Split it.`);
-  }
-  leaves.add(await read(lacks));
 }
 
 /** The library's own errors may name what the call has read. */

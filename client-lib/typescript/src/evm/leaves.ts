@@ -1,30 +1,23 @@
-import { hexToBytes } from '@ethereumjs/util';
+import { bytesToHex, hexToBytes } from '@ethereumjs/util';
+import { keccak_256 } from '@noble/hashes/sha3.js';
 import type { Hex } from '../hex.js';
 import { Recent } from '../recent.js';
-import { keccak } from '../trie/keccak.js';
 
 export interface AccountLeaf {
   readonly nonce: Hex;
   readonly balance: Hex;
+  /** Tells only whether there may be any storage. */
   readonly storageHash: Hex;
   readonly codeHash: Hex;
 }
 
-/** What a call has read without a proof, in the order in which it came to it. The first is no guess. Secret. */
-export interface Lacks {
-  readonly accounts: Hex[];
-  readonly slots: { readonly address: Hex; readonly slot: Hex }[];
-  /** Accounts whose code is needed, if they have any. */
-  readonly codes: Hex[];
-}
+/** Names what a call reads: an account by its address, a slot by address and slot in a row, code by `code ` and an address. */
+export type Leaf = string;
 
-/** Proven state of one block. Secret. */
-export interface Found {
-  /** An account that does not exist is null. */
-  readonly accounts: readonly { readonly address: Hex; readonly leaf: AccountLeaf | null }[];
-  readonly slots: readonly { readonly address: Hex; readonly slot: Hex; readonly value: Hex }[];
-  readonly codes: readonly Hex[];
-}
+/** Proven state of one block. An account that does not exist is null. Secret. */
+export type Found = Readonly<Record<Leaf, AccountLeaf | Hex | null>>;
+
+export const CODE_OF = 'code ';
 
 type Value = AccountLeaf | null | bigint;
 
@@ -47,21 +40,18 @@ export class Leaves {
     private readonly root: Hex,
   ) {}
 
-  get size(): number {
-    return this.values.size + this.codes.size;
-  }
-
-  add({ accounts, slots, codes }: Found): void {
-    const keep = (key: string, value: Value): void => {
-      this.values.set(key, value);
-      this.remembered.values.set(key, { root: this.root, value });
-    };
-    accounts.forEach(({ address, leaf }) => keep(address, leaf));
-    slots.forEach(({ address, slot, value }) => keep(address + slot, BigInt(value)));
-    for (const code of codes) {
-      const [hash, bytes]: [Hex, Uint8Array] = [`0x${keccak(code.slice(2))}`, hexToBytes(code)];
-      this.codes.set(hash, bytes);
-      this.remembered.codes.set(hash, bytes);
+  add(found: Found): void {
+    for (const [leaf, held] of Object.entries(found)) {
+      if (leaf.startsWith(CODE_OF)) {
+        const bytes = hexToBytes(held as Hex);
+        const hash = bytesToHex(keccak_256(bytes));
+        this.codes.set(hash, bytes);
+        this.remembered.codes.set(hash, bytes);
+      } else {
+        const value = typeof held === 'string' ? BigInt(held) : held;
+        this.values.set(leaf, value);
+        this.remembered.values.set(leaf, { root: this.root, value });
+      }
     }
   }
 

@@ -1,7 +1,7 @@
 import { hexToBytes } from '@ethereumjs/util';
 import type { Hex } from '../hex.js';
 import { word } from '../rpc/values.js';
-import type { AccountLeaf, Lacks, Leaves } from './leaves.js';
+import { type AccountLeaf, CODE_OF, type Leaf, type Leaves } from './leaves.js';
 
 /** On zeros, Uniswap V3 walks through hundreds of empty words. */
 const MOST_GUESSES_OF_A_CONTRACT = 40;
@@ -26,29 +26,27 @@ export class EnoughGuesses extends Error {}
  * the leaf had last, or else with zero. Secret.
  */
 export class Reads {
-  readonly lacks: Lacks = { accounts: [], slots: [], codes: [] };
-  private readonly noted = new Set<string>();
+  readonly all = new Set<Leaf>();
+  /** What was read without a proof, in the order in which the run came to it. The first is no guess. */
+  readonly lacks = new Set<Leaf>();
   private readonly guessedSlots = new Map<Hex, number>();
 
   constructor(private readonly leaves: Leaves) {}
 
   /** Whether all that was read is proven. */
   get isProven(): boolean {
-    return this.noted.size === 0;
+    return this.lacks.size === 0;
   }
 
   account(address: Hex): AccountLeaf | null {
     const { value, isProven } = this.leaves.account(address);
-    if (!isProven && this.isNew(address)) {
-      this.lacks.accounts.push(address);
-    }
+    this.note(address, isProven);
     return value === undefined ? UNKNOWN_ACCOUNT : value;
   }
 
   slot(address: Hex, slot: Hex): bigint {
     const { value, isProven } = this.leaves.slot(address, slot);
-    if (!isProven && this.isNew(address + slot)) {
-      this.lacks.slots.push({ address, slot });
+    if (this.note(address + slot, isProven)) {
       const guessed = (this.guessedSlots.get(address) ?? 0) + (value === undefined ? 1 : 0);
       this.guessedSlots.set(address, guessed);
       if (guessed >= MOST_GUESSES_OF_A_CONTRACT) {
@@ -60,20 +58,20 @@ export class Reads {
 
   code(address: Hex, hash: Hex): Uint8Array {
     const code = this.leaves.code(hash);
-    if (code === undefined && this.isNew(`code ${address}`)) {
-      this.lacks.codes.push(address);
-    }
+    this.note(CODE_OF + address, code !== undefined);
     return code ?? UNKNOWN_CODE;
   }
 
-  private isNew(key: string): boolean {
-    if (this.noted.has(key)) {
+  /** Returns whether this is a new lack. */
+  private note(leaf: Leaf, isProven: boolean): boolean {
+    this.all.add(leaf);
+    if (isProven || this.lacks.has(leaf)) {
       return false;
     }
-    if (this.noted.size === MOST_GUESSES) {
+    if (this.lacks.size === MOST_GUESSES) {
       throw new EnoughGuesses();
     }
-    this.noted.add(key);
+    this.lacks.add(leaf);
     return true;
   }
 }

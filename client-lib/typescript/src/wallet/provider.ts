@@ -13,6 +13,8 @@ import { asProviderError, refused } from '../rpc/error.js';
 import { isOfTheWallet } from '../rpc/forwarding.js';
 import type { Method } from '../rpc/state-methods.js';
 import { bytesOf, listOf, quantity } from '../rpc/values.js';
+import { PrivateState } from '../state/private-state.js';
+import type { StateSource } from '../state/source.js';
 import { Blocks } from './blocks.js';
 import { chainMethods, type History } from './chain-methods.js';
 import { FeedMethods } from './feed-methods.js';
@@ -25,8 +27,10 @@ import { Transactions } from './transactions.js';
 
 /** An EIP-1193 provider that answers as a node would. */
 export interface WalletProvider extends Requests, Events {
-  /** For reads without JSON-RPC, and for `resume`. */
+  /** For reads without JSON-RPC. They go out as they are, not in bursts. */
   readonly client: Client;
+  /** Ends the pause after a wrong seal. Call this only because the user decides so. */
+  resume(): void;
   /** Stops following the chain, and closes all connections. */
   close(): void;
 }
@@ -51,6 +55,7 @@ export async function connectProvider(settings: WalletSettings): Promise<WalletP
 class Provider implements WalletProvider {
   private readonly fallback: (Requests & Partial<Events>) | undefined;
   private readonly names: NamedBlocks;
+  private readonly state: PrivateState;
   private readonly history: History | undefined;
   private readonly feeds: FeedMethods;
   private readonly relay: Relay | undefined;
@@ -78,8 +83,15 @@ class Provider implements WalletProvider {
     this.history = blocks && { blocks, transactions: new Transactions(blocks, sent) };
     this.relay = this.fallback && new Relay(this.fallback, sent, () => this.last?.number);
     this.feeds = new FeedMethods(this.names, (method) => this.historyFor(method).blocks);
+    const parties: StateSource = {
+      wave: ({ hash }, wave) => client.wave(hash, wave),
+      accessList: (header) => client.accessList(header),
+      headersFrom: (hash, most) => this.names.chain.knownFrom(hash, most),
+      latest: () => this.names.newest().catch(() => undefined),
+    };
+    this.state = new PrivateState(parties, notes, chainId, settings.remember ?? true);
     this.methods = {
-      ...privateMethods(client, this.names, new Evm({ chainId, fork: settings.fork }), sent),
+      ...privateMethods(this.state, this.names, new Evm({ chainId, fork: settings.fork }), sent),
       ...chainMethods((method) => this.historyFor(method)),
       ...this.feeds.methods(),
       eth_chainId: async () => quantity(chainId),
@@ -128,8 +140,14 @@ class Provider implements WalletProvider {
     return this;
   };
 
+  resume(): void {
+    this.state.stream.resume();
+    this.client.resume();
+  }
+
   close(): void {
     clearInterval(this.timer);
+    this.state.close();
     this.client.close();
   }
 
@@ -175,6 +193,7 @@ class Provider implements WalletProvider {
 
   /** Whoever needs what fails here hears why when asking for it. */
   private async tick(): Promise<void> {
+    this.state.tick();
     if (this.busy.withHead) {
       return;
     }
@@ -182,6 +201,9 @@ class Provider implements WalletProvider {
     const latest = await this.names.newest().catch(() => undefined);
     this.busy.withHead = false;
     this.last = latest ?? this.last;
+    if (latest !== undefined) {
+      void this.state.lists.follow(latest);
+    }
     if (latest === undefined || this.busy.withBlocks) {
       return;
     }

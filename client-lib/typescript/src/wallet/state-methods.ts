@@ -1,99 +1,126 @@
-import type { Account, Block } from '../account.js';
-import type { Client, Reader } from '../client.js';
-import type { Evm, EvmMethod } from '../evm/evm.js';
-import type { AccountLeaf, Found, Lacks } from '../evm/leaves.js';
+import type { Account, Block, Slot } from '../account.js';
+import type { CallState, Evm, EvmMethod } from '../evm/evm.js';
+import { type AccountLeaf, CODE_OF, type Found, type Leaf } from '../evm/leaves.js';
 import { asFailure } from '../failure.js';
-import { contradicted } from '../headers.js';
 import type { Hex } from '../hex.js';
 import { blockNameOf } from '../rpc/block-name.js';
-import { type Method, stateMethods } from '../rpc/state-methods.js';
-import { addressOf, quantity } from '../rpc/values.js';
+import { invalid } from '../rpc/error.js';
+import { type Method, type Slots, stateMethods } from '../rpc/state-methods.js';
+import type { Value } from '../state/cache.js';
+import { isCode } from '../state/leaf.js';
+import type { PrivateState, Reading } from '../state/private-state.js';
+import { type Request, requestOf, requestOfCall } from '../state/request.js';
+import { GONE } from '../state/stream.js';
 import { EMPTY_ROOT, NO_CODE } from '../trie/account.js';
 import type { NamedBlocks } from './named-blocks.js';
 import type { SentStore } from './sent.js';
 
 const MOST_ATTEMPTS = 3;
+const MOST_LEAVES = 1024;
 /** BLOCKHASH reaches back so far. */
 const MOST_ANCESTORS = 256;
 
+const leavesOf = ({ address, slots }: Slots): Leaf[] => slots.map((slot) => address + slot);
+
 /** Returns the methods that the parties alone are asked for: accounts, storage, code, and calls. */
-export function privateMethods(client: Client, names: NamedBlocks, evm: Evm, sent: SentStore): Record<string, Method> {
+export function privateMethods(
+  state: PrivateState,
+  names: NamedBlocks,
+  evm: Evm,
+  sent: SentStore,
+): Record<string, Method> {
   // If the parties have left the latest block meanwhile, it begins anew. That depends on the chain alone.
-  const at = async <T>(given: unknown, read: (state: Reader, block: Block) => Promise<T>): Promise<T> => {
+  const at = async <T>(
+    given: unknown,
+    request: Request,
+    use: (reading: Reading, block: Block) => Promise<T>,
+  ): Promise<T> => {
     const name = blockNameOf(given);
-    for (let attempt = 1; ; attempt++) {
-      try {
-        const block = await names.withState(name);
-        return await read(readerAt(client, block), block);
-      } catch (error) {
-        const hasMovedOn = /^EPOCH_(OUTSIDE_WINDOW|REPLACED)$/.test(asFailure(error).reason);
-        if (!hasMovedOn || name !== 'latest' || attempt === MOST_ATTEMPTS) {
-          throw error;
+    const reading = state.open(request);
+    try {
+      for (let attempt = 1; ; attempt++) {
+        try {
+          const block = await names.withState(name);
+          await reading.at(block);
+          return await use(reading, block);
+        } catch (error) {
+          const hasMovedOn = GONE.test(asFailure(error).reason);
+          if (!hasMovedOn || name !== 'latest' || attempt === MOST_ATTEMPTS) {
+            throw error;
+          }
         }
       }
+    } finally {
+      reading.close();
     }
+  };
+  const read = <T>(given: unknown, leaves: readonly Leaf[], how: 'read' | 'prove' = 'read'): Promise<[T[], Block]> => {
+    if (leaves.length > MOST_LEAVES) {
+      throw invalid(`slots: must be fewer than ${MOST_LEAVES}.`);
+    }
+    return at(given, requestOf(leaves), async (reading, block) => {
+      const found = await reading[how](leaves);
+      reading.done(leaves);
+      return [leaves.map((leaf) => found.get(leaf) as T), block];
+    });
   };
   const run =
     (method: EvmMethod): Method =>
     (params) =>
-      at(params[1], async (state, block) => {
+      at(params[1], requestOfCall(params[0]), async (reading, block) => {
         const header = await names.chain.headerOf(block);
         const ancestors = names.chain.knownFrom(header.hash, MOST_ANCESTORS).map(({ parentHash }) => parentHash);
-        return evm.answer(method, params, { header, ancestors }, (lacks) => prove(state, lacks));
+        return evm.answer(method, params, { header, ancestors }, await callState(reading));
       });
   return {
-    ...stateMethods(at),
-    async eth_getTransactionCount([given, name]) {
-      const address = addressOf('address', given);
-      return at(name, async (state, block) => {
-        const { nonce } = await state.account(address);
-        return quantity(name === 'pending' ? sent.nextNonce(address, nonce, block) : nonce);
-      });
-    },
+    ...stateMethods({
+      async account(name, address) {
+        const [[{ balance, nonce }], block] = await read<AccountLeaf>(name, [address]);
+        return {
+          balance: BigInt(balance),
+          nonce: name === 'pending' ? sent.nextNonce(address, Number(nonce), block) : BigInt(nonce),
+        };
+      },
+      async words(name, wanted) {
+        const [words] = await read<Hex>(name, wanted.flatMap(leavesOf));
+        return wanted.map(({ slots }) => words.splice(0, slots.length));
+      },
+      code: async (name, address) => (await read<Hex>(name, [CODE_OF + address]))[0][0],
+      async proof(name, wanted) {
+        const [[account, ...slots]] = await read<Account | Slot>(name, [wanted.address, ...leavesOf(wanted)], 'prove');
+        return { ...(account as Account), storageProof: slots as Slot[] };
+      },
+    }),
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
     eth_createAccessList: run('eth_createAccessList'),
   };
 }
 
-/** The parties name a block by its hash, and could state another root for it than its header has. */
-function readerAt(client: Client, { number, hash, stateRoot }: Block): Reader {
-  const state = client.atBlock(hash);
-  const checked = <T extends Account>(account: T): T => {
-    if (account.block.stateRoot !== stateRoot) {
-      throw contradicted(number);
-    }
-    return account;
+/** With all that it read last time, a call mostly runs once. The EVM mostly has the code still. */
+async function callState(reading: Reading): Promise<CallState> {
+  const { remembered } = reading;
+  // What the call will probably need, and has not got.
+  const likely = new Set(remembered.length > 0 ? remembered : reading.request.named);
+  const read = async (needs: readonly Leaf[], guesses: readonly Leaf[]): Promise<Found> => {
+    const found = await reading.read(needs, guesses);
+    found.forEach((_, leaf) => likely.delete(leaf));
+    return foundOf(found);
   };
   return {
-    account: async (address) => checked(await state.account(address)),
-    storage: async (address, slots) => checked(await state.storage(address, slots)),
-    accounts: async (wanted) => (await state.accounts(wanted)).map(checked),
-    code: async (address) => checked(await state.code(address)),
-  };
-}
-
-/** Reads all leaves in one batch, and the code of those accounts that are known to have some. */
-async function prove(state: Reader, lacks: Lacks): Promise<Found> {
-  const slots = new Map<Hex, Hex[]>(lacks.accounts.map((address) => [address, []]));
-  for (const { address, slot } of lacks.slots) {
-    slots.set(address, [...(slots.get(address) ?? []), slot]);
-  }
-  const contracts = lacks.codes.filter((address) => !lacks.accounts.includes(address));
-  const [accounts, codes] = await Promise.all([
-    state.accounts([...slots].map(([address, some]) => ({ address, slots: some }))),
-    Promise.all(contracts.map((address) => state.code(address))),
-  ]);
-  return {
-    accounts: accounts.map((account) => ({ address: account.address, leaf: leafOf(account) })),
-    slots: accounts.flatMap(({ address, storageProof }) =>
-      storageProof.map(({ key, value }) => ({ address, slot: key, value: quantity(value) })),
+    first: await read(
+      remembered.filter((leaf) => !isCode(leaf)),
+      remembered.length > 0 ? [] : [...likely],
     ),
-    codes: codes.map(({ code }) => code),
+    read: (lacks) => read(lacks.slice(0, 1), [...lacks, ...likely]),
+    done: (all) => reading.done(all),
   };
 }
 
-function leafOf({ nonce, balance, storageHash, codeHash }: Account): AccountLeaf | null {
-  const isEmpty = nonce === 0 && balance === 0n && codeHash === `0x${NO_CODE}` && storageHash === `0x${EMPTY_ROOT}`;
-  return isEmpty ? null : { nonce: quantity(nonce), balance: quantity(balance), storageHash, codeHash };
+function foundOf(values: ReadonlyMap<Leaf, Value>): Found {
+  const isEmpty = ({ nonce, balance, storageHash, codeHash }: AccountLeaf): boolean =>
+    nonce === '0x0' && balance === '0x0' && codeHash === `0x${NO_CODE}` && storageHash === `0x${EMPTY_ROOT}`;
+  return Object.fromEntries(
+    [...values].map(([leaf, value]) => [leaf, typeof value !== 'string' && isEmpty(value) ? null : value]),
+  );
 }

@@ -4,7 +4,11 @@ import { create, type DescMessage, fromBinary, type MessageInitShape, toBinary }
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { BlockHeadersSchema, ClusterViewSchema } from '../../src/generated/morphogen/v1/cluster_view_pb.js';
+import {
+  BlockHeadersSchema,
+  ClusterViewSchema,
+  PackedAccessListSchema,
+} from '../../src/generated/morphogen/v1/cluster_view_pb.js';
 import {
   OverflowResponseSchema,
   QueryAnswerSchema,
@@ -13,6 +17,7 @@ import {
   type WayKeys,
 } from '../../src/generated/morphogen/v1/query_pb.js';
 import { FilePieceSchema } from '../../src/generated/morphogen/v1/snapshot_pb.js';
+import { keysOf } from '../../src/lanes.js';
 import { keccak } from '../../src/trie/keccak.js';
 import { expand } from './expansion.js';
 import type { FakeState } from './state.js';
@@ -37,6 +42,11 @@ export interface Behaviour {
   maxCodeBytes?: number;
   /** Sent in place of the blocks' headers. */
   headers?: string[];
+  /** Sent for any block's access list. */
+  accessList?: Uint8Array;
+  /** Nodes that do not announce lanes; and those that do, and skip them like a node of an earlier release. */
+  withoutLanes?: string;
+  skipsLanes?: string;
 }
 
 /** A party: a coordinator, and two shards of two nodes each, all in this process. */
@@ -105,6 +115,8 @@ export class FakeParty {
         const headers = (this.behaviour.headers ?? this.state.headers).map((header) => hexToBytes(header));
         return socket.send(encode(BlockHeadersSchema, { headers }));
       }
+      case 'morphogen.v1.ClusterViewService/GetAccessList':
+        return socket.send(encode(PackedAccessListSchema, { gzip: this.behaviour.accessList ?? new Uint8Array(0) }));
       case 'morphogen.v1.SnapshotService/Fetch':
         return this.sendManifest(socket);
       case 'morphogen.v1.QueryService/Overflow':
@@ -141,11 +153,12 @@ export class FakeParty {
       return socket.send(encode(QueryAnswerSchema, { queryId, outcome: { case: 'failure', value: failure } }));
     }
     const ways = query.ways.map((keys) => {
+      keys.lanes = process === this.behaviour.skipsLanes ? 0 : keys.lanes;
       const rows = this.rowsOf(table, keys);
       if (process === 'node 0' || process === 'node 1') {
         this.behaviour.lie?.(table, keys.way, rows);
       }
-      return { way: keys.way, rows };
+      return { way: keys.way, rows, lanes: keys.lanes };
     });
     socket.send(encode(QueryAnswerSchema, { queryId, outcome: { case: 'rows', value: { ways } } }));
   }
@@ -154,13 +167,16 @@ export class FakeParty {
   private rowsOf(name: string, way: WayKeys): Uint8Array {
     const table = this.state.table(name);
     const spans = way.chunks.map(({ first, count }) => [first, first + count]);
-    const sums = way.keys.map((key) => {
+    // Each table is one stripe.
+    const lanes = { lanes: way.lanes, keysPerLane: way.keys.length / (way.lanes || 1) };
+    const scanning = keysOf(lanes, table.seedOf(way.way), table.rowBytes, 0);
+    const sums = way.keys.map((key, index) => {
       if (key[1] !== this.party) {
         throw new Error('a key of the other party');
       }
       const leaves = expand(key);
       const sum = new Uint8Array(table.rowBytes);
-      for (const [first, end] of spans) {
+      for (const [first, end] of way.lanes === 0 || scanning.includes(index) ? spans : []) {
         for (let row = first * CHUNK_ROWS; row < Math.min(end * CHUNK_ROWS, table.rowsPerWay); row++) {
           if ((leaves[row >> 3] >> (row & 7)) & 1) {
             table.row(way.way, row).forEach((byte, i) => (sum[i] ^= byte));
@@ -222,6 +238,7 @@ export class FakeParty {
       nodeId: `node-${i}`,
       endpoint: `10.${this.party}.${shard}.${i}:7101`,
       ready: true,
+      lanes: `node ${2 * shard + i}` !== this.behaviour.withoutLanes,
       webEndpoint,
     }));
   }

@@ -1,7 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { hexToBytes } from '@noble/hashes/utils.js';
 import { targetOf } from '../../src/addressing.js';
-import { seedOf } from '../../src/siphash.js';
+import { type Seed, seedOf } from '../../src/siphash.js';
 import type { Random } from './random.js';
 
 const WAYS = 3;
@@ -23,6 +23,10 @@ export class FakeTable {
   ) {
     this.ways = Array.from({ length: WAYS }, () => new Uint8Array(rowsPerWay * rowBytes));
     this.seeds = Array.from({ length: WAYS + 1 }, () => random.hex(16));
+  }
+
+  seedOf(way: number): Seed {
+    return seedOf(this.seeds[way]);
   }
 
   /** Puts a value into the first of its rows that has room, or else into the overflow. */

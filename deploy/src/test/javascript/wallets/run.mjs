@@ -17,9 +17,9 @@ import { fill } from './lib/world.mjs';
 const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
-    reorg upstream-forges gateway-helios`.split(/\s+/),
+    reorg upstream-forges gateway-helios carried-values`.split(/\s+/),
   provider:
-    'state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges'.split(
+    'state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges carried-values'.split(
       ' ',
     ),
 };

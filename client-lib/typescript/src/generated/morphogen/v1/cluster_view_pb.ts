@@ -14,7 +14,7 @@ import type { Message } from '@bufbuild/protobuf';
 export const file_morphogen_v1_cluster_view: GenFile =
   /*@__PURE__*/
   fileDesc(
-    'Ch9tb3JwaG9nZW4vdjEvY2x1c3Rlcl92aWV3LnByb3RvEgxtb3JwaG9nZW4udjEiKgoRR2V0SGVhZGVyc1JlcXVlc3QSFQoNYmxvY2tfbnVtYmVycxgBIAMoBCIfCgxCbG9ja0hlYWRlcnMSDwoHaGVhZGVycxgBIAMoDCLLAQoLQ2x1c3RlclZpZXcSDQoFcGFydHkYASABKA0SDwoHdmVyc2lvbhgCIAEoBBIvCgdzZXJ2aW5nGAMgASgLMh4ubW9ycGhvZ2VuLnYxLlNlcnZlZEdlbmVyYXRpb24SLwoHZWFybGllchgEIAMoCzIeLm1vcnBob2dlbi52MS5TZXJ2ZWRHZW5lcmF0aW9uEhIKCmNsdXN0ZXJfaWQYBSABKAkSDgoGcGF1c2VkGAYgASgJEhYKDm1heF9jb2RlX2J5dGVzGAcgASgNIqsCChBTZXJ2ZWRHZW5lcmF0aW9uEhIKCmdlbmVyYXRpb24YASABKAQSFwoPc25hcHNob3RfZGlnZXN0GAIgASgMEi4KCmJhc2VfZXBvY2gYAyABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEigKBGhlYWQYBCABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEhoKEmFzc2lnbm1lbnRfdmVyc2lvbhgFIAEoBBIjCgZzaGFyZHMYBiADKAsyEy5tb3JwaG9nZW4udjEuU2hhcmQSKgoGd2luZG93GAcgAygLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIPCgdzdGFsbGVkGAggASgJEhIKCmhlYWRfc2luY2UYCSABKAQifQoMRXBvY2hCaW5kaW5nEg0KBWVwb2NoGAEgASgEEhQKDGJsb2NrX251bWJlchgCIAEoBBISCgpibG9ja19oYXNoGAMgASgMEhIKCnN0YXRlX3Jvb3QYBCABKAwSDgoGZGlnZXN0GAUgASgMEhAKCG92ZXJmbG93GAYgASgMImUKBVNoYXJkEgoKAmlkGAEgASgNEicKBmNodW5rcxgCIAMoCzIXLm1vcnBob2dlbi52MS5XYXlDaHVua3MSJwoIcmVwbGljYXMYAyADKAsyFS5tb3JwaG9nZW4udjEuUmVwbGljYSJRCglXYXlDaHVua3MSDQoFdGFibGUYASABKAkSCwoDd2F5GAIgASgNEigKBnJhbmdlcxgDIAMoCzIYLm1vcnBob2dlbi52MS5DaHVua1JhbmdlIlEKB1JlcGxpY2ESDwoHbm9kZV9pZBgBIAEoCRIQCghlbmRwb2ludBgCIAEoCRINCgVyZWFkeRgDIAEoCBIUCgx3ZWJfZW5kcG9pbnQYBCABKAlCHQoZb3JnLm1vcnBob2dlbi5wcm90b2NvbC52MVABYgZwcm90bzM',
+    'Ch9tb3JwaG9nZW4vdjEvY2x1c3Rlcl92aWV3LnByb3RvEgxtb3JwaG9nZW4udjEiKgoRR2V0SGVhZGVyc1JlcXVlc3QSFQoNYmxvY2tfbnVtYmVycxgBIAMoBCIfCgxCbG9ja0hlYWRlcnMSDwoHaGVhZGVycxgBIAMoDCIqChRHZXRBY2Nlc3NMaXN0UmVxdWVzdBISCgpibG9ja19oYXNoGAEgASgMIiAKEFBhY2tlZEFjY2Vzc0xpc3QSDAoEZ3ppcBgBIAEoDCLLAQoLQ2x1c3RlclZpZXcSDQoFcGFydHkYASABKA0SDwoHdmVyc2lvbhgCIAEoBBIvCgdzZXJ2aW5nGAMgASgLMh4ubW9ycGhvZ2VuLnYxLlNlcnZlZEdlbmVyYXRpb24SLwoHZWFybGllchgEIAMoCzIeLm1vcnBob2dlbi52MS5TZXJ2ZWRHZW5lcmF0aW9uEhIKCmNsdXN0ZXJfaWQYBSABKAkSDgoGcGF1c2VkGAYgASgJEhYKDm1heF9jb2RlX2J5dGVzGAcgASgNIqsCChBTZXJ2ZWRHZW5lcmF0aW9uEhIKCmdlbmVyYXRpb24YASABKAQSFwoPc25hcHNob3RfZGlnZXN0GAIgASgMEi4KCmJhc2VfZXBvY2gYAyABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEigKBGhlYWQYBCABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEhoKEmFzc2lnbm1lbnRfdmVyc2lvbhgFIAEoBBIjCgZzaGFyZHMYBiADKAsyEy5tb3JwaG9nZW4udjEuU2hhcmQSKgoGd2luZG93GAcgAygLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIPCgdzdGFsbGVkGAggASgJEhIKCmhlYWRfc2luY2UYCSABKAQifQoMRXBvY2hCaW5kaW5nEg0KBWVwb2NoGAEgASgEEhQKDGJsb2NrX251bWJlchgCIAEoBBISCgpibG9ja19oYXNoGAMgASgMEhIKCnN0YXRlX3Jvb3QYBCABKAwSDgoGZGlnZXN0GAUgASgMEhAKCG92ZXJmbG93GAYgASgMImUKBVNoYXJkEgoKAmlkGAEgASgNEicKBmNodW5rcxgCIAMoCzIXLm1vcnBob2dlbi52MS5XYXlDaHVua3MSJwoIcmVwbGljYXMYAyADKAsyFS5tb3JwaG9nZW4udjEuUmVwbGljYSJRCglXYXlDaHVua3MSDQoFdGFibGUYASABKAkSCwoDd2F5GAIgASgNEigKBnJhbmdlcxgDIAMoCzIYLm1vcnBob2dlbi52MS5DaHVua1JhbmdlImAKB1JlcGxpY2ESDwoHbm9kZV9pZBgBIAEoCRIQCghlbmRwb2ludBgCIAEoCRINCgVyZWFkeRgDIAEoCBIUCgx3ZWJfZW5kcG9pbnQYBCABKAkSDQoFbGFuZXMYBSABKAhCHQoZb3JnLm1vcnBob2dlbi5wcm90b2NvbC52MVABYgZwcm90bzM',
     [file_morphogen_v1_query],
   );
 
@@ -53,6 +53,42 @@ export type BlockHeaders = Message<'morphogen.v1.BlockHeaders'> & {
 export const BlockHeadersSchema: GenMessage<BlockHeaders> =
   /*@__PURE__*/
   messageDesc(file_morphogen_v1_cluster_view, 1);
+
+/**
+ * @generated from message morphogen.v1.GetAccessListRequest
+ */
+export type GetAccessListRequest = Message<'morphogen.v1.GetAccessListRequest'> & {
+  /**
+   * @generated from field: bytes block_hash = 1;
+   */
+  blockHash: Uint8Array;
+};
+
+/**
+ * Describes the message morphogen.v1.GetAccessListRequest.
+ * Use `create(GetAccessListRequestSchema)` to create a new message.
+ */
+export const GetAccessListRequestSchema: GenMessage<GetAccessListRequest> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 2);
+
+/**
+ * @generated from message morphogen.v1.PackedAccessList
+ */
+export type PackedAccessList = Message<'morphogen.v1.PackedAccessList'> & {
+  /**
+   * @generated from field: bytes gzip = 1;
+   */
+  gzip: Uint8Array;
+};
+
+/**
+ * Describes the message morphogen.v1.PackedAccessList.
+ * Use `create(PackedAccessListSchema)` to create a new message.
+ */
+export const PackedAccessListSchema: GenMessage<PackedAccessList> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 3);
 
 /**
  * @generated from message morphogen.v1.ClusterView
@@ -98,7 +134,7 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
  * Describes the message morphogen.v1.ClusterView.
  * Use `create(ClusterViewSchema)` to create a new message.
  */
-export const ClusterViewSchema: GenMessage<ClusterView> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 2);
+export const ClusterViewSchema: GenMessage<ClusterView> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 4);
 
 /**
  * @generated from message morphogen.v1.ServedGeneration
@@ -156,7 +192,7 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
  */
 export const ServedGenerationSchema: GenMessage<ServedGeneration> =
   /*@__PURE__*/
-  messageDesc(file_morphogen_v1_cluster_view, 3);
+  messageDesc(file_morphogen_v1_cluster_view, 5);
 
 /**
  * @generated from message morphogen.v1.EpochBinding
@@ -199,7 +235,7 @@ export type EpochBinding = Message<'morphogen.v1.EpochBinding'> & {
  */
 export const EpochBindingSchema: GenMessage<EpochBinding> =
   /*@__PURE__*/
-  messageDesc(file_morphogen_v1_cluster_view, 4);
+  messageDesc(file_morphogen_v1_cluster_view, 6);
 
 /**
  * @generated from message morphogen.v1.Shard
@@ -225,7 +261,7 @@ export type Shard = Message<'morphogen.v1.Shard'> & {
  * Describes the message morphogen.v1.Shard.
  * Use `create(ShardSchema)` to create a new message.
  */
-export const ShardSchema: GenMessage<Shard> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 5);
+export const ShardSchema: GenMessage<Shard> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 7);
 
 /**
  * @generated from message morphogen.v1.WayChunks
@@ -251,7 +287,7 @@ export type WayChunks = Message<'morphogen.v1.WayChunks'> & {
  * Describes the message morphogen.v1.WayChunks.
  * Use `create(WayChunksSchema)` to create a new message.
  */
-export const WayChunksSchema: GenMessage<WayChunks> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 6);
+export const WayChunksSchema: GenMessage<WayChunks> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 8);
 
 /**
  * @generated from message morphogen.v1.Replica
@@ -276,10 +312,15 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
    * @generated from field: string web_endpoint = 4;
    */
   webEndpoint: string;
+
+  /**
+   * @generated from field: bool lanes = 5;
+   */
+  lanes: boolean;
 };
 
 /**
  * Describes the message morphogen.v1.Replica.
  * Use `create(ReplicaSchema)` to create a new message.
  */
-export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 7);
+export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 9);

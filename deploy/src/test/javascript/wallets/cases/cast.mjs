@@ -1,15 +1,9 @@
 // Foundry's cast and anvil.
 import { execFile, spawn } from 'node:child_process';
 import { createServer } from 'node:http';
-import { dirname, join } from 'node:path';
 import { expect } from '../lib/context.mjs';
-import { accountOf, listen, require, rpc, until } from '../lib/util.mjs';
+import { accountOf, foundry, listen, rpc, until } from '../lib/util.mjs';
 import { HOLDING, PAYEE, TOKENS } from '../lib/world.mjs';
-
-function foundry(program) {
-  const platform = `${process.platform}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
-  return join(dirname(require.resolve(`@foundry-rs/${program}-${platform}/package.json`)), 'bin', program);
-}
 
 /** Offline, and whatever it would still send elsewhere goes to a proxy that hangs up. */
 async function environment(c) {

@@ -62,6 +62,14 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     folder,
     pid: child.pid,
     printed: () => printed,
+    /** Waits until no burst runs, and returns how many waves were sent. */
+    async waves() {
+      const metrics = await until('the end of the burst', async () => {
+        const text = await (await fetch(`${url}/metrics`)).text();
+        return text.includes('morphogen_gateway_asking 0') && text;
+      });
+      return [...metrics.matchAll(/lookups_seconds_count\S+ (\S+)/g)].reduce((sum, [, count]) => sum + Number(count), 0);
+    },
     stop: () => (child.kill(), ended),
     again: (more = {}) => gateway(stack, { ...options, ...more }, folder, new URL(url).port),
   };
@@ -102,9 +110,17 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     });
     return (await reply.json()).result;
   };
+  /** The receivers and sizes of all queries. */
+  const sent = [];
+  class Recorded extends WebSocket {
+    send(message) {
+      if (this.url.endsWith('/Query')) sent.push(`${this.url} ${message.length}`);
+      super.send(message);
+    }
+  }
   const ethereum = await connectProvider({
     parties: stack.parties,
-    webSocket: WebSocket,
+    webSocket: Recorded,
     notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
     headers: options.headers && { request },
     fallback: relay ?? undefined,
@@ -113,6 +129,9 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     searchBlocks,
     historyBlocks,
   });
+  let waves = 0;
+  const wave = ethereum.client.wave.bind(ethereum.client);
+  ethereum.client.wave = (...args) => (waves++, wave(...args));
   const answer = (method, params) =>
     ethereum.request({ method, params }).then(
       (result) => ({ result }),
@@ -131,6 +150,8 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   const { url, stop } = await listen(server, port);
   return {
     url,
+    sent,
+    waves: () => until('the end of the burst', () => ethereum.state.stream.schedule.burst === undefined).then(() => waves),
     stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),
     again: (more = {}) => provider(stack, { ...options, ...more }, kept, new URL(url).port),
   };

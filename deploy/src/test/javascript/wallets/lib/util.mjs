@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
 import { keccak256, toHex } from 'viem';
 import { privateKeyToAccount } from 'viem/accounts';
 
@@ -6,6 +7,12 @@ export const require = createRequire(import.meta.url);
 export const sleep = (millis) => new Promise((done) => setTimeout(done, millis));
 export const hex = (number) => `0x${BigInt(number).toString(16)}`;
 export const show = (value) => JSON.stringify(value, (_, v) => (typeof v === 'bigint' ? v.toString() : v));
+
+/** Returns the path of anvil or cast. */
+export function foundry(program) {
+  const platform = `${process.platform}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
+  return join(dirname(require.resolve(`@foundry-rs/${program}-${platform}/package.json`)), 'bin', program);
+}
 
 /** Made-up accounts of the test chain. */
 export function accountOf(name) {

@@ -30,7 +30,7 @@ export const chainAt = (url) => ({
   contracts: { multicall3: { address: MULTICALL } },
 });
 
-function artifact(name) {
+export function artifact(name) {
   const { abi, bytecode, deployedBytecode } = require(name);
   return { abi, bytecode: bytecode.startsWith('0x') ? bytecode : `0x${bytecode}`, runtime: deployedBytecode };
 }
@@ -39,6 +39,8 @@ const SAFE = '@safe-global/safe-contracts/build/artifacts/contracts';
 export const built = {
   token: artifact('@openzeppelin/contracts/build/contracts/ERC20PresetFixedSupply.json'),
   proxy: artifact('@openzeppelin/contracts/build/contracts/ERC1967Proxy.json'),
+  beaconProxy: artifact('@openzeppelin/contracts/build/contracts/BeaconProxy.json'),
+  beacon: artifact('@openzeppelin/contracts/build/contracts/UpgradeableBeacon.json'),
   factory: artifact('@uniswap/v2-core/build/UniswapV2Factory.json'),
   router: artifact('@uniswap/v2-periphery/build/UniswapV2Router02.json'),
   weth: artifact('@uniswap/v2-periphery/build/WETH9.json'),
@@ -46,13 +48,15 @@ export const built = {
   safeProxy: artifact(`${SAFE}/proxies/SafeProxy.sol/SafeProxy.json`),
 };
 
-const word = (value) => pad(toHex(value));
-const addressOf = (name) => `0x${keccak256(toHex(name)).slice(-40)}`;
-const IMPLEMENTATION_SLOT = word(BigInt(keccak256(toHex('eip1967.proxy.implementation'))) - 1n);
+export const word = (value) => pad(toHex(value));
+export const addressOf = (name) => `0x${keccak256(toHex(name)).slice(-40)}`;
+export const IMPLEMENTATION_SLOT = word(BigInt(keccak256(toHex('eip1967.proxy.implementation'))) - 1n);
 
 export const TOKENS = Array.from({ length: 20 }, (_, i) => addressOf(`token ${i}`));
 export const balanceSlot = (holder) =>
   keccak256(encodeAbiParameters([{ type: 'address' }, { type: 'uint256' }], [holder, 0n]));
+
+export const BEHIND_BEACON = addressOf('token behind a beacon');
 
 export function allocation() {
   const owner = accountOf('owner').address;
@@ -83,6 +87,11 @@ export function allocation() {
       alloc[behind] = contract(code);
     }
   });
+  const [beacon, ofBeacon] = [addressOf('beacon'), addressOf('implementation of the beacon')];
+  const beaconSlot = word(BigInt(keccak256(toHex('eip1967.proxy.beacon'))) - 1n);
+  alloc[BEHIND_BEACON] = contract(built.beaconProxy.runtime, { [beaconSlot]: pad(beacon), [balanceSlot(users[0])]: word(7) });
+  alloc[beacon] = contract(built.beacon.runtime, { [word(1)]: pad(ofBeacon) });
+  alloc[ofBeacon] = contract(concat([built.token.runtime, '0xbe']));
   return alloc;
 }
 

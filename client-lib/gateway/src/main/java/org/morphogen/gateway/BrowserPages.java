@@ -40,6 +40,11 @@ final class BrowserPages {
         };
     }
 
+    /** Does what the page's button says. */
+    void resume() {
+        status.resume();
+    }
+
     private String welcome() {
         Collection<String> problems = status.problems().values();
         return """
@@ -77,7 +82,8 @@ final class BrowserPages {
                         problems.isEmpty() ? "" : "problem",
                         problems.isEmpty() ? "Ready. Both parties answer." : "Not ready.",
                         escaped(status.progress()),
-                        paragraphs(problems),
+                        paragraphs(problems)
+                                + (status.isPaused() ? "<form method=\"post\"><button>Go on now</button></form>" : ""),
                         paragraphs(status.description()),
                         escaped(url.get().toString()));
     }

@@ -1,84 +1,104 @@
 package org.morphogen.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.morphogen.client.lookup.AccountSlots;
-import org.morphogen.client.lookup.Address;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
-import org.morphogen.client.proof.ProvenAccount;
-import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.Hex;
-import org.morphogen.hash.Bytes32;
+import org.morphogen.gateway.state.Leaf;
+import org.morphogen.gateway.state.Reading;
+import org.morphogen.gateway.state.Value;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.trie.AccountLeaf;
 
 /** Has the EVM run a call, and reads from the parties what it lacks. Thread-safe. */
-record Calls(EvmProcess evm, NamedBlocks names, PrivateState state) {
+record Calls(EvmProcess evm, NamedBlocks names) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** BLOCKHASH reaches back so far. */
     private static final int MOST_ANCESTORS = 256;
 
     /** Answers eth_call, eth_estimateGas or eth_createAccessList. */
-    JsonNode answer(String method, Parameters parameters, BlockInfo block) throws InterruptedException {
+    JsonNode answer(String method, Parameters parameters, BlockInfo block, Reading reading)
+            throws InterruptedException {
         List<BlockHeader> headers = new ArrayList<>(List.of(names.header(block)));
         names.chain()
                 .knownFrom(headers.getFirst().parentHash())
                 .limit(MOST_ANCESTORS - 1)
                 .forEach(headers::add);
         JsonNode values = parameters.values().isArray() ? parameters.values() : JSON.arrayNode();
-        AtomicBoolean isFirst = new AtomicBoolean(true);
-        PrivateState.Call<JsonNode> call =
-                () -> evm.answer(method, values, headers, lacks -> read(lacks, block, isFirst.getAndSet(false)));
-        JsonNode to = values.path(0).path("to");
-        return to.isTextual() ? state.withCodeOf(Parameters.address(to), block, call) : call.run();
+        return evm.answer(method, values, headers, new CallState(reading));
     }
 
-    private ObjectNode read(JsonNode lacks, BlockInfo block, boolean isFirst) throws InterruptedException {
-        Map<Address, List<Bytes32>> slots = new LinkedHashMap<>();
-        lacks.path("accounts").forEach(address -> slots.put(Parameters.address(address), new ArrayList<>()));
-        lacks.path("slots")
-                .forEach(slot -> slots.computeIfAbsent(Parameters.address(slot.path("address")), _ -> new ArrayList<>())
-                        .add(Hex.hash(slot.path("slot"))));
-        List<AccountSlots> wanted = slots.entrySet().stream()
-                .map(entry -> new AccountSlots(entry.getKey(), entry.getValue()))
-                .toList();
-        state.prefetch(wanted, block, isFirst);
-        Iterator<ProvenAccount> proven = state.read(wanted, block).iterator();
-        ObjectNode found = JSON.objectNode();
-        ArrayNode accounts = found.putArray("accounts");
-        ArrayNode words = found.putArray("slots");
-        for (AccountSlots one : wanted) {
-            String address = Parameters.text(one.account());
-            ProvenAccount account = proven.next();
-            accounts.addObject()
-                    .put("address", address)
-                    .set("leaf", account.exists() ? leaf(account) : JSON.nullNode());
-            for (int i = 0; i < one.slots().size(); i++) {
-                ProvenSlot slot = (i == 0 ? account : proven.next()).slots().getFirst();
-                words.addObject()
-                        .put("address", address)
-                        .put("slot", slot.slot().toString())
-                        .put("value", slot.value().toString());
-            }
+    private static final class CallState implements EvmProcess.State {
+        private final Reading reading;
+        /** What the call will probably need, and has not got. */
+        private final Set<Leaf> likely = new LinkedHashSet<>();
+
+        CallState(Reading reading) {
+            this.reading = reading;
         }
-        ArrayNode codes = found.putArray("codes");
-        for (JsonNode address : lacks.path("codes")) {
-            codes.add(Hex.of(state.codeForCall(Parameters.address(address), block)));
+
+        /** With all that it read last time, a call mostly runs once. The EVM mostly has the code still. */
+        @Override
+        public ObjectNode first() throws InterruptedException {
+            List<Leaf> remembered = reading.remembered();
+            likely.addAll(remembered.isEmpty() ? reading.named() : remembered);
+            return remembered.isEmpty()
+                    ? read(List.of(), List.copyOf(likely))
+                    : read(
+                            remembered.stream()
+                                    .filter(leaf -> leaf.kind() != Leaf.Kind.CODE)
+                                    .toList(),
+                            List.of());
         }
-        return found;
+
+        @Override
+        public ObjectNode read(JsonNode lacks) throws InterruptedException {
+            List<Leaf> leaves = leaves(lacks);
+            return read(
+                    leaves.subList(0, 1),
+                    Stream.concat(leaves.stream(), likely.stream()).toList());
+        }
+
+        private ObjectNode read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
+            Map<Leaf, Value> found = reading.read(needs, guesses);
+            likely.removeAll(found.keySet());
+            return json(found);
+        }
+
+        @Override
+        public void done(JsonNode read) {
+            reading.done(leaves(read));
+        }
+    }
+
+    private static List<Leaf> leaves(JsonNode names) {
+        return names.valueStream().map(name -> Leaf.parse(name.asText())).toList();
+    }
+
+    private static ObjectNode json(Map<Leaf, Value> found) {
+        ObjectNode json = JSON.objectNode();
+        found.forEach((leaf, value) -> json.set(
+                leaf.name(),
+                switch (leaf.kind()) {
+                    case ACCOUNT ->
+                        value.account().equals(Value.NO_ACCOUNT) ? JSON.nullNode() : fields(value.account());
+                    case SLOT -> JSON.textNode(value.word().toString());
+                    case CODE -> JSON.textNode(Hex.of(value.code()));
+                }));
+        return json;
     }
 
     /** Returns an account's fields as eth_getProof names them. */
-    static ObjectNode leaf(ProvenAccount account) {
+    static ObjectNode fields(AccountLeaf account) {
         return JSON.objectNode()
                 .put("nonce", Hex.of(account.nonce()))
                 .put("balance", Hex.of(account.balance()))

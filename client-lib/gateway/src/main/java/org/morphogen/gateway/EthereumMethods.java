@@ -9,11 +9,14 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -22,6 +25,11 @@ import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.state.Leaf;
+import org.morphogen.gateway.state.PrivateState;
+import org.morphogen.gateway.state.Reading;
+import org.morphogen.gateway.state.Request;
+import org.morphogen.gateway.state.Value;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
@@ -30,6 +38,18 @@ import org.morphogen.snapshot.BlockInfo;
 final class EthereumMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MOST_ATTEMPTS = 3;
+    /** The methods that may wait for a wave. */
+    static final Set<String> OF_STATE = Set.of(
+            "eth_getBalance",
+            "eth_getTransactionCount",
+            "eth_getCode",
+            "eth_getStorageAt",
+            "eth_getStorageValues",
+            "eth_getProof",
+            "eth_call",
+            "eth_estimateGas",
+            "eth_createAccessList");
+
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Set<FailureReason> MOVED_ON =
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
@@ -42,7 +62,7 @@ final class EthereumMethods implements RpcMethods {
     private final RpcMethods others;
 
     private interface AtBlock {
-        JsonNode answer(BlockInfo block) throws InterruptedException;
+        JsonNode answer(BlockInfo block, Reading reading) throws InterruptedException;
     }
 
     EthereumMethods(
@@ -72,49 +92,67 @@ final class EthereumMethods implements RpcMethods {
             case "eth_accounts" -> JSON.arrayNode();
             case "eth_syncing" -> syncing();
             case "eth_blockNumber" -> JSON.textNode(Hex.of(names.head().latest().number()));
-            case "eth_getBalance" -> {
-                Address address = parameters.address(0);
-                yield at(
+            case "eth_getBalance" ->
+                read(
+                        Leaf.account(parameters.address(0)),
                         parameters.block(1),
-                        block -> JSON.textNode(
-                                Hex.of(state.account(address, block).balance())));
-            }
+                        (_, found) -> Hex.of(found.account().balance()));
             case "eth_getTransactionCount" -> nonce(parameters);
-            case "eth_getCode" -> {
-                Address address = parameters.address(0);
-                yield at(parameters.block(1), block -> JSON.textNode(Hex.of(state.code(address, block))));
-            }
-            case "eth_getStorageAt" -> {
-                AccountSlots wanted = new AccountSlots(parameters.address(0), List.of(parameters.slot(1)));
-                yield at(
+            case "eth_getCode" ->
+                read(Leaf.code(parameters.address(0)), parameters.block(1), (_, found) -> Hex.of(found.code()));
+            case "eth_getStorageAt" ->
+                read(
+                        Leaf.slot(parameters.address(0), parameters.slot(1)),
                         parameters.block(2),
-                        block -> word(state.read(List.of(wanted), block).getFirst()));
-            }
+                        (_, found) -> found.word().toString());
             case "eth_getStorageValues" -> storageValues(parameters);
-            case "eth_getProof" -> {
-                AccountSlots wanted = new AccountSlots(parameters.address(0), parameters.slots(1));
-                yield at(parameters.block(2), block -> proof(parameters, state.read(List.of(wanted), block)));
-            }
+            case "eth_getProof" -> proof(parameters);
             case "eth_call", "eth_estimateGas", "eth_createAccessList" -> {
                 Calls evm = calls.orElseThrow(() -> RpcError.refused(method, "the gateway was started with --no-evm."));
-                yield at(parameters.block(1), block -> evm.answer(method, parameters, block));
+                yield at(
+                        Request.ofCall(parameters.values().path(0)),
+                        parameters.block(1),
+                        (block, reading) -> evm.answer(method, parameters, block, reading));
             }
             default -> others.answer(method, parameters);
         };
     }
 
     /** Answers at a block. If the parties have left the latest one meanwhile, it begins anew; that depends on the chain alone. */
-    private JsonNode at(BlockName name, AtBlock read) throws InterruptedException {
-        for (int attempt = 1; true; attempt++) {
-            try {
-                return read.answer(names.withState(name));
-            } catch (MorphogenException e) {
-                if (!MOVED_ON.contains(e.reason()) || name != BlockName.Tag.LATEST || attempt == MOST_ATTEMPTS) {
-                    throw e;
+    private JsonNode at(Request request, BlockName name, AtBlock read) throws InterruptedException {
+        try (Reading reading = state.open(request)) {
+            for (int attempt = 1; true; attempt++) {
+                try {
+                    BlockInfo block = names.withState(name);
+                    reading.at(block);
+                    return read.answer(block, reading);
+                } catch (MorphogenException e) {
+                    if (!MOVED_ON.contains(e.reason()) || name != BlockName.Tag.LATEST || attempt == MOST_ATTEMPTS) {
+                        throw e;
+                    }
+                    Thread.sleep(PAUSE);
                 }
-                Thread.sleep(PAUSE);
             }
         }
+    }
+
+    private JsonNode read(Leaf leaf, BlockName name, BiFunction<BlockInfo, Value, String> text)
+            throws InterruptedException {
+        return read(List.of(leaf), name, false, (block, found) -> JSON.textNode(text.apply(block, found.getFirst())));
+    }
+
+    private JsonNode read(
+            List<Leaf> leaves, BlockName name, boolean withProofs, BiFunction<BlockInfo, List<Value>, JsonNode> answer)
+            throws InterruptedException {
+        return at(Request.of(leaves), name, (block, reading) -> {
+            Map<Leaf, Value> found = withProofs ? reading.prove(leaves) : reading.read(leaves, List.of());
+            reading.done(leaves);
+            return answer.apply(
+                    block,
+                    leaves.stream()
+                            .map(leaf -> Objects.requireNonNull(found.get(leaf)))
+                            .toList());
+        });
     }
 
     private JsonNode syncing() throws InterruptedException {
@@ -135,44 +173,47 @@ final class EthereumMethods implements RpcMethods {
         Address address = parameters.address(0);
         Optional<Relay> pending =
                 relay.filter(_ -> parameters.values().path(1).asText().equals("pending"));
-        return at(parameters.block(1), block -> {
-            BigInteger nonce = UnsignedLong.fromLongBits(
-                            state.account(address, block).nonce())
-                    .bigIntegerValue();
-            return JSON.textNode(Hex.of(pending.map(sent -> sent.nextNonce(Parameters.text(address), nonce, block))
-                    .orElse(nonce)));
+        return read(Leaf.account(address), parameters.block(1), (block, found) -> {
+            BigInteger nonce =
+                    UnsignedLong.fromLongBits(found.account().nonce()).bigIntegerValue();
+            return Hex.of(pending.map(sent -> sent.nextNonce(Parameters.text(address), nonce, block))
+                    .orElse(nonce));
         });
+    }
+
+    private static Stream<Leaf> slots(AccountSlots of) {
+        return of.slots().stream().map(slot -> Leaf.slot(of.account(), slot));
     }
 
     private JsonNode storageValues(Parameters parameters) throws InterruptedException {
         List<AccountSlots> wanted = parameters.accountSlots(0);
-        return at(parameters.block(1), block -> {
-            List<AccountSlots> withSlots =
-                    wanted.stream().filter(one -> !one.slots().isEmpty()).toList();
-            Iterator<ProvenAccount> found = state.read(withSlots, block).iterator();
+        return read(wanted.stream().flatMap(EthereumMethods::slots).toList(), parameters.block(1), false, (_, all) -> {
+            Iterator<Value> found = all.iterator();
             ObjectNode values = JSON.objectNode();
             for (AccountSlots one : wanted) {
                 ArrayNode words = values.putArray(Parameters.text(one.account()));
-                one.slots().forEach(_ -> words.add(word(found.next())));
+                one.slots().forEach(_ -> words.add(found.next().word().toString()));
             }
             return values;
         });
     }
 
-    private static JsonNode word(ProvenAccount found) {
-        return JSON.textNode(found.slots().getFirst().value().toString());
+    private JsonNode proof(Parameters parameters) throws InterruptedException {
+        AccountSlots wanted = new AccountSlots(parameters.address(0), parameters.slots(1));
+        List<Leaf> leaves = Stream.concat(Stream.of(Leaf.account(wanted.account())), slots(wanted))
+                .toList();
+        return read(leaves, parameters.block(2), true, (_, found) -> proof(parameters, found));
     }
 
-    /** @param found the account once for each slot */
-    private static JsonNode proof(Parameters parameters, List<ProvenAccount> found) {
-        ProvenAccount account = found.getFirst();
-        ObjectNode proof = Calls.leaf(account);
+    /** @param found the account, then its slots */
+    private static JsonNode proof(Parameters parameters, List<Value> found) {
+        ObjectNode proof = Calls.fields(found.getFirst().account());
         proof.set("address", parameters.values().get(0));
-        proof.set("accountProof", nodes(account.proof()));
+        proof.set("accountProof", nodes(found.getFirst().provenAccount().proof()));
         ArrayNode storage = proof.putArray("storageProof");
         JsonNode keys = parameters.values().path(1);
         for (int i = 0; i < keys.size(); i++) {
-            ProvenSlot slot = found.get(i).slots().getFirst();
+            ProvenSlot slot = found.get(1 + i).provenSlot();
             // As nodes do: a key that was given as a number comes back as one.
             boolean isNumber = keys.path(i).asText().length() <= 2 * Bytes32.LENGTH;
             storage.addObject()

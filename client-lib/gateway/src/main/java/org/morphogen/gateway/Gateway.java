@@ -27,7 +27,6 @@ import org.morphogen.transport.Endpoint;
  */
 public final class Gateway implements AutoCloseable {
     private static final int MOST_CONNECTIONS = 256;
-    /** Longer than any answer takes. */
     private static final Duration SILENCE = Duration.ofSeconds(70);
 
     private final Server server = new Server(new VirtualThreadPool());

@@ -20,7 +20,8 @@ import org.morphogen.transport.Endpoint;
  * @param peers whom it asks beside the parties
  * @param evm runs contracts
  * @param folder keeps contracts' code, relayed transactions, and Helios
- * @param pace the least time between two questions of a series
+ * @param remembers whether the folder also keeps which leaves were read
+ * @param roundPause the client's; the time between two waves is a multiple of it
  */
 public record GatewaySettings(
         Endpoint listen,
@@ -29,13 +30,15 @@ public record GatewaySettings(
         Peers peers,
         Optional<Evm> evm,
         Path folder,
-        Duration pace,
+        boolean remembers,
+        Duration roundPause,
         HeadSettings head,
         HistoryLimits limits) {
-    /** The pace that users get: lookups take about as long. */
-    public static final Duration PACE = Duration.ofMillis(100);
+    private static final Duration USUAL_ROUND_PAUSE = Duration.ofMillis(20);
 
     /**
+     * Whom the gateway talks to besides the parties.
+     *
      * @param upstream an execution client that may see which blocks and fees the user asks for
      * @param relay one that gets the user's transactions
      * @param headers one that is believed about the chain
@@ -54,6 +57,8 @@ public record GatewaySettings(
     }
 
     /**
+     * How the EVM's process is started.
+     *
      * @param launcher the script that started this program, beside which the EVM or its sources lie
      * @param fork whose rules it runs by, unless the headers are to tell
      */
@@ -68,7 +73,8 @@ public record GatewaySettings(
                 peers,
                 Optional.of(new Evm(launcher, Optional.empty())),
                 folder,
-                PACE,
+                true,
+                USUAL_ROUND_PAUSE,
                 new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.patience()),
                 HistoryLimits.USUAL);
     }

@@ -13,4 +13,10 @@ interface GatewayStatus {
 
     /** Returns what is wrong, by topics that stay the same while it lasts. */
     SequencedMap<String, String> problems();
+
+    /** Returns whether lookups wait because a seal was wrong. */
+    boolean isPaused();
+
+    /** Ends that pause, because the user says so. */
+    void resume();
 }

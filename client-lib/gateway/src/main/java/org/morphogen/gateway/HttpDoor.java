@@ -42,6 +42,7 @@ final class HttpDoor extends Handler.Wrapper {
             "Browser pages are not answered, nor are callers that address this machine by a name of its own: use localhost or an address.\n";
 
     private static final String EXTENSION = "[a-z-]+-extension://.*";
+    private static final String FORM = "application/x-www-form-urlencoded";
     private static final String JSON = "application/json";
 
     private final JsonRpc rpc;
@@ -74,7 +75,10 @@ final class HttpDoor extends Handler.Wrapper {
                 secretPath.isEmpty() || MessageDigest.isEqual(text(path.replaceFirst("/$", "")), text(secretPath));
         boolean isUpgrade = request.getHeaders().contains(HttpHeader.UPGRADE, "websocket");
         boolean isMonitoring = request.getMethod().equals("GET") && !isUpgrade && !path.equals("/");
-        if (!(origin.isEmpty() ? !isEmbedded(request) : origin.matches(EXTENSION))
+        boolean isButton = request.getMethod().equals("POST")
+                && type(request).equals(FORM)
+                && origin.equals("http://" + request.getHeaders().get(HttpHeader.HOST));
+        if (!(origin.isEmpty() ? !isEmbedded(request) : isButton || origin.matches(EXTENSION))
                 || !(name.matches(NO_PAGE) || host.equals(name))) {
             refuse(request, response, callback, HttpStatus.FORBIDDEN_403, REFUSED);
         } else if (!knowsSecret && !isMonitoring) {
@@ -84,6 +88,9 @@ final class HttpDoor extends Handler.Wrapper {
                     callback,
                     HttpStatus.FORBIDDEN_403,
                     "Use the whole URL that the gateway has printed.\n");
+        } else if (isButton) {
+            pages.resume();
+            Response.sendRedirect(request, response, callback, HttpStatus.SEE_OTHER_303, path, true);
         } else if (isUpgrade) {
             return super.handle(request, response, callback);
         } else if (request.getMethod().equals("GET")) {
@@ -130,6 +137,8 @@ final class HttpDoor extends Handler.Wrapper {
                     "At most " + MOST_BYTES + " bytes, within " + MOST_TIME.toSeconds() + " s.\n");
             return;
         }
+        // A call may take long as long as waves are answered; it has a limit of its own.
+        request.addIdleTimeoutListener(_ -> false);
         byte[] answer = rpc.answer(body.get()).orElse(new byte[0]);
         send(response, callback, HttpStatus.OK_200, JSON, answer);
     }

@@ -7,8 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.RpcError;
 import org.slf4j.Logger;
@@ -50,8 +54,9 @@ final class JsonRpc {
     }
 
     /**
-     * Answers one call after the other. Those that come after too long a time, or too long answers, get an error. The latter
-     * are asked all the same, because the length of answers depends on what was found.
+     * Reads of state wait together; all other calls are answered one after the other. Those that come after too long a time, or
+     * too long answers, get an error. The latter are asked all the same, because the length of answers depends on what was
+     * found.
      */
     private Optional<byte[]> batch(JsonNode calls) throws InterruptedException, JsonProcessingException {
         if (calls.isEmpty() || calls.size() > MOST_IN_BATCH) {
@@ -59,9 +64,15 @@ final class JsonRpc {
         }
         long begin = System.nanoTime();
         ByteArrayOutputStream answers = new ByteArrayOutputStream();
-        for (JsonNode call : calls) {
+        Map<Integer, FutureTask<Optional<byte[]>>> begun = new HashMap<>();
+        for (int i = 0; i < calls.size(); i++) {
+            JsonNode call = calls.get(i);
             boolean late = System.nanoTime() - begin > MOST_TIME.toNanos();
-            Optional<byte[]> answer = late ? tooMuch(call) : one(call);
+            if (!late && (i == 0 || isSending(calls.get(i - 1)))) {
+                beginReads(calls, i, begun);
+            }
+            FutureTask<Optional<byte[]>> read = begun.remove(i);
+            Optional<byte[]> answer = read != null ? await(read) : late ? tooMuch(call) : one(call);
             Optional<byte[]> kept = answers.size() > MOST_ANSWER_BYTES ? tooMuch(call) : answer;
             kept.ifPresent(bytes -> {
                 answers.write(answers.size() == 0 ? '[' : ',');
@@ -70,6 +81,30 @@ final class JsonRpc {
         }
         answers.write(']');
         return answers.size() > 1 ? Optional.of(answers.toByteArray()) : Optional.empty();
+    }
+
+    /** Begins the reads up to the next transaction, after which the pending nonce is another. */
+    private void beginReads(JsonNode calls, int first, Map<Integer, FutureTask<Optional<byte[]>>> begun) {
+        for (int i = first; i < calls.size() && !isSending(calls.get(i)); i++) {
+            JsonNode call = calls.get(i);
+            if (EthereumMethods.OF_STATE.contains(call.path("method").asText())) {
+                FutureTask<Optional<byte[]>> read = new FutureTask<>(() -> one(call));
+                begun.put(i, read);
+                Thread.ofVirtual().name("batch-read").start(read);
+            }
+        }
+    }
+
+    private static boolean isSending(JsonNode call) {
+        return call.path("method").asText().equals("eth_sendRawTransaction");
+    }
+
+    private static Optional<byte[]> await(FutureTask<Optional<byte[]>> read) throws InterruptedException {
+        try {
+            return read.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a read of a batch broke off", e);
+        }
     }
 
     private static Optional<byte[]> tooMuch(JsonNode call) throws JsonProcessingException {

@@ -31,6 +31,7 @@ import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.lifecycle.PeriodicTask;
@@ -73,18 +74,18 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
             SentStore sent = new SentStore(settings.folder().resolve("private/sent-" + settings.chainId()));
             Optional<Relay> relay = relayNode.map(node -> new Relay(node::reply, sent, head::last));
             this.history = upstream.map(node -> History.of(names, node, sent, settings.limits()));
-            this.state = parts.add(new PrivateState(parties::client, settings));
+            this.state = parts.add(new PrivateState(
+                    new PartyState(parties, head, chain),
+                    settings.folder().resolve("code"),
+                    Optional.of(settings.folder().resolve("private/reads-" + settings.chainId() + ".json"))
+                            .filter(_ -> settings.remembers()),
+                    settings.roundPause()));
             this.evm = settings.evm()
                     .map(of -> parts.add(new EvmProcess(
                             () -> EvmBundle.find(of.launcher(), settings.folder()), settings.chainId(), of.fork())));
             this.chainMethods = new ChainMethods(names, history, relay);
             this.methods = new EthereumMethods(
-                    settings.chainId(),
-                    names,
-                    state,
-                    evm.map(one -> new Calls(one, names, state)),
-                    relay,
-                    chainMethods);
+                    settings.chainId(), names, state, evm.map(one -> new Calls(one, names)), relay, chainMethods);
         } catch (RuntimeException | InterruptedException e) {
             parts.close();
             throw e;
@@ -120,6 +121,14 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
         ProblemLog log = new ProblemLog(InstantSource.system());
         repeat("chain-head", HEAD_POLL, head::poll);
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
+        repeat("remembered-reads", HEALTH_POLL, state::save);
+        Changes blocks = new Changes(head);
+        repeat("list-follower", HEAD_POLL, () -> {
+            Optional<BlockInfo> latest = blocks.await();
+            if (latest.isPresent()) {
+                state.follow(latest.get());
+            }
+        });
         history.ifPresent(one -> {
             Changes changes = new Changes(head);
             repeat("block-follower", HEAD_POLL, () -> follow(one, changes.await()));
@@ -200,7 +209,18 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
     public SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = head.problems();
         evm.flatMap(EvmProcess::problem).ifPresent(why -> problems.put("the EVM", why));
+        state.problem().ifPresent(why -> problems.put("the parties' answers", why));
         return problems;
+    }
+
+    @Override
+    public boolean isPaused() {
+        return state.isPaused();
+    }
+
+    @Override
+    public void resume() {
+        state.resume();
     }
 
     @Override

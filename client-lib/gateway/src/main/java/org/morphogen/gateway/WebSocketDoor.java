@@ -17,7 +17,7 @@ import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
  * order than the calls; each has its call's id. One connection; thread-safe.
  */
 public final class WebSocketDoor implements Session.Listener.AutoDemanding {
-    private static final int MOST_AT_ONCE = 16;
+    private static final int MOST_AT_ONCE = 100;
     private static final Duration SILENCE = Duration.ofMinutes(10);
 
     private final JsonRpc rpc;

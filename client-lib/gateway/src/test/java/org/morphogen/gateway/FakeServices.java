@@ -24,6 +24,16 @@ final class FakeServices {
         public String progress() {
             return "";
         }
+
+        @Override
+        public boolean isPaused() {
+            return problems.containsKey("paused");
+        }
+
+        @Override
+        public void resume() {
+            problems.remove("paused");
+        }
     }
 
     static Gateway start(RpcMethods methods, Optional<String> secret, String... problems) {

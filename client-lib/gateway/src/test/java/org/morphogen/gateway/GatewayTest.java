@@ -19,11 +19,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -66,6 +68,46 @@ class GatewayTest {
     @AfterEach
     void close() {
         gateway.close();
+    }
+
+    @Test
+    void theReadsOfABatchWaitTogether() throws Exception {
+        CountDownLatch all = new CountDownLatch(60);
+        RpcMethods together = (method, _) -> {
+            all.countDown();
+            all.await();
+            return TextNode.valueOf(method);
+        };
+        String batch = "[" + String.join(",", Collections.nCopies(60, json(CALL.formatted("1", "getBalance")))) + "]";
+
+        assertThat(new String(
+                                new JsonRpc(together)
+                                        .answer(batch.getBytes(StandardCharsets.UTF_8))
+                                        .orElseThrow(),
+                                StandardCharsets.UTF_8)
+                        .split("eth_getBalance", -1))
+                .hasSize(61);
+    }
+
+    @Test
+    void onlyThePagesOwnButtonEndsAPause() throws Exception {
+        try (Gateway paused = FakeServices.start((_, _) -> TextNode.valueOf(""), Optional.empty(), "paused")) {
+            for (String origin : List.of(
+                    "https://example.org",
+                    "http://127.0.0.1:1",
+                    "null",
+                    paused.url().toString())) {
+                assertThat(page(paused, "/").body()).contains("<button>");
+                HttpRequest click = HttpRequest.newBuilder(paused.url())
+                        .headers("Origin", origin, "Content-Type", "application/x-www-form-urlencoded")
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build();
+                assertThat(http.send(click, HttpResponse.BodyHandlers.discarding())
+                                .statusCode())
+                        .isEqualTo(origin.equals(paused.url().toString()) ? 303 : 403);
+            }
+            assertThat(page(paused, "/").body()).doesNotContain("<button>");
+        }
     }
 
     @Test

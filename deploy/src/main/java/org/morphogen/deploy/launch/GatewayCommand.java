@@ -96,7 +96,8 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description = "Keeps your transactions, the code of contracts, and Helios (${DEFAULT-VALUE}).")
+            description =
+                    "Keeps your transactions, what was read, the code of contracts, and Helios (${DEFAULT-VALUE}).")
     private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
 
     @Option(
@@ -137,6 +138,11 @@ final class GatewayCommand implements Callable<Integer> {
     private boolean noEvm;
 
     @Option(
+            names = "--no-remember",
+            description = "Do not keep on disk what was read. After a restart, a wallet then opens more slowly.")
+    private boolean noRemember;
+
+    @Option(
             names = "--secret-url",
             description = "Answer only at a URL with a secret, which keeps other users and extensions out.")
     private boolean secretUrl;
@@ -150,7 +156,7 @@ final class GatewayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ClientSettings settings = parties.settings();
-        Gateway gateway = Gateway.start(() -> MorphogenClient.connect(settings), gatewaySettings());
+        Gateway gateway = Gateway.start(() -> MorphogenClient.connect(settings), gatewaySettings(settings));
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
         gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
@@ -158,7 +164,7 @@ final class GatewayCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private GatewaySettings gatewaySettings() {
+    private GatewaySettings gatewaySettings(ClientSettings client) {
         require(chainId > 0 && chainId <= MAX_CHAIN_ID, "--chain-id: must be from 1 to 2^53 - 1.");
         require(
                 maxAge >= 0 && maxAge <= Integer.MAX_VALUE,
@@ -187,7 +193,8 @@ final class GatewayCommand implements Callable<Integer> {
                                         url, Optional.ofNullable(checkpoint).map(Bytes32::parse)))),
                 noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,
-                GatewaySettings.PACE,
+                !noRemember,
+                client.roundPause(),
                 new HeadSettings(
                         Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.patience()),
                 new HistoryLimits(searchBlocks, historyBlocks));

@@ -49,7 +49,8 @@ class ExecutionApisIT {
             cluster.publish(
                     MainnetGenesis.statePlan(HEAD, set.resolve("head-as-genesis.json"), RunningCluster.CHUNK_ROWS));
             List<Path> cases = files.filter(file -> file.toString().endsWith(".io") && !file.endsWith(LEFT_OUT))
-                    .filter(file -> file.getParent().getFileName().toString().matches(METHODS))
+                    .filter(file ->
+                            file.getName(file.getNameCount() - 2).toString().matches(METHODS))
                     .toList();
             try (Gateway gateway = Gateway.start(
                             cluster::connect,

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -277,24 +278,17 @@ class GatewayIT {
         pay(chain, rich, proxy, 3);
         awaitHead(chain, wallet, proxy);
         List<String> contracts = List.of(proxied, plain, PAYEE);
-        List<Map<Integer, Integer>> first = seenCalls(seen, gateway, wallet, contracts);
-        pay(chain, rich, proxy, 4);
-        awaitHead(chain, wallet, proxy);
-        List<Map<Integer, Integer>> again = seenCalls(seen, gateway, wallet, contracts);
-        // A call that is known causes one large question, another one the same and a series.
-        assertThat(again).allMatch(call -> !call.isEmpty() && call.equals(again.getFirst()));
-        List<Map<Integer, Integer>> series = first.stream()
-                .map(call -> SeenByParty.without(call, again.getFirst()))
-                .toList();
-        series.forEach(call -> SeenByParty.assertAlike(call, series.getFirst()));
-    }
-
-    private static List<Map<Integer, Integer>> seenCalls(
-            SeenByParty seen, URI gateway, EthereumNodeClient wallet, List<String> contracts) {
-        return contracts.stream()
-                .map(contract ->
-                        seen.during(gateway, () -> wallet.call("eth_call", balanceOf(contract, ABSENT), "latest")))
-                .toList();
+        Function<String, Map<Integer, Integer>> call = contract -> {
+            chain.mine();
+            await().until(() -> wallet.call("eth_blockNumber")
+                    .asText()
+                    .equals(Anvil.hex(chain.head().number())));
+            return seen.during(gateway, () -> wallet.call("eth_call", balanceOf(contract, ABSENT), "latest"));
+        };
+        List<Map<Integer, Integer>> first = contracts.stream().map(call).toList();
+        List<Map<Integer, Integer>> again = contracts.stream().map(call).toList();
+        first.forEach(one -> SeenByParty.assertSameShape(one, first.getFirst()));
+        assertThat(again).allMatch(one -> !one.isEmpty() && one.equals(again.getFirst()));
     }
 
     /** Lets wallets' programs do what people do with them; returns the hash of the transaction that one sent. */

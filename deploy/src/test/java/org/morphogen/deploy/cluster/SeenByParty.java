@@ -51,22 +51,12 @@ final class SeenByParty implements QueryObserver {
         }
     }
 
-    /** Checks that one is the other, or a whole number of times as much: series can be 8, 16, 32 or 64 questions long. */
-    static void assertAlike(Map<Integer, Integer> one, Map<Integer, Integer> other) {
+    /** Checks that both are waves of one shape. Their number is left to the traces: a busy machine can lengthen a burst. */
+    static void assertSameShape(Map<Integer, Integer> one, Map<Integer, Integer> other) {
         int ofOne = one.values().stream().mapToInt(Integer::intValue).sum();
         int ofOther = other.values().stream().mapToInt(Integer::intValue).sum();
         assertThat(one).isNotEmpty();
-        assertThat(Math.max(ofOne, ofOther) % Math.min(ofOne, ofOther)).isZero();
         assertThat(times(one, ofOther)).isEqualTo(times(other, ofOne));
-    }
-
-    /** Returns the requests without these, which must be among them. */
-    static Map<Integer, Integer> without(Map<Integer, Integer> all, Map<Integer, Integer> some) {
-        Map<Integer, Integer> left = new TreeMap<>(all);
-        some.forEach((size, count) -> left.merge(size, -count, Integer::sum));
-        assertThat(left.values()).allMatch(count -> count >= 0);
-        left.values().removeIf(count -> count == 0);
-        return left;
     }
 
     private static Map<Integer, Integer> times(Map<Integer, Integer> counts, int factor) {

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +27,7 @@ final class WalletCases implements AutoCloseable {
 
     private final GethParties parties;
     private final Path stack;
+    private final HttpServer control;
 
     /** @param fork "osaka" or "amsterdam" */
     WalletCases(Path folder, String fork) throws IOException, InterruptedException {
@@ -44,6 +48,13 @@ final class WalletCases implements AutoCloseable {
                 "--networkid=1",
                 "--http.api=eth,debug,web3,net,txpool,testing");
         stack = folder.resolve("stack.json");
+        control = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        control.createContext("/", exchange -> {
+            List.of(0, 1).forEach(parties.cluster()::restartCoordinator);
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        control.start();
         try {
             RunningCluster cluster = parties.follow().cluster();
             JSON.writeValue(
@@ -51,6 +62,8 @@ final class WalletCases implements AutoCloseable {
                     Map.of(
                             "folder", folder.toString(),
                             "fork", fork,
+                            "newLeaders",
+                                    "http://127.0.0.1:" + control.getAddress().getPort(),
                             "launcher", TestLauncher.path().toString(),
                             "node", parties.geth().url().toString(),
                             "clientSettings", cluster.clientSettings().toString(),
@@ -59,7 +72,7 @@ final class WalletCases implements AutoCloseable {
                                             List.of("http://" + cluster.party(0).web()),
                                             List.of("http://" + cluster.party(1).web()))));
         } catch (IOException | RuntimeException e) {
-            parties.close();
+            close();
             throw e;
         }
     }
@@ -95,6 +108,7 @@ final class WalletCases implements AutoCloseable {
 
     @Override
     public void close() {
+        control.stop(0);
         parties.close();
     }
 }

@@ -82,7 +82,8 @@ public final class BlockStore {
             Optional<Block> known = bodies.find(hash);
             Block block = known.isPresent() ? known.get() : upstream.block(header);
             BlockReceipts receipts = blocks.add(hash, upstream.receipts(block));
-            indexes.add(hash, block.transactions().stream().map(Transaction::hash).toList());
+            indexes.add(
+                    hash, block.transactions().stream().map(Transaction::hash).toList());
             evict(rangeOf(block.number()));
             return receipts;
         } catch (RpcError e) {
@@ -96,7 +97,8 @@ public final class BlockStore {
     /** Asks again for the new blocks that could not be had. Call it on a clock. */
     public void retry(BlockInfo newest) throws InterruptedException {
         newestNumber.set(newest.number());
-        failures.removeIf(one -> !isNew(one.header()) || blocks.find(one.header().block().hash()).isPresent());
+        failures.removeIf(one ->
+                !isNew(one.header()) || blocks.find(one.header().block().hash()).isPresent());
         var _ = Upstream.forAll(failures.all(), one -> {
             try {
                 return Optional.of(fetch(one.header()));

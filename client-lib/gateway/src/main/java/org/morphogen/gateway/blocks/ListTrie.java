@@ -16,6 +16,7 @@ final class ListTrie {
     private static final byte[] NOTHING = Rlp.string(new byte[0]);
 
     /** The key is the RLP of the index, in hex digits. None is a prefix of another. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Leaf(String key, byte[] value) {}
 
     private ListTrie() {}

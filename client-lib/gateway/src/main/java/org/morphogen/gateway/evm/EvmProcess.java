@@ -29,9 +29,16 @@ public final class EvmProcess implements AutoCloseable {
 
     private final NodeScript script;
 
-    /** Proves what a call lacks. Both are JSON as {@code src/evm/leaves.ts} declares it, and secret. */
-    public interface Reader {
+    /** The state at a call's block. All is JSON as {@code src/evm/leaves.ts} declares it, and secret. */
+    public interface State {
+        /** Returns the leaves with which the call begins. */
+        ObjectNode first() throws InterruptedException;
+
+        /** Returns the first of these leaves, and any others. */
         ObjectNode read(JsonNode lacks) throws InterruptedException;
+
+        /** Hears what the call has read in the end. */
+        void done(JsonNode read);
     }
 
     /** Starts the EVM in the background. */
@@ -57,12 +64,13 @@ public final class EvmProcess implements AutoCloseable {
      *
      * @param headers that of the call's block, then some of those before it
      */
-    public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, Reader reader)
+    public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
             throws InterruptedException {
         ObjectNode request = JSON.objectNode()
                 .put("method", method)
                 .put("header", Hex.of(headers.getFirst().rlp()));
         request.set("params", parameters);
+        request.set("found", state.first());
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
         try (NodeScript.Exchange exchange = script.ask(request)) {
@@ -70,11 +78,14 @@ public final class EvmProcess implements AutoCloseable {
             while (message.has("lacks")) {
                 ObjectNode reply = JSON.objectNode();
                 try {
-                    reply.set("found", reader.read(message.path("lacks")));
+                    reply.set("found", state.read(message.path("lacks")));
                 } finally {
                     exchange.send(reply);
                 }
                 message = exchange.next(MOST_SILENCE);
+            }
+            if (message.has("read")) {
+                state.done(message.path("read"));
             }
             if (message.has("error")) {
                 throw RpcError.of(message.path("error"));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
@@ -197,8 +198,9 @@ public final class ChainHead {
 
     /** Waits until the latest block is another one than this, but only for some seconds. */
     public synchronized Optional<BlockInfo> awaitOther(Optional<BlockInfo> known) throws InterruptedException {
-        if (state.latest().equals(known)) {
-            wait(RECHECK.toMillis());
+        long end = System.nanoTime() + RECHECK.toNanos();
+        while (state.latest().equals(known) && System.nanoTime() < end) {
+            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
         }
         return state.latest();
     }

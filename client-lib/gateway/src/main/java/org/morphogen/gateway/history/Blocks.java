@@ -89,7 +89,8 @@ public record Blocks(NamedBlocks names, BlockStore store, Upstream upstream, His
         }
         long number = header.get().block().number();
         requireReach(latest, number);
-        // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was asked.
+        // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was
+        // asked.
         return chain.header(latest, number).equals(header.get())
                 ? Optional.of(new Place(latest, number, header.filter(_ -> known.isEmpty())))
                 : Optional.empty();

@@ -54,7 +54,8 @@ public record Feeds(NamedBlocks names) {
                     headers.getFirst().block().number(),
                     headers.getLast().block().number());
             return store.withReceipts(latest, range).stream()
-                    .<Feed.Items>map(block -> () -> filter.covers(block.block().number()) ? filter.select(block) : List.of())
+                    .<Feed.Items>map(
+                            block -> () -> filter.covers(block.block().number()) ? filter.select(block) : List.of())
                     .toList();
         });
     }

@@ -13,7 +13,7 @@ public final class Filters {
     private final Cache<String, Installed> filters =
             CacheBuilder.newBuilder().expireAfterAccess(Duration.ofMinutes(5)).build();
 
-    /** @param logs empty for a filter of blocks */
+    /** A filter. One of blocks has no {@code logs}. */
     public record Installed(Feed feed, Optional<LogFilter> logs) {}
 
     /** Returns the new filter's id. */

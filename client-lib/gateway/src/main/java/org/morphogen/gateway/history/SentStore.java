@@ -80,7 +80,9 @@ public final class SentStore {
         }
         put(SentTransaction.of(transaction, nextSequence(), now), true);
         if (all.size() > MOST) {
-            remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence)).transaction().hash());
+            remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence))
+                    .transaction()
+                    .hash());
         }
         return true;
     }

@@ -49,11 +49,20 @@ record SentTransaction(
     }
 
     SentTransaction accepted(long newSequence, OptionalLong now) {
-        return new SentTransaction(transaction, newSequence, true, sentAt, now.orElse(resentAt), searched, outcome, isSettled);
+        return new SentTransaction(
+                transaction, newSequence, true, sentAt, now.orElse(resentAt), searched, outcome, isSettled);
     }
 
     SentTransaction unsearched(long since) {
-        return new SentTransaction(transaction, sequence, accepted, OptionalLong.of(since), resentAt, Optional.empty(), Optional.empty(), false);
+        return new SentTransaction(
+                transaction,
+                sequence,
+                accepted,
+                OptionalLong.of(since),
+                resentAt,
+                Optional.empty(),
+                Optional.empty(),
+                false);
     }
 
     SentTransaction searched(BlockInfo block, Optional<Outcome> found) {

@@ -92,7 +92,9 @@ public final class Transactions {
     private Optional<SentTransaction.Outcome> outcome(Bytes32 hash, Optional<SentTransaction> own, BlockInfo latest)
             throws InterruptedException {
         long due = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
-        boolean isSure = own.filter(one -> one.outcome().isPresent() || (one.accepted() && one.sentAt().orElse(due) >= due)).isPresent();
+        boolean isSure = own.filter(one -> one.outcome().isPresent()
+                        || (one.accepted() && one.sentAt().orElse(due) >= due))
+                .isPresent();
         return isSure ? own.flatMap(SentTransaction::outcome) : ofOthers(hash, latest);
     }
 
@@ -129,7 +131,10 @@ public final class Transactions {
 
     private BlockRange searched(BlockInfo latest) {
         long oldest = Math.max(0, latest.number() - blocks.limits().searchBlocks() + 1);
-        return new BlockRange(BlockRange.around(oldest, latest.number()).first(), latest.number());
+        return new BlockRange(
+                BlockRange.around(/* number= */ oldest, /* newest= */ latest.number())
+                        .first(),
+                latest.number());
     }
 
     private boolean reachesGenesis(BlockInfo latest) {

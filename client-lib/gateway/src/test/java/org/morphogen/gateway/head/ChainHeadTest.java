@@ -29,7 +29,11 @@ class ChainHeadTest {
     private final FakeChain node = new FakeChain(20);
     private final FakeParties parties = new FakeParties();
     private Instant now = node.header(20).time();
+
+    @SuppressWarnings("NullAway.Init")
     private ChainHead head;
+
+    @SuppressWarnings("NullAway.Init")
     private NamedBlocks names;
 
     private final class FakeParties implements Parties {

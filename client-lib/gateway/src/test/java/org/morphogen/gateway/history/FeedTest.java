@@ -14,13 +14,22 @@ import org.morphogen.gateway.blocks.Upstream;
 
 class FeedTest {
     private final FakeChain node = new FakeChain(12);
-    private final HeaderChain chain = new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO)), _ -> Optional.empty());
+    private final HeaderChain chain =
+            new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO)), _ -> Optional.empty());
 
     /** Returns a feed from block 9 on, in which each block has so many logs. */
     private Feed feed(int logs) {
-        return new Feed(chain, node.header(9).block(), (_, blocks) -> blocks.stream()
-                .<Feed.Items>map(header -> () -> Collections.nCopies(logs, JsonNodeFactory.instance.objectNode().put("block", header.block().number()).put("removed", false)))
-                .toList());
+        return new Feed(
+                chain,
+                node.header(9).block(),
+                (_, blocks) -> blocks.stream()
+                        .<Feed.Items>map(header -> () -> Collections.nCopies(
+                                logs,
+                                JsonNodeFactory.instance
+                                        .objectNode()
+                                        .put("block", header.block().number())
+                                        .put("removed", false)))
+                        .toList());
     }
 
     private List<String> told(Feed feed, long latest) throws InterruptedException {

@@ -82,7 +82,8 @@ class RelayTest {
             return refusal;
         };
 
-        assertThatThrownBy(() -> new Relay(slow, sent, other.latest()).send(RAW)).isInstanceOf(RpcError.class);
+        assertThatThrownBy(() -> new Relay(slow, sent, other.latest()).send(RAW))
+                .isInstanceOf(RpcError.class);
         assertThat(other.nextNonce(SENDER, NINE, block(100))).isEqualTo(10);
     }
 

@@ -1,4 +1,4 @@
-package org.morphogen.gateway;
+package org.morphogen.gateway.state;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

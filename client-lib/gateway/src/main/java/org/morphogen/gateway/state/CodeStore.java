@@ -1,5 +1,7 @@
-package org.morphogen.gateway;
+package org.morphogen.gateway.state;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,14 @@ import org.slf4j.LoggerFactory;
 final class CodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(CodeStore.class);
 
+    private static final int MOST_BYTES_IN_MEMORY = 16 << 20;
+
     private final Path folder;
+    private final Cache<Bytes32, byte[]> inMemory = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MOST_BYTES_IN_MEMORY)
+            .weigher((Bytes32 _, byte[] code) -> code.length)
+            .build();
 
     CodeStore(Path folder) {
         this.folder = folder;
@@ -38,6 +47,12 @@ final class CodeStore {
         if (hash.equals(AccountLeaf.NO_CODE)) {
             return Optional.of(new byte[0]);
         }
+        Optional<byte[]> code = Optional.ofNullable(inMemory.getIfPresent(hash)).or(() -> read(hash));
+        code.ifPresent(found -> inMemory.put(hash, found));
+        return code;
+    }
+
+    private Optional<byte[]> read(Bytes32 hash) {
         try {
             Path file = file(hash);
             return Files.exists(file)
@@ -49,13 +64,22 @@ final class CodeStore {
         }
     }
 
-    /** Keeps code. If that fails, it is looked up again next time. */
-    void add(byte[] code) {
+    /** Keeps code, and returns its hash. If the disk fails, it is looked up again after a restart. */
+    Bytes32 add(byte[] code) {
+        Bytes32 hash = Keccak256.of(code);
+        if (find(hash).isEmpty()) {
+            inMemory.put(hash, code);
+            write(hash, code);
+        }
+        return hash;
+    }
+
+    private void write(Bytes32 hash, byte[] code) {
         try {
             PrivateFolder.create(folder);
             Path written = Files.createTempFile(folder, "new", ".code");
             Files.write(written, code);
-            DurableFile.moveUnsynced(written, file(Keccak256.of(code)));
+            DurableFile.moveUnsynced(written, file(hash));
         } catch (IOException e) {
             LOG.warn("Code cannot be kept in {}: {}", folder, e.getClass().getSimpleName());
         }

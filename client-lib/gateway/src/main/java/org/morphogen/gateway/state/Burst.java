@@ -1,0 +1,174 @@
+package org.morphogen.gateway.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.snapshot.BlockInfo;
+
+/** A run of waves of one shape at one block. Nothing makes it end before the length that it has reached. Not thread-safe. */
+final class Burst {
+    private static final NavigableSet<Integer> LENGTHS = new TreeSet<>(List.of(1, 2, 4, 8, 12, 16, 24, 32, 48, 64));
+    private static final int MOST_REFUSALS = 3;
+    private static final long AFTER_REFUSAL = 250;
+    private static final int MOST_MOVES = 2;
+    private static final int MOST_IDLE_GAPS = 8;
+
+    private final Shape shape;
+    private final long gap;
+    private final List<Call> calls = new ArrayList<>();
+    private BlockInfo block;
+    private int length;
+    private int reserved;
+    private int sent;
+    private long due;
+    private int idleGaps;
+    private int refusals;
+    private int moves;
+    private boolean mayGrow = true;
+    private boolean isDamaged;
+
+    /** The shapes that the parties can see. */
+    enum Shape {
+        SMALL(new WaveShape(8, 8, 0), 1, 2),
+        SMALL_NEW(new WaveShape(4, 4, 1), 8, 2),
+        LARGE(new WaveShape(16, 32, 0), 1, 6),
+        LARGE_NEW(new WaveShape(16, 32, 8), 4, 12);
+
+        @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+        final WaveShape places;
+
+        private final int leastLength;
+        /** Round pauses between two waves: the time in which calls run ahead. */
+        private final int gap;
+
+        Shape(WaveShape places, int leastLength, int gap) {
+            this.places = places;
+            this.leastLength = leastLength;
+            this.gap = gap;
+        }
+
+        static Shape of(boolean isLarge, boolean hasCode) {
+            return isLarge ? (hasCode ? LARGE_NEW : LARGE) : (hasCode ? SMALL_NEW : SMALL);
+        }
+
+        boolean hasCode() {
+            return places.codes() > 0;
+        }
+    }
+
+    /** What came of a wave. */
+    enum Outcome {
+        ANSWERED,
+        /** A proof has failed under right seals. */
+        UNPROVEN,
+        WRONG_SEAL,
+        REFUSED
+    }
+
+    Burst(BlockInfo block, Shape shape, long roundPause) {
+        this.block = block;
+        this.shape = shape;
+        this.gap = shape.gap * roundPause;
+    }
+
+    BlockInfo block() {
+        return block;
+    }
+
+    Shape shape() {
+        return shape;
+    }
+
+    /** Returns its open calls, oldest first. */
+    List<Call> calls() {
+        return calls;
+    }
+
+    /** Returns when the next wave leaves. */
+    long due() {
+        return due;
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    /** Whether the parties have refused a wave so often that its calls fail. The remaining waves are tried once each. */
+    boolean hasGivenUp() {
+        return refusals >= MOST_REFUSALS;
+    }
+
+    boolean serves(Call call) {
+        return !call.waits || (call.block.equals(block) && (shape.hasCode() || !call.needsCode));
+    }
+
+    boolean hasRoom(boolean areMany, boolean areNew) {
+        return mayGrow
+                && (!areMany || shape == Shape.LARGE || shape == Shape.LARGE_NEW)
+                && (!areNew || shape.hasCode())
+                && Math.max(sent + 1, reserved + wavesFor(areNew)) <= LENGTHS.getLast();
+    }
+
+    /**
+     * Takes calls in. Each time adds the waves that they would get alone, so the length does not show how early the calls before
+     * them were answered.
+     */
+    void add(List<Call> more, boolean areNew) {
+        calls.addAll(more);
+        reserved += wavesFor(areNew);
+        length = Math.max(length, Objects.requireNonNull(LENGTHS.ceiling(reserved)));
+    }
+
+    private int wavesFor(boolean areNew) {
+        return areNew ? shape.leastLength : 1;
+    }
+
+    void remove(Call call) {
+        calls.remove(call);
+    }
+
+    /** Returns whether another wave follows; grows if something waits. */
+    boolean goesOn() {
+        if (sent == length && canGrow() && calls.stream().anyMatch(call -> call.waits)) {
+            length = Objects.requireNonNull(LENGTHS.higher(length));
+            reserved = length;
+        }
+        return sent < length;
+    }
+
+    /** At its end, waits for a further gap if a call still runs and may lack more. */
+    boolean lingers() {
+        due += gap;
+        return canGrow() && !calls.isEmpty() && ++idleGaps <= MOST_IDLE_GAPS;
+    }
+
+    private boolean canGrow() {
+        return mayGrow && length < LENGTHS.getLast();
+    }
+
+    /** Notes what came of a wave. One that was refused is repeated, whatever it had in it. */
+    void returned(Outcome outcome, long now) {
+        boolean isRefused = outcome == Outcome.REFUSED;
+        refusals = isRefused || hasGivenUp() ? refusals + 1 : 0;
+        boolean isRepeated = isRefused && !hasGivenUp();
+        sent += isRepeated ? 0 : 1;
+        mayGrow &= isRepeated || outcome == Outcome.ANSWERED;
+        isDamaged |= outcome == Outcome.WRONG_SEAL;
+        idleGaps = 0;
+        due = now + (isRepeated ? AFTER_REFUSAL : gap);
+    }
+
+    /** Begins anew at another block, because the parties have left its own; false if it has done that too often. */
+    boolean moveTo(BlockInfo other, long now) {
+        if (other.equals(block) || ++moves > MOST_MOVES) {
+            return false;
+        }
+        block = other;
+        sent = 0;
+        due = now + AFTER_REFUSAL;
+        return true;
+    }
+}

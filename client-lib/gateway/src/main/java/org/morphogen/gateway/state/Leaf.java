@@ -1,0 +1,63 @@
+package org.morphogen.gateway.state;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.hash.Bytes32;
+
+/**
+ * What a call reads: an account, one of its slots, or its code. Secret.
+ *
+ * @param slot zeros unless it is a slot
+ */
+public record Leaf(Kind kind, Address account, Bytes32 slot) {
+    private static final Pattern NAME = Pattern.compile("(code )?(0x[0-9a-f]{40})(0x[0-9a-f]{64})?");
+    private static final int ADDRESS_DIGITS = 40;
+
+    /** What it is of the account. */
+    public enum Kind {
+        ACCOUNT,
+        SLOT,
+        CODE
+    }
+
+    public static Leaf account(Address account) {
+        return new Leaf(Kind.ACCOUNT, account, Bytes32.ZERO);
+    }
+
+    public static Leaf slot(Address account, Bytes32 slot) {
+        return new Leaf(Kind.SLOT, account, slot);
+    }
+
+    public static Leaf code(Address account) {
+        return new Leaf(Kind.CODE, account, Bytes32.ZERO);
+    }
+
+    /** Reads a {@link #name}; fails with IllegalArgumentException. */
+    public static Leaf parse(String name) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("no name of a leaf");
+        }
+        Address account = Address.parse(parts.group(2));
+        if (parts.group(3) != null) {
+            return slot(account, Bytes32.parse(parts.group(3)));
+        }
+        return parts.group(1) == null ? account(account) : code(account);
+    }
+
+    /** Returns what the EVM calls it. */
+    public String name() {
+        String address = "0x" + account.secretWord().hex().substring(2 * Bytes32.LENGTH - ADDRESS_DIGITS);
+        return switch (kind) {
+            case ACCOUNT -> address;
+            case SLOT -> address + slot;
+            case CODE -> "code " + address;
+        };
+    }
+
+    @Override
+    public String toString() {
+        return "Leaf[hidden]";
+    }
+}

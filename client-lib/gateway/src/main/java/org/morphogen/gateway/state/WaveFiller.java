@@ -1,0 +1,85 @@
+package org.morphogen.gateway.state;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.morphogen.client.lookup.AccountSlots;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.ProvenAccount;
+import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/** Gives a wave's places to leaves in the order in which they are offered. Secret; used once. */
+final class WaveFiller {
+    private final WaveShape shape;
+    private final BlockInfo block;
+    private final StateCache cache;
+    private final Map<Address, Set<Bytes32>> slots = new LinkedHashMap<>();
+    private final Map<Address, ProvenAccount> known = new HashMap<>();
+    private final Set<Address> codes = new LinkedHashSet<>();
+    private final long begin = System.nanoTime();
+    private int slotCount;
+
+    WaveFiller(WaveShape shape, BlockInfo block, StateCache cache) {
+        this.shape = shape;
+        this.block = block;
+        this.cache = cache;
+    }
+
+    /** Takes those of these leaves that are not known, as far as there is room. */
+    void offer(List<Leaf> leaves, boolean withProofs) {
+        for (Leaf wanted : leaves) {
+            // The account tells whether the code is at hand, or needs a burst with code.
+            Leaf leaf = wanted.kind() == Leaf.Kind.CODE && shape.codes() == 0 ? Leaf.account(wanted.account()) : wanted;
+            boolean fits = switch (leaf.kind()) {
+                case ACCOUNT -> slots.size() - known.size() < shape.accounts();
+                case SLOT -> slotCount < shape.slots();
+                case CODE -> true;
+            };
+            if (fits && isLacking(leaf, withProofs) && place(leaf.account())) {
+                add(leaf);
+            }
+        }
+    }
+
+    private boolean isLacking(Leaf leaf, boolean withProof) {
+        return (withProof ? cache.proof(block, leaf) : cache.find(block, leaf)).isEmpty()
+                && cache.failure(block, leaf).isEmpty();
+    }
+
+    /** An account needs no place if its proof at this block is at hand, and with it its storage root. */
+    private boolean place(Address account) {
+        if (!slots.containsKey(account)) {
+            Optional<Value> proof = cache.proof(block, Leaf.account(account));
+            if (proof.isEmpty() && slots.size() - known.size() == shape.accounts()) {
+                return false;
+            }
+            proof.ifPresent(found -> known.put(account, found.provenAccount()));
+            slots.put(account, new LinkedHashSet<>());
+        }
+        return true;
+    }
+
+    private void add(Leaf leaf) {
+        if (leaf.kind() == Leaf.Kind.CODE) {
+            codes.add(leaf.account());
+        } else if (leaf.kind() == Leaf.Kind.SLOT
+                && Objects.requireNonNull(slots.get(leaf.account())).add(leaf.slot())) {
+            slotCount++;
+        }
+    }
+
+    Wave wave(int replica) {
+        List<AccountSlots> leaves = slots.entrySet().stream()
+                .map(entry -> new AccountSlots(entry.getKey(), List.copyOf(entry.getValue())))
+                .toList();
+        return new Wave(shape, leaves, List.copyOf(codes), known, cache::hasCode, replica, begin);
+    }
+}

@@ -1,0 +1,197 @@
+package org.morphogen.gateway.state;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/** Holds the schedule to the traces that the provider's is held to. */
+class ScheduleTest {
+    private static final Path TRACES = Path.of("../../proto/src/test/resources/vectors/burst-traces.json");
+    private static final int WAVE_MILLIS = 100;
+
+    static Stream<Named<JsonNode>> traces() throws IOException {
+        return new ObjectMapper()
+                .readTree(TRACES.toFile())
+                .path("traces")
+                .valueStream()
+                .map(trace -> Named.of(trace.path("name").asText(), trace));
+    }
+
+    @ParameterizedTest
+    @MethodSource("traces")
+    void givesTheBursts(JsonNode trace) {
+        JsonNode waves = trace.at("/calls/0/waves");
+        for (JsonNode first : waves.isArray() ? waves : List.of(waves)) {
+            assertThat(new Run(trace, first.asInt()).bursts())
+                    .as("if the first call needs %s waves", first)
+                    .isEqualTo(trace.path("bursts")
+                            .valueStream()
+                            .map(JsonNode::asText)
+                            .toList());
+        }
+    }
+
+    @Test
+    void thePauseDoublesUpToAnHourAndIsASecondAgainAfterACleanDayOrWhenTheUserSaysSo() {
+        Schedule schedule = new Schedule(20);
+        List<Long> pauses = new ArrayList<>();
+        long now = 0;
+        for (int i = 0; i < 17; i++) {
+            now = Math.max(now, schedule.pausedUntil())
+                    + (i == 14 ? Duration.ofHours(25).toMillis() : 0);
+            if (i == 16) {
+                schedule.resume();
+            }
+            Call call = new Call(block(1), false, 0, now);
+            call.setWaiting(true, false, now);
+            schedule.update(call);
+            ((Schedule.Step.Send) schedule.next(now + 20)).burst().returned(Burst.Outcome.WRONG_SEAL, now + 20);
+            schedule.close(call);
+            now += 60;
+            var _ = schedule.next(now);
+            pauses.add((schedule.pausedUntil() - now) / 1000);
+        }
+
+        assertThat(pauses)
+                .containsExactly(
+                        1L, 2L, 4L, 8L, 16L, 32L, 64L, 128L, 256L, 512L, 1024L, 2048L, 3600L, 3600L, 1L, 2L, 1L);
+    }
+
+    private static BlockInfo block(long number) {
+        return new BlockInfo(number, Bytes32.ZERO, Bytes32.ZERO);
+    }
+
+    private static final class Caller {
+        final JsonNode plan;
+        final int waves;
+
+        @SuppressWarnings("NullAway.Init") // Null until it opens.
+        Call call;
+
+        int served;
+        long runsUntil;
+        long endedAt = -1;
+
+        Caller(JsonNode plan, int waves) {
+            this.plan = plan;
+            this.waves = waves;
+        }
+    }
+
+    private static final class Run {
+        private final Schedule schedule = new Schedule(20);
+        private final List<Caller> callers = new ArrayList<>();
+        private final Map<Burst, List<Long>> departures = new LinkedHashMap<>();
+        private final JsonNode faults;
+        private int sent;
+
+        Run(JsonNode trace, int firstWaves) {
+            faults = trace.path("faults");
+            for (JsonNode plan : trace.path("calls")) {
+                for (int i = 0; i < plan.path("count").asInt(1); i++) {
+                    callers.add(new Caller(
+                            plan,
+                            callers.isEmpty() ? firstWaves : plan.path("waves").asInt()));
+                }
+            }
+        }
+
+        List<String> bursts() {
+            Burst flying = null;
+            for (long now = 0; now < 12_000; now++) {
+                if (flying != null
+                        && now == requireNonNull(departures.get(flying)).getLast() + WAVE_MILLIS) {
+                    returned(flying, faults.path(Integer.toString(sent++)).asText("answered"), now);
+                    flying = null;
+                }
+                for (Caller caller : callers) {
+                    act(caller, now);
+                }
+                if (flying == null && schedule.next(now) instanceof Schedule.Step.Send(Burst burst)) {
+                    departures.computeIfAbsent(burst, _ -> new ArrayList<>()).add(now);
+                    flying = burst;
+                }
+            }
+            return departures.entrySet().stream()
+                    .map(entry -> text(entry.getKey(), entry.getValue()))
+                    .toList();
+        }
+
+        private static String text(Burst burst, List<Long> times) {
+            WaveShape shape = burst.shape().places;
+            return "%d x %d,%d,%d at block %d, %d to %d"
+                    .formatted(
+                            times.size(),
+                            shape.accounts(),
+                            shape.slots(),
+                            shape.codes(),
+                            burst.block().number(),
+                            times.getFirst(),
+                            times.getLast());
+        }
+
+        private void act(Caller caller, long now) {
+            JsonNode plan = caller.plan;
+            long before = plan.has("after") ? callers.get(plan.path("after").asInt()).endedAt : -1;
+            if (plan.has("after")
+                    ? before >= 0 && now == before + 5
+                    : now == plan.path("at").asLong()) {
+                caller.call = new Call(
+                        block(plan.path("block").asInt(1)),
+                        plan.path("new").asBoolean(),
+                        plan.path("bytes").asInt(),
+                        now);
+                schedule.update(caller.call);
+            }
+            if (caller.call == null || !caller.call.isOpen || caller.call.waits || now < caller.runsUntil) {
+                return;
+            }
+            if (caller.served >= caller.waves) {
+                schedule.close(caller.call);
+                caller.endedAt = now;
+            } else {
+                caller.call.setWaiting(
+                        true, caller.served + 1 == plan.path("codeIn").asInt(), now);
+                schedule.update(caller.call);
+            }
+        }
+
+        private void returned(Burst burst, String outcome, long now) {
+            if (outcome.equals("gone")) {
+                assertThat(burst.moveTo(block(2), now)).isTrue();
+            } else {
+                burst.returned(
+                        Burst.Outcome.valueOf(outcome.toUpperCase(Locale.ROOT).replace(' ', '_')), now);
+            }
+            for (Caller caller : callers) {
+                if (caller.call != null && burst.calls().contains(caller.call) && caller.call.waits) {
+                    boolean fails = burst.isDamaged() || burst.hasGivenUp();
+                    caller.served = fails
+                            ? caller.waves
+                            : outcome.equals("gone") ? 0 : caller.served + (outcome.equals("refused") ? 0 : 1);
+                    caller.call.block = burst.block();
+                    caller.call.setWaiting(false, false, now);
+                    caller.runsUntil = now + caller.plan.path("runs").asLong();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+// Holds the schedule to the traces that the gateway's is held to.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Block } from '../src/index.js';
+import { type Burst, Call, type Outcome } from '../src/state/burst.js';
+import { Schedule } from '../src/state/schedule.js';
+import { vectors } from './vectors.js';
+
+const WAVE_MILLIS = 100;
+const block = (number: number): Block => ({ number, hash: '0x', stateRoot: '0x' });
+
+function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
+  const schedule = new Schedule(20);
+  const callers: any[] = calls.flatMap((plan: any) =>
+    Array.from({ length: plan.count ?? 1 }, () => ({ ...plan, served: 0 })),
+  );
+  callers[0].waves = firstWaves;
+  const departures = new Map<Burst, number[]>();
+
+  const act = (caller: any, now: number) => {
+    if (now === (caller.after === undefined ? (caller.at ?? 0) : callers[caller.after].endedAt + 5)) {
+      caller.call = new Call(block(caller.block ?? 1), caller.new ?? false, caller.bytes ?? 0, now);
+      schedule.update(caller.call);
+    }
+    if (!caller.call?.isOpen || caller.call.waits || now < caller.runsUntil) {
+      return;
+    }
+    if (caller.served >= caller.waves) {
+      schedule.close(caller.call);
+      caller.endedAt = now;
+    } else {
+      caller.call.setWaiting(true, caller.served + 1 === caller.codeIn, now);
+      schedule.update(caller.call);
+    }
+  };
+  const returned = (burst: Burst, outcome: Outcome | 'gone', now: number) => {
+    if (outcome === 'gone') {
+      assert.ok(burst.moveTo(block(2), now));
+    } else {
+      burst.returned(outcome, now);
+    }
+    for (const caller of callers.filter(({ call }) => burst.calls.has(call) && call.waits)) {
+      const fails = burst.isDamaged || burst.hasGivenUp;
+      caller.served = fails ? caller.waves : outcome === 'gone' ? 0 : caller.served + Number(outcome !== 'refused');
+      caller.call.block = burst.block;
+      caller.call.setWaiting(false, false, now);
+      caller.runsUntil = now + (caller.runs ?? 0);
+    }
+  };
+
+  let [flying, sent] = [undefined as Burst | undefined, 0];
+  for (let now = 0; now < 12_000; now++) {
+    if (flying && now === departures.get(flying)!.at(-1)! + WAVE_MILLIS) {
+      returned(flying, faults[sent++] ?? 'answered', now);
+      flying = undefined;
+    }
+    callers.forEach((caller) => act(caller, now));
+    const next: Burst | number = flying ? Infinity : schedule.next(now);
+    if (typeof next !== 'number') {
+      departures.set(next, [...(departures.get(next) ?? []), now]);
+      flying = next;
+    }
+  }
+  return [...departures].map(
+    ([{ shape, block: at }, times]) =>
+      `${times.length} x ${shape.accounts},${shape.slots},${shape.codes} at block ${at.number}, ${times[0]} to ${times.at(-1)}`,
+  );
+}
+
+for (const trace of vectors('burst-traces.json').traces) {
+  test(trace.name, () => {
+    for (const waves of [trace.calls[0].waves].flat()) {
+      assert.deepEqual(burstsOf(trace, waves), trace.bursts, `if the first call needs ${waves} waves`);
+    }
+  });
+}

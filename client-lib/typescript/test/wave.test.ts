@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { fromBinary } from '@bufbuild/protobuf';
+import { QueryRequestSchema } from '../src/generated/morphogen/v1/query_pb.js';
+import type { BlockHeader, Client, Hex, ProvenWave, Wave } from '../src/index.js';
+import { keccak } from '../src/trie/keccak.js';
+import { TwoParties } from './party/parties.js';
+import { Random } from './party/random.js';
+import { FakeState } from './party/state.js';
+
+const STATE = new FakeState(Random.printed());
+const both = new TwoParties(STATE);
+const { parties } = both;
+const BLOCK = 20_000_003;
+const shape = { accounts: 3, slots: 3, codes: 1 };
+const ADDRESSES = [0, 3, 200].map((slots): Hex => `0x${STATE.addressWith(slots)}`);
+const FULL: Wave = {
+  shape,
+  leaves: ADDRESSES.map((address) => ({ address, slots: [0n] })),
+  codes: ADDRESSES,
+  replica: 0,
+};
+const EMPTY: Wave = { shape, leaves: [], replica: 0 };
+
+function assertWhole({ isIntact, accounts, codes, failures }: ProvenWave): void {
+  assert.deepEqual([isIntact, failures.size], [true, 0]);
+  for (const address of ADDRESSES) {
+    const { balance, slots } = STATE.accounts.get(address.slice(2))!;
+    assert.equal(accounts.get(address)!.balance, balance);
+    assert.equal(accounts.get(address)!.storageProof[0].value, slots.get('0'.repeat(64)) ?? 0n);
+  }
+  assert.deepEqual([...codes.values()], [`0x${STATE.accounts.get(ADDRESSES[1].slice(2))!.code}`]);
+}
+
+/** Returns what the nodes get during a wave, but for the keys' bytes. */
+async function traffic(client: Client, wave: Wave): Promise<string[]> {
+  const seen: string[] = [];
+  parties.forEach(({ behaviour }, party) => {
+    behaviour.received = (process, method, message) => {
+      if (method.endsWith('/Query')) {
+        const { table, ways } = fromBinary(QueryRequestSchema, message);
+        seen.push(`${party} ${process} ${table} ${message.length} bytes, ${ways[0].lanes} lanes`);
+      }
+    };
+  });
+  await client.wave(BLOCK, wave);
+  return seen.sort();
+}
+
+/** The fake tables are too small for any line of the protocol's table. */
+async function withLanes(lanes: number): Promise<Client> {
+  const client = await both.connect();
+  Object.assign(client['lookups'], { chooseLanes: () => ({ lanes, keysPerLane: 2 }) });
+  return client;
+}
+
+test('a full wave looks like an empty one, whatever the parties answer', async () => {
+  const client = await both.connect();
+  assertWhole(await client.wave(BLOCK, FULL));
+  const empty = await traffic(client, EMPTY);
+
+  assert.deepEqual(await traffic(client, FULL), empty);
+  parties[1].behaviour.lie = (_table, _way, rows) => (rows[0] ^= 1);
+  assert.deepEqual(await traffic(client, FULL), empty);
+});
+
+test('a wrong seal spoils all of a wave, and silences nothing', async () => {
+  const client = await both.connect();
+  for (const spoiled of ['account-branches', 'slot-groups', 'code', 'code']) {
+    parties[0].behaviour.lie = (table, _way, rows) => (rows[0] ^= Number(table === spoiled));
+    const { isIntact, accounts } = await client.wave(BLOCK, FULL);
+
+    assert.deepEqual([isIntact, accounts.size], [false, 0]);
+  }
+});
+
+test('lanes are used only if all nodes of a table have them', async () => {
+  const client = await withLanes(24);
+  assertWhole(await client.wave(BLOCK, FULL));
+  assert.ok((await traffic(client, FULL)).every((line) => line.endsWith(' 24 lanes')));
+
+  parties[1].behaviour.withoutLanes = 'node 3';
+  // That node holds a part of every table but the code.
+  for (const line of await traffic(await withLanes(24), FULL)) {
+    assert.match(line, line.includes(' code ') ? / 24 lanes$/ : / 0 lanes$/);
+  }
+});
+
+test('a node that skips the lanes counts as failed', async () => {
+  for (const node of ['node 0', 'node 1']) {
+    parties[1].behaviour.skipsLanes = node;
+    assertWhole(await (await withLanes(24)).wave(BLOCK, FULL));
+  }
+});
+
+test('a misfit is no failure', async () => {
+  const { isIntact, failures, codes } = await (await withLanes(1)).wave(BLOCK, FULL);
+
+  assert.deepEqual([isIntact, failures.size, codes.size], [true, 0, 0]);
+});
+
+test('more leaves than places are refused', async () => {
+  const client = await both.connect();
+  for (const smaller of [{ accounts: 2 }, { slots: 2 }, { codes: 17 }]) {
+    await assert.rejects(client.wave(BLOCK, { ...FULL, shape: { ...shape, ...smaller } }), {
+      reason: 'REQUEST_INVALID',
+    });
+  }
+});
+
+test('a list that both parties falsify alike is refused', async () => {
+  const client = await both.connect();
+  const header = {
+    hash: `0x${'00'.repeat(32)}`,
+    fields: { blockAccessListHash: `0x${keccak('c1c0')}` },
+  } as unknown as BlockHeader;
+  for (const wrong of [
+    gzipSync(Buffer.from('c0', 'hex')),
+    Buffer.from('c1c0', 'hex'),
+    gzipSync(Buffer.alloc(40 << 20)),
+  ]) {
+    parties.forEach(({ behaviour }) => (behaviour.accessList = wrong));
+    assert.equal(await client.accessList(header), undefined);
+  }
+  parties[1].behaviour.accessList = gzipSync(Buffer.from('c1c0', 'hex'));
+
+  assert.deepEqual(await client.accessList(header), Uint8Array.of(0xc1, 0xc0));
+});

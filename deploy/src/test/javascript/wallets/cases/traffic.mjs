@@ -1,0 +1,80 @@
+// What the parties see of a wallet: bursts, and that access lists are followed.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeFunctionData, pad } from 'viem';
+import { expect } from '../lib/context.mjs';
+import { accountOf, hex, rpc, until } from '../lib/util.mjs';
+import { ABSENT, balanceSlot, BEHIND_BEACON, HOLDING, PAYEE, TOKENS } from '../lib/world.mjs';
+import { authorizationOf } from './calls.mjs';
+
+const alice = accountOf(0).address;
+const FEES = { chainId: 1, gas: 1_000_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 8n };
+
+/** Returns the user's transaction in a block: each kind changes other fields of what is watched. */
+async function change(c, user, delegator, round) {
+  const nonce = Number(await rpc(c.node, 'eth_getTransactionCount', user.address, 'latest'));
+  const holding = BigInt(await rpc(c.node, 'eth_getStorageAt', TOKENS[0], balanceSlot(user.address), 'latest'));
+  const delegation = async () => {
+    const count = Number(await rpc(c.node, 'eth_getTransactionCount', delegator.address, 'latest'));
+    const { yParity, ...signed } = await authorizationOf(delegator, count % 2 ? pad('0x', { size: 20 }) : c.batcher, count);
+    return { to: PAYEE, authorizationList: [{ ...signed, chainId: 1, nonce: count, yParity: Number(yParity) }] };
+  };
+  const kinds = [
+    () => c.tokenCall('transfer', PAYEE, round > 60 ? holding : holding / 3n),
+    () => ({ to: pad(hex(0xdead00 + user.index), { size: 20 }), value: 1n }),
+    delegation,
+    () => ({ to: c.weth, value: 5n, data: encodeFunctionData({ abi: [{ type: 'function', name: 'deposit', inputs: [] }] }) }),
+  ];
+  return user.signTransaction({ ...FEES, ...(await kinds[round % kinds.length]()), nonce });
+}
+
+export const alone = {
+  async 'carried-values'(c) {
+    if (c.stack.fork === 'osaka') return;
+    const [user, delegator] = [await c.user(), await c.user()];
+    user.index = await c.chain.head();
+    const endpoint = await c.another();
+    const accounts = [user.address, delegator.address, pad(hex(0xdead00 + user.index), { size: 20 }), c.weth, pad('0xfee0', { size: 20 }), pad('0x57a4e0', { size: 20 })];
+    const watched = [
+      ...accounts.flatMap((address) => ['eth_getBalance', 'eth_getTransactionCount', 'eth_getCode'].map((method) => [method, address])),
+      ...[user.address, PAYEE].map((holder) => ['eth_getStorageAt', TOKENS[0], balanceSlot(holder)]),
+      ...[user.address, PAYEE].map((holder) => ['eth_call', c.tokenCall('balanceOf', holder)]),
+    ];
+    const compare = (block) => Promise.all(watched.map((call) => c.sameAt(endpoint.url, ...call, block)));
+    const reached = (hash) => until('the block', async () => (await rpc(endpoint.url, 'eth_getBlockByNumber', 'latest', false)).hash === hash);
+    await c.settled(endpoint.url);
+    await compare('latest');
+    const before = await endpoint.waves();
+    const blocks = c.stack.isShort ? 8 : 100;
+    for (let round = 0; round < blocks; round++) {
+      if (round === blocks / 4 + 1 || round === (3 * blocks) / 4) await c.chain.rewind((await c.chain.head()) - 2);
+      if (round === blocks / 2 && !c.stack.isShort) await fetch(c.stack.newLeaders, { method: 'POST' });
+      await reached(await c.chain.mine(1, { transactions: [await change(c, user, delegator, round)] }));
+      await compare('latest');
+      await compare(hex((await c.chain.head()) - 1));
+    }
+    expect('waves since the first block', (await endpoint.waves()) - before, 0);
+    // geth's values are those of fresh proofs, and the holding has changed.
+    const { result } = await c.sameAt(endpoint.url, 'eth_getProof', TOKENS[0], [balanceSlot(user.address)], 'latest');
+    expect('a change', BigInt(result.storageProof[0].value) < HOLDING, true);
+  },
+  async 'first-calls-look-alike'(c) {
+    // Long gaps, so that calls run ahead in time on a busy machine too.
+    const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
+    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 100ms\n`);
+    const seen = [];
+    for (const to of [ABSENT, TOKENS[1], TOKENS[3], BEHIND_BEACON]) {
+      const endpoint = await c.another({ clientSettings });
+      await c.settled(endpoint.url);
+      await c.sameAt(endpoint.url, 'eth_call', { data: '0x00' }, 'latest');
+      const before = await endpoint.waves();
+      endpoint.sent?.splice(0);
+      await c.sameAt(endpoint.url, 'eth_call', { ...c.tokenCall('balanceOf', alice), to }, 'latest');
+      await c.sameAt(endpoint.url, 'eth_call', c.tokenCall('balanceOf', alice), 'latest');
+      seen.push({ waves: (await endpoint.waves()) - before, sent: endpoint.sent });
+      await endpoint.stop();
+    }
+    expect('waves', seen[0].waves, 16);
+    expect('what the parties see of an account, a token, a proxy and a beacon', seen, Array(4).fill(seen[0]));
+  },
+};
