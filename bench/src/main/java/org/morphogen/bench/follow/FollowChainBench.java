@@ -3,6 +3,7 @@ package org.morphogen.bench.follow;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -33,6 +34,8 @@ import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.feed.AccountAddress;
+import org.morphogen.coordinator.feed.SlotChange;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
@@ -63,7 +66,7 @@ public final class FollowChainBench implements AutoCloseable {
     private final SimulatedEthereumNode ethereum;
     private final LocalCluster cluster;
     private final List<LocalParty> parties;
-    private final long tableBytes;
+    private final long trieBytes;
     private final String size;
     private final PartyFootprint footprint;
     private final ManagedChannel view;
@@ -83,6 +86,32 @@ public final class FollowChainBench implements AutoCloseable {
      */
     public FollowChainBench(Path folder, int accounts, int slots, int prepared, int nodes, boolean questions)
             throws IOException, InterruptedException {
+        this(
+                folder,
+                accounts,
+                slots,
+                prepared,
+                nodes,
+                questions,
+                new Additions(List.of(), Optional.empty(), (_, _) -> {}));
+    }
+
+    /**
+     * What a benchmark adds to the usual parties.
+     *
+     * @param accounts further accounts of the state
+     * @param snapshot where the snapshot is kept for later runs with the same state
+     */
+    public record Additions(List<RealAccount> accounts, Optional<Path> snapshot, Preparation preparation) {}
+
+    /** May change a party's settings before it starts. */
+    public interface Preparation {
+        void prepare(LocalCluster cluster, LocalParty party) throws IOException;
+    }
+
+    public FollowChainBench(
+            Path folder, int accounts, int slots, int prepared, int nodes, boolean questions, Additions more)
+            throws IOException, InterruptedException {
         GeneratedState state = GeneratedState.of(accounts, slots, prepared);
         long leaves = accounts
                 + IntStream.range(0, state.contracts()).mapToLong(state::slots).sum();
@@ -90,20 +119,26 @@ public final class FollowChainBench implements AutoCloseable {
         cluster = new LocalCluster(new ClusterPlan(ClusterPlan.ownLauncher(), folder, nodes, 1, memory));
         parties = questions ? List.of(cluster.party(0), cluster.party(1)) : List.of(cluster.party(0));
         Path export = folder.resolve("state");
-        state.write(export);
+        Path kept = more.snapshot().orElse(cluster.party(0).snapshots().resolve(SNAPSHOT));
+        boolean isKept = Files.exists(kept);
+        if (!isKept) {
+            state.write(export, more.accounts());
+        }
         long begin = System.nanoTime();
-        SnapshotDirectory snapshot = build(export, cluster.party(0).snapshots().resolve(SNAPSHOT));
+        SnapshotDirectory snapshot = isKept ? SnapshotDirectory.open(kept) : build(export, kept);
         long built = System.nanoTime();
-        Files.delete(export);
+        Files.deleteIfExists(export);
         chain = new GeneratedChain(state, snapshot);
         ethereum = new SimulatedEthereumNode(chain.first());
         for (LocalParty party : parties) {
             link(snapshot, party.snapshots().resolve(SNAPSHOT));
+            more.preparation().prepare(cluster, party);
             publish(party, nodes);
         }
-        tableBytes = snapshot.manifest().tables().stream()
+        long tableBytes = snapshot.manifest().tables().stream()
                 .mapToLong(FollowChainBench::bytes)
                 .sum();
+        trieBytes = tableBytes - bytes(snapshot.manifest().table("code").orElseThrow());
         size = String.format(
                 Locale.ROOT,
                 "%.1f M leaves: built in %.1f s, %.1f bytes a leaf, published in %.1f s",
@@ -205,18 +240,29 @@ public final class FollowChainBench implements AutoCloseable {
                 PartySettings.onLoopback(List.of(cluster.party(1).coordinator())));
     }
 
-    /** Returns how many bytes both parties scan for one lookup in every table. */
-    public long scannedBytes() {
-        return parties.size() * tableBytes;
+    /** Returns how many bytes the tables of accounts and slots have at both parties together. */
+    public long trieBytes() {
+        return parties.size() * trieBytes;
     }
 
-    /**
-     * Starts a gateway for a wallet that looks at tokens of this state.
-     *
-     * @param folder keeps what the gateway installs
-     */
-    public TokenBalances tokenBalances(Path folder) throws InterruptedException {
-        return new TokenBalances(chain, ethereum, clientSettings(), folder);
+    /** Adds a block, and returns its number. It has an access list if there are further writes, even none. */
+    public long addBlock(int accounts, int slots, Optional<List<SlotChange>> more) {
+        return ethereum.publish(more.map(writes -> chain.nextWithList(accounts, slots, writes))
+                .orElseGet(() -> chain.next(accounts, slots)));
+    }
+
+    /** Returns the first slot of a made contract, with the word that it has now. */
+    public SlotChange firstSlot(int contract) {
+        return new SlotChange(
+                GeneratedState.address(contract),
+                GeneratedState.slot(0),
+                Optional.of(chain.word(new GeneratedChain.Slot(contract, 0))));
+    }
+
+    /** Returns the address and balance of some made account. */
+    public Map.Entry<AccountAddress, BigInteger> anyBalance() {
+        int account = chain.anyAccount(false);
+        return Map.entry(GeneratedState.address(account), chain.account(account).balance());
     }
 
     /** Returns web pages that ask both parties. */

@@ -32,6 +32,7 @@ import org.morphogen.coordinator.tries.TablePieces;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.gateway.blocks.HeaderJson;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.trie.AccountLeaf;
@@ -68,8 +69,10 @@ final class GeneratedChain implements AutoCloseable {
     /**
      * A block that a node can send: its header and the trace of its transactions. The trace is text: with trees of JSON
      * on the heap, the garbage collector would take processor time from the party that is measured.
+     *
+     * @param accessList in hex; empty before Amsterdam
      */
-    record Block(BlockInfo info, ObjectNode header, String trace) {}
+    record Block(BlockInfo info, ObjectNode header, String trace, String accessList) {}
 
     /** A slot by the numbers that its contract and it have in the state. */
     record Slot(int contract, int number) {}
@@ -128,7 +131,7 @@ final class GeneratedChain implements AutoCloseable {
 
     /** Returns the block whose state the snapshot has. */
     Block first() {
-        return new Block(head, header(head, head.hash(), JSON.createArrayNode()), "[]");
+        return new Block(head, header(head, head.hash(), JSON.createArrayNode()), "[]", "");
     }
 
     /**
@@ -141,7 +144,17 @@ final class GeneratedChain implements AutoCloseable {
         Changes changes = new Changes();
         changes.changeAccounts(changedAccounts);
         changes.changeSlots(changedSlots);
-        return next(changes);
+        return next(changes, false);
+    }
+
+    /** Makes the next block as one of Amsterdam, which also writes to these slots. Only its access list has them. */
+    Block nextWithList(int changedAccounts, int changedSlots, List<SlotChange> more) {
+        Changes changes = new Changes();
+        changes.changeAccounts(changedAccounts);
+        changes.changeSlots(changedSlots);
+        more.forEach(change ->
+                changes.setWord(change.address(), change.slot(), change.after().orElse(Bytes32.ZERO)));
+        return next(changes, true);
     }
 
     /**
@@ -154,10 +167,10 @@ final class GeneratedChain implements AutoCloseable {
             Slot last = new Slot(contract, state.slots(contract) - 1);
             changes.write(contract, Map.of(last, split ? GeneratedState.word(last.number()) : Bytes32.ZERO));
         });
-        return next(changes);
+        return next(changes, false);
     }
 
-    private Block next(Changes changes) {
+    private Block next(Changes changes, boolean withList) {
         BlockInfo unknown = new BlockInfo(head.number() + 1, hash(head.number() + 1), Bytes32.ZERO);
         ChangedState now = new BlockApplier(
                         tries.accounts().shape(), tries.slots().shape(), this::read)
@@ -166,9 +179,22 @@ final class GeneratedChain implements AutoCloseable {
         now.pieces().forEach((key, change) -> changed.put(key, change.after()));
         ObjectNode header =
                 header(new BlockInfo(unknown.number(), unknown.hash(), now.root()), head.hash(), changes.transactions);
+        byte[] list = withList ? GeneratedList.of(changes.block(unknown), random) : new byte[0];
+        if (withList) {
+            header.put("blobGasUsed", hex(0))
+                    .put("excessBlobGas", hex(0))
+                    .put("parentBeaconBlockRoot", Bytes32.ZERO.toString())
+                    .put("requestsHash", Bytes32.ZERO.toString())
+                    .put("blockAccessListHash", Keccak256.of(list).toString())
+                    .put("slotNumber", hex(unknown.number()));
+        }
         // The gateway runs calls only under a header that has the block's hash.
         BlockInfo info = HeaderJson.parse(header).orElseThrow().block();
-        Block block = new Block(info, header.put("hash", info.hash().toString()), changes.trace.toString());
+        Block block = new Block(
+                info,
+                header.put("hash", info.hash().toString()),
+                changes.trace.toString(),
+                HexFormat.of().formatHex(list));
         head = info;
         return block;
     }
@@ -288,10 +314,14 @@ final class GeneratedChain implements AutoCloseable {
                 Bytes32 slot = GeneratedState.slot(some.number());
                 post.put(slot.toString(), word.toString());
                 words.put(some, word);
-                wordsAfter
-                        .computeIfAbsent(address, _ -> new TreeMap<>(Comparator.comparing(Bytes32::hex)))
-                        .put(slot, word);
+                setWord(address, slot, word);
             });
+        }
+
+        void setWord(AccountAddress address, Bytes32 slot, Bytes32 word) {
+            wordsAfter
+                    .computeIfAbsent(address, _ -> new TreeMap<>(Comparator.comparing(Bytes32::hex)))
+                    .put(slot, word);
         }
 
         private ObjectNode transaction() {

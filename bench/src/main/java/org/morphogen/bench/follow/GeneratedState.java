@@ -4,11 +4,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.morphogen.bench.building.ExportWriter;
 import org.morphogen.bench.building.MainnetValues;
 import org.morphogen.bench.building.SlotCounts;
@@ -126,12 +133,18 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
         }
     }
 
-    /** Writes the state to a file as geth exports it, with code. */
-    void write(Path file) throws IOException {
+    /** Writes the state to a file as geth exports it, with code, and these further accounts. */
+    void write(Path file, List<RealAccount> real) throws IOException {
+        List<RealAccount> sorted = real.stream()
+                .sorted(Comparator.comparing(RealAccount::key, Arrays::compareUnsigned))
+                .toList();
         try (var out = Files.newOutputStream(file)) {
             ExportWriter export = new ExportWriter(out);
             Map<Integer, Storage> storages = new HashMap<>();
             HashOrder all = new HashOrder(accounts, account -> address(account).bytes());
+            Interleaved leaves = new Interleaved(
+                    sorted,
+                    one -> export.write('a', one.key(), NOTHING, one.leaf().stored()));
             for (int i = 0; i < accounts; i++) {
                 int account = all.at(i);
                 AccountValue value = account(account);
@@ -143,20 +156,65 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                                         .root()
                                 : AccountLeaf.EMPTY_ROOT,
                         value.codeHash());
-                export.write('a', all.hash(account), NOTHING, leaf.stored());
+                export.write('a', leaves.before(all.hash(account)), NOTHING, leaf.stored());
             }
+            leaves.finish();
+            Interleaved words = new Interleaved(sorted, one -> {
+                for (Map.Entry<byte[], byte[]> slot : one.leaves().entrySet()) {
+                    export.write('o', one.key(), slot.getKey(), slot.getValue());
+                }
+            });
             HashOrder owners =
                     new HashOrder(contracts(), account -> address(account).bytes());
             for (int i = 0; i < contracts(); i++) {
-                byte[] contract = owners.hash(owners.at(i));
+                byte[] contract = words.before(owners.hash(owners.at(i)));
                 int slots = slots(owners.at(i));
                 HashOrder order = storages.computeIfAbsent(slots, Storage::of).order();
                 for (int j = 0; j < slots; j++) {
                     export.write('o', contract, order.hash(order.at(j)), value(order.at(j)));
                 }
             }
-            export.write('c', CODE.hash().bytes(), NOTHING, CODE.bytes());
+            words.finish();
+            SortedMap<byte[], byte[]> codes = new TreeMap<>(Arrays::compareUnsigned);
+            Stream.concat(Stream.of(CODE), real.stream().map(RealAccount::code))
+                    .filter(code -> code.bytes().length > 0)
+                    .forEach(code -> codes.put(code.hash().bytes(), code.bytes()));
+            for (Map.Entry<byte[], byte[]> code : codes.entrySet()) {
+                export.write('c', code.getKey(), NOTHING, code.getValue());
+            }
             export.flush();
+        }
+    }
+
+    /** Writes real accounts between the made ones, in the order of their keys. */
+    private static final class Interleaved {
+        private final Deque<RealAccount> left;
+        private final Writer writer;
+        private byte[] nextKey;
+
+        interface Writer {
+            void write(RealAccount account) throws IOException;
+        }
+
+        Interleaved(List<RealAccount> sorted, Writer writer) {
+            this.left = new ArrayDeque<>(sorted);
+            this.writer = writer;
+            this.nextKey = left.isEmpty() ? NOTHING : left.getFirst().key();
+        }
+
+        /** Writes those that come before a key, and returns it. */
+        byte[] before(byte[] key) throws IOException {
+            while (!left.isEmpty() && Arrays.compareUnsigned(nextKey, key) < 0) {
+                writer.write(left.removeFirst());
+                nextKey = left.isEmpty() ? NOTHING : left.getFirst().key();
+            }
+            return key;
+        }
+
+        void finish() throws IOException {
+            while (!left.isEmpty()) {
+                writer.write(left.removeFirst());
+            }
         }
     }
 

@@ -86,6 +86,9 @@ final class SimulatedEthereumNode implements AutoCloseable {
         switch (call.get("method").asText()) {
             case "eth_getBlockByNumber" ->
                 reply.set("result", numbered(block).<JsonNode>map(Block::header).orElse(JSON.nullNode()));
+            case "debug_getRawBlockAccessList" ->
+                reply.put(
+                        "result", "0x" + numbered(block).map(Block::accessList).orElse(""));
             // Its diffs hide no creation.
             case String _ when call.at("/params/1/tracer").asText().equals("callTracer") -> reply.putArray("result");
             case "debug_traceBlockByHash" ->

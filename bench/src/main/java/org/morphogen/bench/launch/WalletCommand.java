@@ -7,13 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.ToLongFunction;
-import org.morphogen.bench.follow.FollowChainBench;
-import org.morphogen.bench.follow.TokenBalances;
-import org.morphogen.bench.measure.Iterations;
-import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
+import org.morphogen.bench.wallet.WalletBench;
+import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.server.disk.WorkFolder;
@@ -21,86 +19,110 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code morphogen bench wallet}: measures how long a wallet waits for a token's balance. */
+/** The command {@code morphogen bench wallet}: measures how long a wallet waits, and what it costs the parties. */
 @Command(
         name = "wallet",
         description = {
-            "A token's balance through the gateway and its EVM, from two parties of real processes.",
-            "Each iteration is the first call at a new block, of a contract that was called before.",
-            "Both parties run on this machine, so the baseline scans the tables of both.",
-            "Needs Node.js 20 or newer."
+            "A wallet's journeys on real contracts, through the gateway and two parties of real processes.",
+            "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
+            "Needs a checkout, Node.js 20 or newer, and some 130 bytes of memory and 300 of disk for each leaf."
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {
     private static final int WAYS = 3;
     private static final int ROW_BYTES = 4096;
-    private static final int WARM_UPS = 3;
+    /** Far more than any cache. A pass scans it several times, since the parties take most of the memory. */
+    private static final long MOST_MATRIX_BYTES = 2L << 30;
 
-    @Option(names = "--accounts", defaultValue = "4000000", description = "Accounts in the state (${DEFAULT-VALUE}).")
-    private int accounts;
+    private static final int PASSES = 3;
+    private static final int LEAST_LEAVES = 50_000;
+    private static final int MOST_MINUTES = 600;
 
-    @Option(names = "--slots", defaultValue = "4000000", description = "Storage slots in the state (${DEFAULT-VALUE}).")
-    private int slots;
+    @Option(
+            names = "--leaves",
+            defaultValue = "100000000",
+            description = "Accounts and slots in the state (${DEFAULT-VALUE}).")
+    private int leaves;
+
+    @Option(
+            names = "--minutes",
+            defaultValue = "30",
+            description = "Minutes of chain in the wallet's session (${DEFAULT-VALUE}).")
+    private int minutes;
+
+    @Option(
+            names = "--against",
+            paramLabel = "LAUNCHER",
+            description = "Also run each journey once with the gateway of this other build.")
+    private Optional<Path> against = Optional.empty();
+
+    @Option(
+            names = "--keep",
+            paramLabel = "DIR",
+            description = "Keep the state there for later runs; on the file system of temporary files.")
+    private Optional<Path> keep = Optional.empty();
 
     @Mixin
-    private ReportOptions report = new ReportOptions();
+    private ReportOptions report = new ReportOptions(3);
 
     @Override
     public Integer call() throws Exception {
+        if (leaves < LEAST_LEAVES || minutes < 1 || minutes > MOST_MINUTES) {
+            throw new IllegalArgumentException(
+                    "--leaves must be at least " + LEAST_LEAVES + ", and --minutes 1 to " + MOST_MINUTES + ".");
+        }
         Path folder = Files.createTempDirectory("morphogen-bench-");
-        List<Long> scans = new ArrayList<>();
-        List<TokenBalances.Times> times = new ArrayList<>();
-        try (FollowChainBench bench = new FollowChainBench(folder.resolve("cluster"), accounts, slots, 0, 1, true);
-                TokenBalances balances = bench.tokenBalances(folder.resolve("gateway"))) {
-            measure(bench.scannedBytes(), balances, scans, times);
+        WalletBench.Costs own = new WalletBench.Costs(ClusterPlan.ownLauncher());
+        Optional<WalletBench.Costs> other = against.map(launcher -> new WalletBench.Costs(launcher.toAbsolutePath()));
+        List<Double> passes = new ArrayList<>();
+        long passBytes;
+        try (WalletBench bench = new WalletBench(folder, keep.orElse(folder), leaves)) {
+            passBytes = bench.passBytes();
+            measure(bench, own, other, passes);
         } finally {
             WorkFolder.remove(folder);
         }
+        double pass = Spread.of(passes).median();
         report.show(
-                "a bare scan of both parties' tables, one query, in this process",
-                List.of(
-                        result("a token's balance from both parties", scans, times, TokenBalances.Times::parties),
-                        result(
-                                "the same beside 100 bad requests a second",
-                                scans,
-                                times,
-                                TokenBalances.Times::disturbed),
-                        result("the same call again, without a lookup", scans, times, TokenBalances.Times::again)));
+                String.format(
+                        Locale.ROOT,
+                        "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms",
+                        passBytes / 1e9,
+                        pass / 1e6),
+                new WalletResults(own, other, pass, passBytes).all());
         return 0;
     }
 
-    private void measure(long bytes, TokenBalances balances, List<Long> scans, List<TokenBalances.Times> times)
+    private void measure(
+            WalletBench bench, WalletBench.Costs own, Optional<WalletBench.Costs> other, List<Double> passes)
             throws Exception {
         int threads = Runtime.getRuntime().availableProcessors();
         ScanEngine engine = EngineChoice.AUTO.open(0);
-        CarouselBench.Load load = new CarouselBench.Load(WAYS, ROW_BYTES, 1, bytes, threads, 1);
+        CarouselBench.Load load =
+                new CarouselBench.Load(WAYS, ROW_BYTES, 1, Math.min(MOST_MATRIX_BYTES, bench.passBytes()), threads, 1);
         try (RandomMatrix matrix = load.matrix(engine);
                 CarouselBench.SingleQueryScans bare =
                         new CarouselBench.SingleQueryScans(matrix, load, threads, engine)) {
-            for (int round = -WARM_UPS; round < report.rounds(); round++) {
-                TokenBalances.Times all = balances.atNextBlocks();
-                long begin = System.nanoTime();
-                bare.scan();
-                if (round >= 0) {
-                    scans.add(System.nanoTime() - begin);
-                    times.add(all);
+            long scans = Math.ceilDiv(bench.passBytes(), matrix.bytes());
+            for (int round = 0; round < report.rounds(); round++) {
+                bench.journeys(own);
+                for (int i = -1; i < PASSES; i++) {
+                    long begin = System.nanoTime();
+                    for (int scan = 0; scan < scans; scan++) {
+                        bare.scan();
+                    }
+                    if (i >= 0) {
+                        passes.add((double) (System.nanoTime() - begin) * bench.passBytes() / (scans * matrix.bytes()));
+                    }
                 }
             }
         }
-    }
-
-    private static Result result(
-            String what, List<Long> scans, List<TokenBalances.Times> times, ToLongFunction<TokenBalances.Times> which) {
-        Iterations rounds =
-                new Iterations(scans, times.stream().mapToLong(which).boxed().toList());
-        return Result.ratio(
-                what,
-                rounds.subjectInBaselines(),
-                Optional.empty(),
-                String.format(
-                        Locale.ROOT,
-                        "%.0f ms; bare scan %.0f ms",
-                        rounds.subjectMillis().median(),
-                        rounds.baselineMillis().median()));
+        if (other.isPresent()) {
+            bench.journeys(other.get());
+        }
+        bench.session(own, minutes);
+        if (other.isPresent()) {
+            bench.session(other.get(), minutes);
+        }
     }
 }

@@ -6,7 +6,8 @@ public enum Unit {
     RATIO(""),
     MICROS(" µs"),
     MILLIS(" ms"),
-    SECONDS(" s");
+    SECONDS(" s"),
+    MEGABYTES(" MB");
 
     private final String suffix;
 

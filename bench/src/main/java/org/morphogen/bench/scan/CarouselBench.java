@@ -1,9 +1,15 @@
 package org.morphogen.bench.scan;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.morphogen.addressing.HashSeed;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.bench.measure.Iterations;
 import org.morphogen.bench.measure.MemoryReadBaseline;
 import org.morphogen.dpf.DpfKey;
@@ -71,6 +77,35 @@ public final class CarouselBench {
                 SingleQueryScans all = new SingleQueryScans(matrix, load, load.threads(), engine)) {
             return Iterations.run(WARM_UPS, load.rounds(), one::scan, all::scan);
         }
+    }
+
+    /**
+     * Measures so many queries at once with their keys in lanes. The baseline is the same with plain keys, one for each of
+     * the load's rows.
+     */
+    public static Iterations lanes(Load load, int queries, int lanes, int keysPerLane, ScanEngine engine)
+            throws Exception {
+        Lanes layout = new Lanes(lanes, keysPerLane, new HashSeed(1, 2), load.rowBytes());
+        try (RandomMatrix matrix = load.matrix(engine);
+                Carousel carousel = new Carousel(load.threads(), engine)) {
+            List<List<DpfKey>> plain = matrix.keys(load.keysPerWay());
+            List<List<DpfKey>> inLanes = matrix.keys(layout.keys());
+            return Iterations.run(
+                    1,
+                    load.rounds(),
+                    () -> scanAll(carousel, queries, () -> matrix.scanRequest(plain)),
+                    () -> scanAll(carousel, queries, () -> matrix.scanRequest(inLanes, Optional.of(layout))));
+        }
+    }
+
+    private static List<List<Accumulators>> scanAll(Carousel carousel, int queries, Supplier<ScanRequest> query) {
+        List<CompletableFuture<List<Accumulators>>> answers = new ArrayList<>();
+        for (ScanRequest request : Stream.generate(query).limit(queries).toList()) {
+            CompletableFuture<List<Accumulators>> rows = new CompletableFuture<>();
+            carousel.submit(request, Carousel.NO_DEADLINE, new Waiting(rows));
+            answers.add(rows.whenComplete((_, _) -> request.close()));
+        }
+        return answers.stream().map(CompletableFuture::join).toList();
     }
 
     /** Runs a carousel that scans a matrix for one query at a time. Not thread-safe. */

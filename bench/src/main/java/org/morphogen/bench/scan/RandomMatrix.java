@@ -6,8 +6,10 @@ import java.lang.foreign.ValueLayout;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
+import org.morphogen.addressing.Lanes;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.node.carousel.ScanRequest;
@@ -122,6 +124,11 @@ public final class RandomMatrix implements AutoCloseable {
 
     /** Returns a request to scan the whole matrix with these keys. */
     ScanRequest scanRequest(List<List<DpfKey>> keys) {
+        return scanRequest(keys, Optional.empty());
+    }
+
+    /** Returns such a request whose keys may lie in lanes. */
+    ScanRequest scanRequest(List<List<DpfKey>> keys, Optional<Lanes> lanes) {
         List<ChunkLease> leases = new ArrayList<>();
         List<WayScan> wayScans = new ArrayList<>();
         for (int way = 0; way < ways.size(); way++) {
@@ -131,7 +138,7 @@ public final class RandomMatrix implements AutoCloseable {
                 leases.add(lease);
                 chunks.add(WayScan.Chunk.of(chunk, segments, lease));
             }
-            wayScans.add(new WayScan(way, keys.get(way), chunks));
+            wayScans.add(new WayScan(way, keys.get(way), chunks, lanes));
         }
         return new ScanRequest(wayScans, leases);
     }

@@ -122,6 +122,24 @@ class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
+    void lanesAreComparedWithPlainKeys() {
+        int code = run("lanes", "--memory=16MiB", "--iterations=1");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("256 rows of 560 B at 12 x 22, throughput");
+    }
+
+    @Test
+    @Tag("long")
+    void aWalletMakesItsJourneys() {
+        int code = run("wallet", "--leaves=100000", "--minutes=2", "--iterations=1");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("goal at most 30").contains("most resident memory");
+    }
+
+    @Test
     void wrongOptionsAreWrongUsage() {
         assertThat(run("scan", "--engine=steam")).isEqualTo(2);
         assertThat(err.toString()).contains("steam");

@@ -1,4 +1,4 @@
-package org.morphogen.bench.follow;
+package org.morphogen.bench.wallet;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,0 +1,75 @@
+package org.morphogen.bench.launch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Iterations;
+import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.scan.CarouselBench;
+import org.morphogen.node.EngineChoice;
+import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.settings.ByteSize;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code morphogen bench lanes}: measures what lanes save a node. */
+@Command(
+        name = "lanes",
+        description = "Queries with mainnet's lanes against the same with plain keys: on a saturated node, and alone.",
+        mixinStandardHelpOptions = true)
+final class LanesCommand implements Callable<Integer> {
+    /** So many queries keep the processors busy with arithmetic, with lanes too. */
+    private static final int SATURATING_KEYS = 256;
+
+    private static final List<Case> CASES =
+            List.of(new Case(32, 4096, 5, 9, 4.5), new Case(128, 4096, 8, 17, 11), new Case(256, 560, 12, 22, 12));
+
+    private record Case(int rows, int rowBytes, int lanes, int keysPerLane, double goal) {}
+
+    @Option(names = "--memory", defaultValue = "2GiB", description = "Matrix size (${DEFAULT-VALUE}).")
+    private String memory = "";
+
+    @Mixin
+    private ReportOptions report = new ReportOptions(3);
+
+    @Override
+    public Integer call() throws Exception {
+        ScanEngine engine = EngineChoice.AUTO.open(0);
+        List<Result> results = new ArrayList<>();
+        for (Case one : CASES) {
+            CarouselBench.Load load = new CarouselBench.Load(
+                    1,
+                    one.rowBytes(),
+                    one.rows(),
+                    ByteSize.parse(memory).bytes(),
+                    Runtime.getRuntime().availableProcessors(),
+                    report.rounds());
+            String name =
+                    one.rows() + " rows of " + one.rowBytes() + " B at " + one.lanes() + " x " + one.keysPerLane();
+            int queries = SATURATING_KEYS / one.lanes() / 2;
+            Iterations many = CarouselBench.lanes(load, queries, one.lanes(), one.keysPerLane(), engine);
+            results.add(Result.ratio(
+                    name + ", throughput",
+                    many.ratio(1),
+                    Optional.of(Goal.atLeast(one.goal())),
+                    queries + " queries: " + detail(many)));
+            Iterations lone = CarouselBench.lanes(load, 1, one.lanes(), one.keysPerLane(), engine);
+            results.add(Result.ratio(
+                    name + ", time alone", lone.subjectInBaselines(), Optional.of(Goal.atMost(1.05)), detail(lone)));
+        }
+        report.show("the same queries with plain keys, on the engine " + engine.name(), results);
+        return 0;
+    }
+
+    private static String detail(Iterations times) {
+        return String.format(
+                Locale.ROOT,
+                "%.0f ms; plain %.0f ms",
+                times.subjectMillis().median(),
+                times.baselineMillis().median());
+    }
+}
