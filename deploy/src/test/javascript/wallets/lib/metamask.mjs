@@ -1,8 +1,16 @@
 // MetaMask's own controllers, put together as the extension does, with all of its outside services switched off.
 import { createServer } from 'node:http';
+import { dirname, join } from 'node:path';
 import { listen, require, until } from './util.mjs';
 
 const NETWORK = 'test';
+
+/** The controller has no setting against asking MetaMask's service which chains are rollups. */
+function switchOffRollupList() {
+  const folder = dirname(require.resolve('@metamask/transaction-controller'));
+  const { OptimismLayer1GasFeeFlow } = require(join(folder, 'gas-flows/OptimismLayer1GasFeeFlow.cjs'));
+  OptimismLayer1GasFeeFlow.fetchOptimismSupportedChains = async () => null;
+}
 
 function networkOf(messenger, url) {
   const { NetworkController } = require('@metamask/network-controller');
@@ -32,6 +40,7 @@ export async function openMetaMask(c, user, url = c.url, state) {
   const { Messenger } = require('@metamask/messenger');
   const { GasFeeController } = require('@metamask/gas-fee-controller');
   const { TransactionController } = require('@metamask/transaction-controller');
+  switchOffRollupList();
   const root = new Messenger({ namespace: 'Root' });
   const messengerOf = (namespace, actions = [], events = []) => {
     const messenger = new Messenger({ namespace, parent: root });
