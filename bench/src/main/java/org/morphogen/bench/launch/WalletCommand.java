@@ -57,6 +57,12 @@ final class WalletCommand implements Callable<Integer> {
     private Optional<Path> against = Optional.empty();
 
     @Option(
+            names = "--against-minutes",
+            paramLabel = "N",
+            description = "Stop the other build's session after N minutes, and count its last refresh for the rest.")
+    private int againstMinutes = MOST_MINUTES;
+
+    @Option(
             names = "--keep",
             paramLabel = "DIR",
             description = "Keep the state there for later runs; on the file system of temporary files.")
@@ -120,9 +126,10 @@ final class WalletCommand implements Callable<Integer> {
         if (other.isPresent()) {
             bench.journeys(other.get());
         }
-        bench.session(own, minutes);
+        bench.session(own, minutes, 0);
         if (other.isPresent()) {
-            bench.session(other.get(), minutes);
+            int played = Math.clamp(againstMinutes, 1, minutes);
+            bench.session(other.get(), played, minutes - played);
         }
     }
 }

@@ -114,8 +114,10 @@ public final class WalletBench implements AutoCloseable {
     /**
      * Runs a wallet on a chain with access lists, faster than in real time: it opens, refreshes once a minute, and makes two
      * new calls. All its balances change each minute. Blocks have access lists from then on.
+     *
+     * @param unplayed so many further minutes are counted with the cost of the last refresh
      */
-    public void session(Costs costs, int minutes) throws IOException, InterruptedException {
+    public void session(Costs costs, int minutes, int unplayed) throws IOException, InterruptedException {
         long first = parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, Optional.of(List.of()));
         try (GatewayProcess gateway = start(costs, newFolder())) {
             gateway.awaitBlock(first);
@@ -136,11 +138,12 @@ public final class WalletBench implements AutoCloseable {
                     all.add(cost(gateway, portfolio.quote()));
                 }
             }
+            Journey.Cost last = costs.of(Journey.REFRESH).getLast();
             costs.of(Journey.HALF_HOUR)
                     .add(new Journey.Cost(
-                            all.stream().mapToLong(Journey.Cost::nanos).sum(),
-                            meter.bytes() - bytes,
-                            meter.work() - work,
+                            all.stream().mapToLong(Journey.Cost::nanos).sum() + unplayed * last.nanos(),
+                            meter.bytes() - bytes + unplayed * last.bytes(),
+                            meter.work() - work + unplayed * last.work(),
                             all.stream().flatMap(one -> one.problem().stream()).findFirst()));
             note(costs, gateway);
         }
