@@ -97,7 +97,7 @@ export class WaveStream {
     });
     if (entry.needs.length > 0) {
       entry.needs = [];
-      throw entry.failure;
+      throw entry.failure ?? failed('The burst has ended without these reads.');
     }
     for (const leaf of guesses) {
       const value = this.cache.find(entry.block, leaf);

@@ -3,9 +3,32 @@ import './lib/loopback.mjs';
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:http';
 import { gunzipSync } from 'node:zlib';
-import { concat, createWalletClient, decodeFunctionResult, encodeFunctionData, http, maxUint256, multicall3Abi, pad, parseEther, publicActions, toHex, zeroAddress } from 'viem';
+import {
+  concat,
+  createWalletClient,
+  decodeFunctionResult,
+  encodeFunctionData,
+  http,
+  maxUint256,
+  multicall3Abi,
+  pad,
+  parseEther,
+  publicActions,
+  toHex,
+  zeroAddress,
+} from 'viem';
 import { accountOf, foundry, listen, rpc, until } from './lib/util.mjs';
-import { addressOf, allocation, artifact, balanceSlot, built, chainAt, IMPLEMENTATION_SLOT, MULTICALL, word } from './lib/world.mjs';
+import {
+  addressOf,
+  allocation,
+  artifact,
+  balanceSlot,
+  built,
+  chainAt,
+  IMPLEMENTATION_SLOT,
+  MULTICALL,
+  word,
+} from './lib/world.mjs';
 
 const PERIPHERY = '@uniswap/v3-periphery/artifacts/contracts';
 const FACTORY = artifact('@uniswap/v3-core/artifacts/contracts/UniswapV3Factory.sol/UniswapV3Factory.json');
@@ -20,17 +43,32 @@ const holders = [0, 1, 2].map((i) => accountOf(i).address);
 const free = await listen(createServer());
 await free.stop();
 const { url } = free;
-const anvil = spawn(foundry('anvil'), ['--host=127.0.0.1', `--port=${new URL(url).port}`, '--chain-id=1', '--accounts=0', '--hardfork=shanghai'], { stdio: 'ignore' });
+const anvil = spawn(
+  foundry('anvil'),
+  ['--host=127.0.0.1', `--port=${new URL(url).port}`, '--chain-id=1', '--accounts=0', '--hardfork=shanghai'],
+  { stdio: 'ignore' },
+);
 process.on('exit', () => anvil.kill());
 await until('anvil', () => rpc(url, 'eth_chainId'));
-const node = createWalletClient({ account: owner, chain: chainAt(url), transport: http(url), pollingInterval: 20, ccipRead: false }).extend(publicActions);
+const node = createWalletClient({
+  account: owner,
+  chain: chainAt(url),
+  transport: http(url),
+  pollingInterval: 20,
+  ccipRead: false,
+}).extend(publicActions);
 
 const balances = [];
 
 /** Each has code of its own, as real tokens do, and so has each proxy's implementation. */
 async function token(i, isBehindProxy, proxy = built.proxy.runtime) {
   const [address, behind] = [addressOf(`token ${i}`), addressOf(`implementation ${i}`)];
-  await rpc(url, 'anvil_setCode', isBehindProxy ? behind : address, concat([built.token.runtime, toHex(i, { size: 1 })]));
+  await rpc(
+    url,
+    'anvil_setCode',
+    isBehindProxy ? behind : address,
+    concat([built.token.runtime, toHex(i, { size: 1 })]),
+  );
   if (isBehindProxy) {
     await rpc(url, 'anvil_setCode', address, proxy);
     await rpc(url, 'anvil_setStorageAt', address, IMPLEMENTATION_SLOT, pad(behind));
@@ -50,7 +88,8 @@ async function mined(sending) {
 }
 
 const deploy = ({ abi, bytecode }, ...args) => mined(node.deployContract({ abi, bytecode, args }));
-const write = (address, { abi }, functionName, ...args) => mined(node.writeContract({ address, abi, functionName, args, gas: 8_000_000n }));
+const write = (address, { abi }, functionName, ...args) =>
+  mined(node.writeContract({ address, abi, functionName, args, gas: 8_000_000n }));
 const callOf = (to, abi, functionName, ...args) => ({ to, data: encodeFunctionData({ abi, functionName, args }) });
 const answered = async (call) => ({ call, result: await rpc(url, 'eth_call', call, 'latest') });
 const balanceOf = (address, holder) => callOf(address, built.token.abi, 'balanceOf', holder);
@@ -63,7 +102,12 @@ async function quote(pair) {
   await write(positions, POSITIONS, 'createAndInitializePoolIfNecessary', token0, token1, FEE, 2n ** 96n);
   for (const address of pair) await write(address, built.token, 'approve', positions, maxUint256);
   for (let i = 1; i <= 2 * TICKS; i++) {
-    const amounts = { amount0Desired: parseEther('100'), amount1Desired: parseEther('100'), amount0Min: 0n, amount1Min: 0n };
+    const amounts = {
+      amount0Desired: parseEther('100'),
+      amount1Desired: parseEther('100'),
+      amount0Min: 0n,
+      amount1Min: 0n,
+    };
     const range = { token0, token1, fee: FEE, tickLower: -600 * i, tickUpper: 600 * i };
     await write(positions, POSITIONS, 'mint', { ...range, ...amounts, recipient: owner.address, deadline: maxUint256 });
   }
@@ -71,7 +115,11 @@ async function quote(pair) {
   for (let amountIn = parseEther('500'); amountIn < parseEther('2000'); amountIn += parseEther('20')) {
     const swap = { tokenIn: token0, tokenOut: token1, amountIn, fee: FEE, sqrtPriceLimitX96: 0n };
     const { call, result } = await answered(callOf(quoter, QUOTER.abi, 'quoteExactInputSingle', swap));
-    const [, , crossed] = decodeFunctionResult({ abi: QUOTER.abi, functionName: 'quoteExactInputSingle', data: result });
+    const [, , crossed] = decodeFunctionResult({
+      abi: QUOTER.abi,
+      functionName: 'quoteExactInputSingle',
+      data: result,
+    });
     // Its last word is the gas, which depends on the fork.
     if (crossed === TICKS) return { call, result: result.slice(0, -64) };
   }
@@ -90,6 +138,7 @@ const world = {
   proxied: await answered(balanceOf(await token(20, true, concat([built.proxy.runtime, '0x00'])), holders[0])),
   quote: await quote([await token(21, false), await token(22, false)]),
   balances,
-  accounts: JSON.parse(gunzipSync(Buffer.from((await rpc(url, 'anvil_dumpState')).slice(2), 'hex')).toString()).accounts,
+  accounts: JSON.parse(gunzipSync(Buffer.from((await rpc(url, 'anvil_dumpState')).slice(2), 'hex')).toString())
+    .accounts,
 };
 process.stdout.write(JSON.stringify(world), () => process.exit(0));

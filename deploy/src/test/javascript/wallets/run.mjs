@@ -75,7 +75,8 @@ async function run(kind, endpoint, [name, body]) {
 for (const kind of options.only ? [options.only] : Object.keys(ENDPOINTS)) {
   // The old transaction of the set-up stays within reach, however many blocks the cases make.
   const endpoint = await ENDPOINTS[kind](stack, { searchBlocks: 8192 });
-  chain.followed = (number) => until('the parties', async () => Number(await rpc(endpoint.url, 'eth_blockNumber')) >= number);
+  chain.followed = (number) =>
+    until('the parties', async () => Number(await rpc(endpoint.url, 'eth_blockNumber')) >= number);
   for (const [group, atOnce] of Object.entries(AT_ONCE)) {
     const waiting = casesOf(group, kind);
     const work = async () => {

@@ -88,7 +88,13 @@ export const alone = {
         ...fees,
         authorizationList: [{ ...authorization, chainId: 1, nonce: 0, r, s, yParity: Number(yParity) }],
       },
-      { ...common, ...fees, blobVersionedHashes: commitmentsToVersionedHashes({ commitments: [zero] }), sidecars, maxFeePerBlobGas: 9n },
+      {
+        ...common,
+        ...fees,
+        blobVersionedHashes: commitmentsToVersionedHashes({ commitments: [zero] }),
+        sidecars,
+        maxFeePerBlobGas: 9n,
+      },
     ];
     const all = [
       ...kinds,

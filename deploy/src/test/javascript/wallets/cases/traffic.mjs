@@ -16,14 +16,22 @@ async function change(c, user, delegator, round) {
   const holding = BigInt(await rpc(c.node, 'eth_getStorageAt', TOKENS[0], balanceSlot(user.address), 'latest'));
   const delegation = async () => {
     const count = Number(await rpc(c.node, 'eth_getTransactionCount', delegator.address, 'latest'));
-    const { yParity, ...signed } = await authorizationOf(delegator, count % 2 ? pad('0x', { size: 20 }) : c.batcher, count);
+    const { yParity, ...signed } = await authorizationOf(
+      delegator,
+      count % 2 ? pad('0x', { size: 20 }) : c.batcher,
+      count,
+    );
     return { to: PAYEE, authorizationList: [{ ...signed, chainId: 1, nonce: count, yParity: Number(yParity) }] };
   };
   const kinds = [
     () => c.tokenCall('transfer', PAYEE, round > 60 ? holding : holding / 3n),
     () => ({ to: pad(hex(0xdead00 + user.index), { size: 20 }), value: 1n }),
     delegation,
-    () => ({ to: c.weth, value: 5n, data: encodeFunctionData({ abi: [{ type: 'function', name: 'deposit', inputs: [] }] }) }),
+    () => ({
+      to: c.weth,
+      value: 5n,
+      data: encodeFunctionData({ abi: [{ type: 'function', name: 'deposit', inputs: [] }] }),
+    }),
   ];
   return user.signTransaction({ ...FEES, ...(await kinds[round % kinds.length]()), nonce });
 }
@@ -34,14 +42,24 @@ export const alone = {
     const [user, delegator] = [await c.user(), await c.user()];
     user.index = await c.chain.head();
     const endpoint = await c.another();
-    const accounts = [user.address, delegator.address, pad(hex(0xdead00 + user.index), { size: 20 }), c.weth, pad('0xfee0', { size: 20 }), pad('0x57a4e0', { size: 20 })];
+    const accounts = [
+      user.address,
+      delegator.address,
+      pad(hex(0xdead00 + user.index), { size: 20 }),
+      c.weth,
+      pad('0xfee0', { size: 20 }),
+      pad('0x57a4e0', { size: 20 }),
+    ];
     const watched = [
-      ...accounts.flatMap((address) => ['eth_getBalance', 'eth_getTransactionCount', 'eth_getCode'].map((method) => [method, address])),
+      ...accounts.flatMap((address) =>
+        ['eth_getBalance', 'eth_getTransactionCount', 'eth_getCode'].map((method) => [method, address]),
+      ),
       ...[user.address, PAYEE].map((holder) => ['eth_getStorageAt', TOKENS[0], balanceSlot(holder)]),
       ...[user.address, PAYEE].map((holder) => ['eth_call', c.tokenCall('balanceOf', holder)]),
     ];
     const compare = (block) => Promise.all(watched.map((call) => c.sameAt(endpoint.url, ...call, block)));
-    const reached = (hash) => until('the block', async () => (await rpc(endpoint.url, 'eth_getBlockByNumber', 'latest', false)).hash === hash);
+    const reached = (hash) =>
+      until('the block', async () => (await rpc(endpoint.url, 'eth_getBlockByNumber', 'latest', false)).hash === hash);
     await c.settled(endpoint.url);
     await compare('latest');
     const before = await endpoint.waves();

@@ -72,10 +72,15 @@ export const alone = {
   async 'upstream-knows-a-block-that-is-not-on-the-chain'(c) {
     const base = await c.chain.head();
     const orphan = await c.chain.mine(1, { transactions: [await payment(c, await c.user())] });
-    const [block, receipts] = [await rpc(c.node, 'eth_getBlockByHash', orphan, true), await rpc(c.node, 'eth_getBlockReceipts', orphan)];
+    const [block, receipts] = [
+      await rpc(c.node, 'eth_getBlockByHash', orphan, true),
+      await rpc(c.node, 'eth_getBlockReceipts', orphan),
+    ];
     await c.chain.rewind(base);
     await c.mine(2);
-    const upstream = await c.proxy((method, [name], result) => (name !== orphan ? result : isBlock(method) ? block : receipts));
+    const upstream = await c.proxy((method, [name], result) =>
+      name !== orphan ? result : isBlock(method) ? block : receipts,
+    );
     const { url } = await c.another({ upstream: upstream.url });
     expect('the block', await rpc(url, 'eth_getBlockByHash', orphan, true), null);
     expect('its receipts', await rpc(url, 'eth_getBlockReceipts', orphan), null);

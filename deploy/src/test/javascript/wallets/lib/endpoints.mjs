@@ -68,7 +68,10 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
         const text = await (await fetch(`${url}/metrics`)).text();
         return text.includes('morphogen_gateway_asking 0') && text;
       });
-      return [...metrics.matchAll(/lookups_seconds_count\S+ (\S+)/g)].reduce((sum, [, count]) => sum + Number(count), 0);
+      return [...metrics.matchAll(/lookups_seconds_count\S+ (\S+)/g)].reduce(
+        (sum, [, count]) => sum + Number(count),
+        0,
+      );
     },
     stop: () => (child.kill(), ended),
     again: (more = {}) => gateway(stack, { ...options, ...more }, folder, new URL(url).port),
@@ -151,7 +154,8 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   return {
     url,
     sent,
-    waves: () => until('the end of the burst', () => ethereum.state.stream.schedule.burst === undefined).then(() => waves),
+    waves: () =>
+      until('the end of the burst', () => ethereum.state.stream.schedule.burst === undefined).then(() => waves),
     stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),
     again: (more = {}) => provider(stack, { ...options, ...more }, kept, new URL(url).port),
   };

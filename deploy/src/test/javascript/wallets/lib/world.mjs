@@ -89,7 +89,10 @@ export function allocation() {
   });
   const [beacon, ofBeacon] = [addressOf('beacon'), addressOf('implementation of the beacon')];
   const beaconSlot = word(BigInt(keccak256(toHex('eip1967.proxy.beacon'))) - 1n);
-  alloc[BEHIND_BEACON] = contract(built.beaconProxy.runtime, { [beaconSlot]: pad(beacon), [balanceSlot(users[0])]: word(7) });
+  alloc[BEHIND_BEACON] = contract(built.beaconProxy.runtime, {
+    [beaconSlot]: pad(beacon),
+    [balanceSlot(users[0])]: word(7),
+  });
   alloc[beacon] = contract(built.beacon.runtime, { [word(1)]: pad(ofBeacon) });
   alloc[ofBeacon] = contract(concat([built.token.runtime, '0xbe']));
   return alloc;
