@@ -36,7 +36,7 @@ final class FailureCodecTest {
     }
 
     @ParameterizedTest
-    @EnumSource(FailureReason.class)
+    @EnumSource(value = FailureReason.class, mode = EnumSource.Mode.EXCLUDE, names = "PROOF_INVALID")
     void everyReasonComesBackFromAMessage(FailureReason reason) {
         Failure message = FailureCodec.toMessage(reason.because("It is so.").with(FACTS));
 
@@ -45,6 +45,13 @@ final class FailureCodecTest {
         assertThat(back.reason()).isEqualTo(reason);
         assertThat(back.facts()).isEqualTo(FACTS);
         assertThat(back).hasMessage("node n: It is so.");
+    }
+
+    @Test
+    void noServerCanClaimThatAProofIsInvalid() {
+        Failure message = FailureCodec.toMessage(FailureReason.PROOF_INVALID.because("It is so."));
+
+        assertThat(FailureCodec.fromMessage("node n", message).reason()).isEqualTo(FailureReason.INTERNAL);
     }
 
     @ParameterizedTest

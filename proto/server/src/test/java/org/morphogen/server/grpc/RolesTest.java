@@ -52,6 +52,8 @@ final class RolesTest {
                                     stranger expired foreign norole viewer node coordinator operator
             ClusterView/Get         x        x       x       x      x      x    x           x
             ClusterView/Watch       x        x       x       x      x      x    x           x
+            ClusterView/GetHeaders  x        x       x       x      x      x    x           x
+            ClusterView/GetAccessList       x        x       x       x      x      x    x           x
             Snapshot/Fetch          x        x       x       x      x      x    x           x
             Part/List               -        -       -       -      -      x    -           -
             Part/Fetch              -        -       -       -      -      x    -           -
