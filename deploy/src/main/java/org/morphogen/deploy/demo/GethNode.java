@@ -23,6 +23,9 @@ final class GethNode implements DemoNode {
     private static final Duration BLOCK_INTERVAL = Duration.ofSeconds(4);
 
     private static final BigInteger WALLET_WEI = BigInteger.TEN.pow(20);
+    /** The table "accounts" holds balances below 2^96. */
+    private static final BigInteger SENDER_WEI = BigInteger.TEN.pow(24);
+
     private static final String VALIDATOR = "0x00000000000000000000000000000000000ace04";
 
     private final DemoWallet wallet = DemoWallet.create(Geth.CHAIN_ID);
@@ -32,7 +35,9 @@ final class GethNode implements DemoNode {
     /** Starts it; fails with UNAVAILABLE. */
     GethNode(Path program, Path folder, Endpoint listen) {
         try {
-            GethGenesis first = new GethGenesis(Instant.now()).account(wallet.address(), WALLET_WEI);
+            GethGenesis first = new GethGenesis(Instant.now())
+                    .account(wallet.address(), WALLET_WEI)
+                    .account(Geth.SENDER, SENDER_WEI);
             MainnetGenesis.balances().forEach(first::account);
             this.genesis = Geth.init(program, folder, first);
             this.geth = Geth.start(program, folder, listen);
