@@ -4,6 +4,8 @@ import type { Hex } from '../hex.js';
 import { type Fields, quantity } from '../rpc/values.js';
 import { BYTES, decode, encode, hashOfBytes, type Json, list, RECIPIENT, type Shape, struct } from './shapes.js';
 
+const NOBODY: Hex = '0x0000000000000000000000000000000000000000';
+
 const SHAPES: Readonly<Record<string, Shape>> = {
   to: RECIPIENT,
   input: BYTES,
@@ -60,7 +62,7 @@ export class Transaction {
       const type = bytes[0] < 0x80 ? bytes[0] : 0;
       const items = RLP.decode(bytes.subarray(type === 0 ? 0 : 1)) as NestedUint8Array;
       const parsed = new Transaction(type, RLP.encode(Array.isArray(items[0]) ? items[0] : items));
-      return parsed.sender && parsed;
+      return parsed.sender === NOBODY ? undefined : parsed;
     } catch {
       return undefined;
     }
@@ -72,7 +74,13 @@ export class Transaction {
   }
 
   get sender(): Hex {
-    return (this.signer ??= this.recoverSender());
+    try {
+      this.signer ??= this.recoverSender();
+    } catch {
+      // Development chains have transactions of impersonated accounts. geth reports those as from the zero address.
+      this.signer = NOBODY;
+    }
+    return this.signer;
   }
 
   /** The address of the contract that it would create. */

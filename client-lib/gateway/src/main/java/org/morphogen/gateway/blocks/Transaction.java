@@ -25,6 +25,7 @@ import org.morphogen.rlp.RlpReader;
 
 /** A signed transaction, kept as the bytes that are hashed. Immutable. */
 public final class Transaction {
+    private static final String NOBODY = "0x" + "0".repeat(40);
     private static final int BLOB_TYPE = 3;
     private static final int SIGNATURE_FIELDS = 3;
     /** The least v of a legacy transaction that names its chain (EIP-155). */
@@ -59,7 +60,7 @@ public final class Transaction {
     private final byte[] rlp;
     private final Bytes32 hash;
     private final BigInteger nonce;
-    private final Supplier<String> sender = Suppliers.memoize(this::recoverSender);
+    private final Supplier<String> sender = Suppliers.memoize(this::signerOrNobody);
 
     private Transaction(int type, byte[] rlp) {
         this.type = type;
@@ -92,8 +93,7 @@ public final class Transaction {
             byte[] rlp = Arrays.copyOfRange(raw, type == 0 ? 0 : 1, raw.length);
             RlpReader inside = new RlpReader(rlp).list();
             Transaction parsed = new Transaction(type, type == BLOB_TYPE && inside.nextIsList() ? inside.item() : rlp);
-            var _ = parsed.sender();
-            return Optional.of(parsed);
+            return Optional.of(parsed).filter(signed -> !signed.sender().equals(NOBODY));
         } catch (RlpException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -154,6 +154,15 @@ public final class Transaction {
                             .shiftRight(1)));
         }
         return fields;
+    }
+
+    /** Development chains have transactions of impersonated accounts. geth reports those as from the zero address. */
+    private String signerOrNobody() {
+        try {
+            return recoverSender();
+        } catch (IllegalArgumentException e) {
+            return NOBODY;
+        }
     }
 
     private String recoverSender() {
