@@ -23,8 +23,8 @@ final class GethNode implements DemoNode {
     private static final Duration BLOCK_INTERVAL = Duration.ofSeconds(4);
 
     private static final BigInteger WALLET_WEI = BigInteger.TEN.pow(20);
-    /** The table "accounts" holds balances below 2^96. */
-    private static final BigInteger SENDER_WEI = BigInteger.TEN.pow(24);
+    /** The table "accounts" holds balances below 2^96, and geth wants the highest fee covered. */
+    private static final BigInteger SENDER_WEI = BigInteger.TWO.pow(95);
 
     private static final String VALIDATOR = "0x00000000000000000000000000000000000ace04";
 

@@ -188,7 +188,7 @@ final class LiveChain implements DemoChain {
         RuntimeException failed = failure;
         if (failed != null) {
             throw FailureReason.UNAVAILABLE
-                    .because("The execution client has stopped making blocks.")
+                    .because("The execution client has stopped making blocks: " + failed.getMessage())
                     .causedBy(failed);
         }
     }
