@@ -39,6 +39,8 @@
     <awssdk.version>2.59.7</awssdk.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <curator.version>5.9.0</curator.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <errorprone.version>2.50.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.generator.version>1.83.1</grpc.generator.version>
@@ -196,6 +198,16 @@
         <groupId>org.morphogen</groupId>
         <artifactId>deploy</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${commons-csv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

@@ -1,4 +1,4 @@
-import { type Account, type Client, connect, type Hex, MorphogenError, type Slot } from '../src/index.js';
+import { type Account, type Client, connect, type Hex, MorphogenError, parseAddress, type Slot } from '../src/index.js';
 import { keccak } from '../src/trie/keccak.js';
 import { picture } from './noise.js';
 import { type Step, steps } from './steps.js';
@@ -64,12 +64,13 @@ function example(name: string, address: Hex, question: Question): void {
 }
 
 /** Asks the parties, and shows the answer, what went over the network, and the proof. */
-async function show({ address, slot }: Question): Promise<void> {
+async function show({ address: typed, slot }: Question): Promise<void> {
   const buttons = document.querySelectorAll('button');
   buttons.forEach((button) => (button.disabled = true));
   traffic.clear();
   const begin = performance.now();
   try {
+    const address = parseAddress(typed);
     const client = element<HTMLInputElement>('lie').checked ? await lying() : honest;
     const account = await (slot === undefined ? client.account(address) : client.storage(address, [slot]));
     const millis = Math.round(performance.now() - begin);

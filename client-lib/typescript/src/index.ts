@@ -1,4 +1,5 @@
 export type { Account, Block, Slot } from './account.js';
+export { parseAddress } from './address.js';
 export type { BlockHeader } from './block-header.js';
 export { type AccountSlots, type Client, connect, type Reader, type Settings } from './client.js';
 export type { Notes } from './corruption.js';

@@ -14,7 +14,7 @@ public final class PrivateBalance {
     public static void main(String[] arguments) {
         ClientSettings parties = SettingsFile.load(Path.of(arguments[0]), ClientSettings.class);
         try (MorphogenClient client = MorphogenClient.connect(parties)) {
-            var account = client.account(Address.parse(arguments[1]));
+            var account = client.account(Address.parseStrict(arguments[1]));
             System.out.println(account.balance() + " wei at block " + account.asOf().block().number());
         } catch (MorphogenException e) {
             System.err.println(e.explain());

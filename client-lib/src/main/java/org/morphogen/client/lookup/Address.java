@@ -5,13 +5,14 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.AddressChecksum;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.TrieKind;
 
 /** An Ethereum address. Its Keccak-256 hash is the key of the account. */
 public final class Address implements LookupKey {
     private static final int LENGTH = 20;
-    private static final Pattern HEX = Pattern.compile("(?:0x)?([0-9a-fA-F]{40})");
+    private static final Pattern HEX = Pattern.compile("(?:0[xX])?([0-9a-fA-F]{40})");
 
     private final byte[] bytes;
 
@@ -35,10 +36,21 @@ public final class Address implements LookupKey {
     public static Address parse(String hex) {
         Matcher matcher = HEX.matcher(hex);
         if (!matcher.matches()) {
-            throw FailureReason.REQUEST_INVALID.because(
-                    "address: must be 0x and 40 hex digits; this text has " + hex.length() + " characters.");
+            String digits = hex.replaceFirst("^0[xX]", "");
+            throw FailureReason.REQUEST_INVALID.because("address: must be 0x and 40 hex digits; this text has "
+                    + hex.length() + " characters"
+                    + (digits.chars().allMatch(HexFormat::isHexDigit) ? "." : ", of which one is no hex digit."));
         }
         return new Address(HexFormat.of().parseHex(matcher.group(1)));
+    }
+
+    /** Parses an address that a person has typed: like {@link #parse}, but mixed case must fit its checksum (EIP-55). */
+    public static Address parseStrict(String hex) {
+        Address address = parse(hex);
+        if (!AddressChecksum.fits(hex.substring(hex.length() - 2 * LENGTH))) {
+            throw FailureReason.REQUEST_INVALID.because("address: " + AddressChecksum.MISFIT + ".");
+        }
+        return address;
     }
 
     /** Returns the address as a word of a contract's storage. Never log or send it. */

@@ -39,12 +39,15 @@ final class TableOptions {
             description = "csv (.csv) or jsonl (.jsonl, .ndjson); default: by file name.")
     private String format = "";
 
+    @Option(names = "--allow-empty", description = "Build the table even if its input has no entry.")
+    private boolean allowEmpty;
+
     /**
      * Returns the plan of the table that these options describe; fails with SETTINGS_INVALID if one of them is invalid.
      */
     TablePlan plan() {
         TableInput file = TableInput.file(input);
         InputFormat inputFormat = format.isEmpty() ? InputFormat.guess(file.name()) : InputFormat.named(format);
-        return new TablePlan(name, OptionCheck.of(() -> RowSchema.parse(schema)), file, inputFormat);
+        return new TablePlan(name, OptionCheck.of(() -> RowSchema.parse(schema)), file, inputFormat, allowEmpty);
     }
 }

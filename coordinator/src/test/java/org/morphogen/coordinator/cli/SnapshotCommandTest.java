@@ -53,6 +53,19 @@ class SnapshotCommandTest {
     }
 
     @Test
+    void aWrongChecksumAndAnEmptyInputAreRefused() throws IOException {
+        Path input = folder.resolve("a.csv");
+        Files.writeString(input, "address,balance\n0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAee,1\n");
+        assertThat(accounts().err()).contains("line 2: address: the checksum");
+
+        Files.writeString(input, "address,balance\n");
+        assertThat(accounts().err()).contains("--allow-empty");
+        assertThat(build("--table", "accounts", "--input", input, "--allow-empty")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
     void inspectAndVerifyPrintTextAndJson() throws IOException {
         accounts();
         String digest = SnapshotDirectory.open(out()).digest().hex();

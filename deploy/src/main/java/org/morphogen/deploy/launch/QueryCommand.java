@@ -73,36 +73,32 @@ final class QueryCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BlockChoice choice = block == null || block.equals("latest") ? BlockChoice.LATEST : BlockChoice.parse(block);
-        List<String> wanted = LookupKeyParser.withInput(keys, System.in);
+        List<TypedKey> wanted = KeyList.HEX.of(keys, System.in);
         return table == null ? askForAccounts(choice, wanted) : askTable(table, choice, wanted);
     }
 
-    private int askForAccounts(BlockChoice choice, List<String> addresses) {
+    private int askForAccounts(BlockChoice choice, List<TypedKey> addresses) {
         StateReport report = state.ask(parties.settings(), choice, addresses);
         new CommandOutput(spec.commandLine().getOut(), output).print(report, found -> found.text(state.showsProofs()));
         return report.hasUnreadable() ? ExitCode.UNREADABLE : ExitCode.OK;
     }
 
-    private int askTable(String name, BlockChoice choice, List<String> wanted) {
+    private int askTable(String name, BlockChoice choice, List<TypedKey> wanted) {
         Answers answers;
         try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
             RowSchema schema = client.schema(name);
             answers = client.atBlock(choice)
-                    .ask(
-                            name,
-                            wanted.stream()
-                                    .map(key -> LookupKeyParser.parse(schema, key))
-                                    .toList());
+                    .ask(name, wanted.stream().map(key -> key.in(schema)).toList());
         }
         // The answers are decoded only now that the connections are closed. Otherwise the parties could learn from the
         // time of closing what was found.
         return print(name, wanted, answers.read());
     }
 
-    private int print(String name, List<String> wanted, List<LookupOutcome> lookups) {
+    private int print(String name, List<TypedKey> wanted, List<LookupOutcome> lookups) {
         List<LookupLine> lines = new ArrayList<>();
         for (int i = 0; i < lookups.size(); i++) {
-            lines.add(LookupLine.of(wanted.get(i), lookups.get(i)));
+            lines.add(LookupLine.of(wanted.get(i).text(), lookups.get(i)));
         }
         StateVersion asOf = lookups.getFirst().asOf();
         Report report = new Report(

@@ -1,8 +1,8 @@
 package org.morphogen.deploy.launch;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +26,7 @@ import org.morphogen.coordinator.cli.OutputFormat;
 import org.morphogen.coordinator.cli.TextTable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.round.RoundPlan;
+import org.morphogen.server.text.TextReader;
 import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,8 +77,8 @@ final class RoundCommand {
         }
 
         private static byte[] read(Path file) {
-            try {
-                String digits = Files.readString(file).strip();
+            try (InputStream in = Files.newInputStream(file)) {
+                String digits = String.valueOf(TextReader.open(in).readLine()).strip();
                 if (digits.matches("[0-9a-fA-F]{" + SECRET_DIGITS + "}")) {
                     return HexFormat.of().parseHex(digits);
                 }
@@ -110,7 +111,7 @@ final class RoundCommand {
                             names = "--keep",
                             defaultValue = "1h",
                             paramLabel = "TIME",
-                            description = "How long the parties keep the round, at most 168h (${DEFAULT-VALUE}).")
+                            description = "How long the parties keep the round, at most 7d (${DEFAULT-VALUE}).")
                     String keep,
             @Parameters(paramLabel = "NAME", description = "A name that was not used before.") String name) {
         return print(common, common.with(rounds -> {
@@ -121,9 +122,10 @@ final class RoundCommand {
 
     private static Duration duration(String text) {
         try {
-            return Duration.parse("PT" + text.replace("min", "m"));
+            return Duration.parse((text.endsWith("d") ? "P" : "PT") + text.replace("min", "m"));
         } catch (DateTimeParseException e) {
-            throw FailureReason.SETTINGS_INVALID.because("--keep: '" + text + "' is not a time such as 30min or 2h.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--keep: '" + text + "' is not a time such as 30min, 2h or 1d.");
         }
     }
 
@@ -141,44 +143,12 @@ final class RoundCommand {
                     String publisher,
             @Option(names = "--input", required = true, paramLabel = "FILE", description = "The pairs.") Path input,
             @Parameters(paramLabel = "NAME", description = "The round.") String name) {
-        Map<PlainKey, byte[]> pairs = pairs(input);
+        RoundInput pairs = RoundInput.read(input, Runtime.getRuntime().maxMemory() / 2);
         return print(common, common.with(rounds -> {
-            rounds.find(name).publish(publisher, pairs);
+            Round round = rounds.find(name);
+            round.publish(publisher, pairs.pairsFor(round.plan().valueBytes()));
             return rounds.status(name);
         }));
-    }
-
-    private static Map<PlainKey, byte[]> pairs(Path input) {
-        if (!Files.isRegularFile(input)) {
-            throw FailureReason.REQUEST_INVALID.because("--input: there is no file " + input + ".");
-        }
-        Map<PlainKey, byte[]> pairs = new LinkedHashMap<>();
-        try {
-            List<String> lines = Files.readAllLines(input);
-            if (lines.isEmpty() || !lines.getFirst().strip().equals("key,value")) {
-                throw FailureReason.REQUEST_INVALID.because("--input: the first line must be key,value.");
-            }
-            for (int i = 1; i < lines.size(); i++) {
-                String[] parts = lines.get(i).split(",", 2);
-                if (parts.length < 2 || pairs.put(PlainKey.of(parts[0]), value(parts[1], i)) != null) {
-                    throw FailureReason.REQUEST_INVALID.because(
-                            "--input: line " + (i + 1) + " is no pair, or its key was there before.");
-                }
-            }
-        } catch (IOException e) {
-            throw FailureReason.REQUEST_INVALID.because("--input: " + input + " is not a text in UTF-8.");
-        }
-        return pairs;
-    }
-
-    private static byte[] value(String text, int line) {
-        try {
-            return text.startsWith(HEX)
-                    ? HexFormat.of().parseHex(text.substring(HEX.length()))
-                    : text.getBytes(StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw FailureReason.REQUEST_INVALID.because("--input: the value in line " + (line + 1) + " is not hex.");
-        }
     }
 
     /** Shows a round. */
@@ -228,15 +198,16 @@ final class RoundCommand {
                             paramLabel = "KEY",
                             description = "What to read. - reads keys from standard input, one per line.")
                     List<String> keys) {
-        List<String> wanted = LookupKeyParser.withInput(keys, System.in);
+        List<TypedKey> wanted = KeyList.TEXT.of(keys, System.in);
+        List<PlainKey> plain = wanted.stream().map(TypedKey::plain).toList();
         Map<PlainKey, byte[]> found = common.with(rounds -> {
             Round round = rounds.find(name);
-            return round.lookupAll(wanted.stream().map(PlainKey::of).toList());
+            return round.lookupAll(plain);
         });
         Map<String, String> values = new LinkedHashMap<>();
         wanted.forEach(key -> values.put(
-                key,
-                Optional.ofNullable(found.get(PlainKey.of(key)))
+                key.text(),
+                Optional.ofNullable(found.get(key.plain()))
                         .map(value -> HEX + HexFormat.of().formatHex(value))
                         .orElse("")));
         new CommandOutput(out(), common.output).print(values, all -> {

@@ -82,8 +82,9 @@ final class StateQuery {
      * Looks the accounts up in one batch, then their tokens and their code, at the same block. Goes on after an answer that
      * proves nothing, so that the parties do not see it.
      */
-    StateReport ask(ClientSettings settings, BlockChoice choice, List<String> addresses) {
-        List<Address> accounts = addresses.stream().map(Address::parse).toList();
+    StateReport ask(ClientSettings settings, BlockChoice choice, List<TypedKey> keys) {
+        List<Address> accounts = keys.stream().map(TypedKey::address).toList();
+        List<String> addresses = keys.stream().map(TypedKey::text).toList();
         List<Bytes32> words = slots.stream().map(StateQuery::word).toList();
         List<NamedToken> named = tokens.stream().map(NamedToken::parse).toList();
         // The answers are looked at only once the connections are closed. Otherwise the parties could learn from the

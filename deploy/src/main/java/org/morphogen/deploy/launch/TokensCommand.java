@@ -46,9 +46,9 @@ final class TokensCommand {
                                     "Somebody who has such tokens; by default, who got some in the newest blocks.")
                     List<String> holders,
             @Parameters(paramLabel = "CONTRACT", description = "The token's contract, or its proxy.") String contract) {
-        Address.parse(contract);
+        Address.parseStrict(contract);
         List<String> named = holders == null ? new ArrayList<>() : holders;
-        named.forEach(Address::parse);
+        named.forEach(Address::parseStrict);
         try (EthereumNodeClient client = new EthereumNodeClient(node)) {
             Optional<BalanceMapping> found = new BalanceSearch(client, contract.toLowerCase(Locale.ROOT)).find(named);
             spec.commandLine()

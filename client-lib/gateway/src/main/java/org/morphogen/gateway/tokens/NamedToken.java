@@ -52,7 +52,7 @@ public record NamedToken(String name, Token token, int decimals) {
         if (parts.matches()) {
             Language language = parts.group(3) == null ? Language.SOLIDITY : Language.VYPER;
             BalanceMapping balances = new BalanceMapping(Long.parseLong(parts.group(2)), language);
-            return new NamedToken(parts.group(1), new Token(Address.parse(parts.group(1)), balances), 0);
+            return new NamedToken(parts.group(1), new Token(Address.parseStrict(parts.group(1)), balances), 0);
         }
         List<NamedToken> known = known();
         return known.stream()

@@ -31,6 +31,9 @@ record OwnTableStage(List<TablePlan> tables, BuildFiles files, BuildJournal jour
                         lines(table),
                         errors,
                         done -> listener.progress(table.name(), Stage.READING, done, bytes));
+                if (errors.isEmpty() && read.keys() == 0 && !table.mayBeEmpty()) {
+                    errors.add(table.input().name(), "has no entry. If the table is to be empty, add --allow-empty");
+                }
                 if (errors.isEmpty()) {
                     journal.done(
                             step(table),
@@ -64,8 +67,10 @@ record OwnTableStage(List<TablePlan> tables, BuildFiles files, BuildJournal jour
                 errors.add(
                         table.input().name(),
                         lines.line(later),
-                        "key 0x" + HexFormat.of().formatHex(key) + " stands in line " + lines.line(earlier)
-                                + " already");
+                        lines.address(later)
+                                        .map(address -> "address " + address)
+                                        .orElse("key 0x" + HexFormat.of().formatHex(key))
+                                + " stands in line " + lines.line(earlier) + " already");
             }
 
             @Override

@@ -13,7 +13,7 @@ import org.morphogen.row.RowSchema;
  * @param name 1 to 32 lower-case letters, digits and dashes, beginning with a letter
  * @param schema the format of the rows
  */
-public record TablePlan(String name, RowSchema schema, TableInput input, InputFormat format) {
+public record TablePlan(String name, RowSchema schema, TableInput input, InputFormat format, boolean mayBeEmpty) {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
     public TablePlan {
@@ -21,6 +21,10 @@ public record TablePlan(String name, RowSchema schema, TableInput input, InputFo
             throw FailureReason.SETTINGS_INVALID.because(
                     "table: a name is 1 to 32 lower-case letters, digits and dashes and begins with a letter.");
         }
+    }
+
+    public TablePlan(String name, RowSchema schema, TableInput input, InputFormat format) {
+        this(name, schema, input, format, true);
     }
 
     /**

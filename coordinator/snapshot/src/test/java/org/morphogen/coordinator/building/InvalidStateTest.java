@@ -3,6 +3,7 @@ package org.morphogen.coordinator.building;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,18 +115,38 @@ class InvalidStateTest {
                 "{} | alloc: is missing",
                 "{\"alloc\":{}} | has no account",
                 "{\"alloc\":{\"12\":{\"balance\":\"1\"}}} | address: is not 40 hex digits",
-                "{\"alloc\":{\"@\":{}}} | balance: is missing",
+                "{\"alloc\":{\"@\":{\"balance\":\"999999999999999999999999999999999999999999999999999999999999999999999999999999\"}}} | eeff00112233: balance: must be below 2^256",
+                "{\"accounts\":{}} | genesis.json",
+                "{\"alloc\":{\"@\":{\"storage\":{\"0x1\":\"0x0\",\"0x01\":\"0x2\"}}}} | eeff00112233: slot 0x0000000000000000000000000000000000000000000000000000000000000001 stands twice",
                 "{\"alloc\":{\"@\":{\"balance\":\"x\"}}} | balance: is neither",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"code\":\"0x1\"}}} | is not an even number",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"code\":\"0x1\"}}} | code: is not an even number",
                 "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"0x1\":5}}}} | value: is not text",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"1\":\"0x1\"}}}} | slot: is not 64 hex digits",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"code\":\"0x01\",\"coins\":1}}} | 'coins'",
-                "{\"alloc\":{\"@\":{\"balance\":\"1\"},\"0x@\":{\"balance\":\"1\"}}} | has an account twice",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"storage\":{\"x\":\"0x1\"}}}} | slot: is not up to 64 hex digits",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\",\"code\":\"0x01\",\"storge\":{}}}} | storge",
+                "{\"alloc\":{\"@\":{\"balance\":\"1\"},\"0x@\":{\"balance\":\"1\"}}} | eeff00112233: stands twice",
                 "{\"alloc\":{\"@\":{\"balance\":\"1\"} | is not JSON",
             })
     void wrongGenesisFilesAreRefused(String json, String reason) {
         fails(json.replace("@", "00112233445566778899aabbccddeeff00112233").getBytes(StandardCharsets.UTF_8))
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void aGenesisFileMayBeWrittenAsGethAndBesuTakeIt() {
+        String address = "5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAee";
+        String clean = "{'alloc':{'0x@':{'balance':'0','code':'0x00','storage':{'0x10':'0x11'}}}}";
+        String loose =
+                "\ufeff// dev\n{'alloc':{'@':{'comment':{},'privateKey':'8f','nonce':null,'Code':'00','storage':{'10':'11','02':''}}}}";
+        Function<String, String> json = text -> text.replace('\'', '"').replace("@", address);
+        var expected = StateSnapshots.build(json.apply(clean).getBytes(StandardCharsets.UTF_8), folder.resolve("clean"))
+                .state();
+
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            assertThat(StateSnapshots.build(json.apply(loose).getBytes(charset), folder.resolve(charset.name()))
+                            .state())
+                    .isPresent()
+                    .isEqualTo(expected);
+        }
     }
 
     /** Damages exports at random: each is refused, or has another root. */

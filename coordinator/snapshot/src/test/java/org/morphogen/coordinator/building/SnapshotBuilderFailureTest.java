@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.assertj.core.api.AbstractThrowableAssert;
@@ -19,8 +18,6 @@ import org.morphogen.coordinator.building.input.InputFormat;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.hash.Bytes32;
-import org.morphogen.hash.Keccak256;
 import org.morphogen.row.RowSchema;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -70,12 +67,9 @@ class SnapshotBuilderFailureTest {
                         Plans.plan(Plans.table(folder, "accounts", "account-32", "a.csv", csv.toString())),
                         FailureReason.REQUEST_INVALID)
                 .hasMessageContaining("2 errors")
-                .hasMessageContaining("a.csv line 20002: key " + key(0xabc) + " stands in line 2750 already")
-                .hasMessageContaining("a.csv line 20003: key " + key(19_999) + " stands in line 20001 already");
-    }
-
-    private static Bytes32 key(int address) {
-        return Keccak256.of(HexFormat.of().parseHex("%040x".formatted(address)));
+                .hasMessageContaining("a.csv line 20002: address 0x%040x stands in line 2750 already".formatted(0xabc))
+                .hasMessageContaining(
+                        "a.csv line 20003: address 0x%040x stands in line 20001 already".formatted(19_999));
     }
 
     /** The errors are sorted by line, in whatever order the placement finds them. */

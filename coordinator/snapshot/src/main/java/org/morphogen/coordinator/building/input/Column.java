@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.morphogen.server.text.FieldNames;
 
 /** A column of a table's input, such as the balance in a list of accounts. */
 public enum Column {
@@ -20,7 +21,10 @@ public enum Column {
     /** The word in a storage slot, written like {@link #SLOT}; in a table of plain bytes, the value of a key in hex. */
     VALUE("value"),
     /** The key of an entry in a table of plain bytes, in hex. */
-    KEY("key");
+    KEY("key"),
+
+    /** The code of an account in a genesis file, in hex. */
+    CODE("code");
 
     private final String text;
 
@@ -40,7 +44,12 @@ public enum Column {
 
     /** Returns the column with this name in the input, if there is one. */
     static Optional<Column> named(String text) {
-        return Arrays.stream(values()).filter(c -> c.text.equals(text)).findFirst();
+        return Arrays.stream(values())
+                .filter(c -> c.text.equals(text))
+                .findFirst()
+                .or(() -> Arrays.stream(values())
+                        .filter(c -> FieldNames.normal(c.text).equals(FieldNames.normal(text)))
+                        .findFirst());
     }
 
     static String list(Iterable<Column> columns) {

@@ -1,7 +1,9 @@
 package org.morphogen.coordinator.building.input;
 
 import java.math.BigInteger;
+import java.util.List;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.row.Account32;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.row.BinsN;
@@ -36,7 +38,7 @@ final class EntryEncoder {
                 BigInteger balance = FieldParser.number(fields, Column.BALANCE);
                 account.encode(ANY_TAG, new BasicAccount(balance, nonce(fields), hasCode(fields)), row, 0);
                 yield TrieKind.ofEthereum()
-                        .accountKey(FieldParser.address(fields))
+                        .accountKey(FieldParser.checkedAddress(fields))
                         .bytes();
             }
             case BytesN bytes -> {
@@ -67,7 +69,8 @@ final class EntryEncoder {
     }
 
     private static boolean hasCode(EntryFields fields) {
+        // geth gives zeros for an absent account.
         return !fields.text(Column.CODE_HASH).isEmpty()
-                && !FieldParser.hash(fields, Column.CODE_HASH).equals(AccountLeaf.NO_CODE);
+                && !List.of(AccountLeaf.NO_CODE, Bytes32.ZERO).contains(FieldParser.hash(fields, Column.CODE_HASH));
     }
 }

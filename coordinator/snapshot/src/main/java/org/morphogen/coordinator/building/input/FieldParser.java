@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.HexFormat;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.AddressChecksum;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -26,7 +27,10 @@ final class FieldParser {
             return new BigInteger(hexDigits(column, text, 1, MAX_HEX_DIGITS), 16);
         }
         if (text.length() > MAX_DECIMAL_DIGITS || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw invalid(column, "is neither a decimal number nor 0x and hex digits");
+            throw invalid(
+                    column,
+                    "is neither a decimal number nor 0x and hex digits"
+                            + (column == Column.BALANCE ? "; give all digits of the amount in wei" : ""));
         }
         return text.length() <= LONG_DIGITS ? BigInteger.valueOf(Long.parseLong(text)) : new BigInteger(text);
     }
@@ -41,6 +45,16 @@ final class FieldParser {
         return HexFormat.of().parseHex(digits);
     }
 
+    /** Parses an address that must fit its checksum if it has mixed case. */
+    static byte[] checkedAddress(EntryFields fields) {
+        byte[] address = address(fields);
+        String text = fields.text(Column.ADDRESS);
+        if (!AddressChecksum.fits(isPrefixed(text) ? text.substring(2) : text)) {
+            throw invalid(Column.ADDRESS, AddressChecksum.MISFIT);
+        }
+        return address;
+    }
+
     /** Parses a hash: 64 hex digits, with or without 0x. */
     static Bytes32 hash(EntryFields fields, Column column) {
         String text = required(fields, column);
@@ -51,16 +65,13 @@ final class FieldParser {
         return Bytes32.parse(digits);
     }
 
-    /**
-     * Parses a storage word: 0x and 1 to 64 hex digits, or 64 hex digits without 0x. Fewer digits without 0x are
-     * refused because they might be decimal.
-     */
+    /** Parses a storage word of a genesis file: up to 64 hex digits, with or without 0x. */
     static Bytes32 word(EntryFields fields, Column column) {
-        String text = required(fields, column);
-        if (!isPrefixed(text)) {
-            return hash(fields, column);
+        String text = fields.text(column);
+        String digits = isPrefixed(text) ? text.substring(2) : text;
+        if (digits.length() > WORD_DIGITS || !isHex(digits)) {
+            throw invalid(column, "is not up to 64 hex digits");
         }
-        String digits = hexDigits(column, text, 1, WORD_DIGITS);
         return Bytes32.parse("0".repeat(WORD_DIGITS - digits.length()) + digits);
     }
 

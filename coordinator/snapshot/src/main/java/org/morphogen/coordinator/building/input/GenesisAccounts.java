@@ -3,22 +3,27 @@ package org.morphogen.coordinator.building.input;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
+import java.util.List;
+import java.util.Locale;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.server.text.FieldNames;
 
 /**
- * Reads the accounts of a genesis file in geth's format: one JSON object whose {@code alloc} maps addresses to accounts
- * with {@code balance} and optionally {@code nonce}, {@code code} and {@code storage}. Everything besides {@code alloc} is
- * ignored. Used once; not thread-safe.
+ * Reads the accounts of a genesis file as geth and Besu do: one JSON object whose {@code alloc} maps addresses to accounts with
+ * {@code balance}, {@code nonce}, {@code code} and {@code storage}. Everything else is ignored. Used once; not thread-safe.
  */
 public final class GenesisAccounts {
     private static final int NONCE_BITS = 63;
+    private static final int BALANCE_BITS = 256;
+    private static final List<String> FIELDS = List.of("balance", "nonce", "code", "storage");
 
     private final JsonParser parser;
     private final String input;
@@ -50,6 +55,7 @@ public final class GenesisAccounts {
      */
     public static void read(InputStream in, String input, InputErrors errors, Handler handler) throws IOException {
         try (JsonParser parser = JsonFieldReader.JSON.createParser(in)) {
+            parser.enable(JsonReadFeature.ALLOW_JAVA_COMMENTS.mappedFeature());
             GenesisAccounts accounts = new GenesisAccounts(parser, input, errors, handler);
             try {
                 accounts.document();
@@ -68,7 +74,7 @@ public final class GenesisAccounts {
         }
         int allocs = 0;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            boolean alloc = parser.currentName().equals("alloc");
+            boolean alloc = parser.currentName().equalsIgnoreCase("alloc");
             parser.nextToken();
             if (alloc && ++allocs == 1 && parser.currentToken() == JsonToken.START_OBJECT) {
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -79,7 +85,10 @@ public final class GenesisAccounts {
             }
         }
         if (allocs != 1) {
-            error(allocs == 0 ? "alloc: is missing" : "alloc: stands twice");
+            error(
+                    allocs == 0
+                            ? "alloc: is missing. Give the genesis.json of geth or Besu, not a chain spec or a state dump"
+                            : "alloc: stands twice");
         } else if (parser.nextToken() != null) {
             error("something follows the JSON object");
         }
@@ -95,11 +104,16 @@ public final class GenesisAccounts {
             return;
         }
         try {
+            // No checksum: the chain has this account, typo or not.
             byte[] address = FieldParser.address(fields);
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 field(address);
             }
-            handler.account(address, FieldParser.number(fields, Column.BALANCE), nonce(), code);
+            handler.account(
+                    address,
+                    number(Column.BALANCE, BALANCE_BITS),
+                    number(Column.NONCE, NONCE_BITS).longValue(),
+                    code);
         } catch (MorphogenException e) {
             error("account " + PrintableText.of(text) + ": " + e.getMessage());
             skipAccount();
@@ -115,21 +129,29 @@ public final class GenesisAccounts {
 
     private boolean isAtEndOfAccount() {
         return parser.currentToken() == JsonToken.END_OBJECT
-                && "alloc".equals(parser.getParsingContext().getCurrentName());
+                && "alloc".equalsIgnoreCase(parser.getParsingContext().getCurrentName());
     }
 
     private void field(byte[] address) throws IOException {
         String name = parser.currentName();
         parser.nextToken();
-        switch (name) {
+        if (parser.currentToken() == JsonToken.VALUE_NULL) {
+            return;
+        }
+        switch (name.toLowerCase(Locale.ROOT)) {
             case "balance" -> set(Column.BALANCE);
             case "nonce" -> set(Column.NONCE);
             case "code" -> {
-                set(Column.VALUE);
-                code = FieldParser.bytes(fields, Column.VALUE);
+                set(Column.CODE);
+                code = FieldParser.bytes(fields, Column.CODE);
             }
             case "storage" -> storage(address);
-            default -> throw FieldParser.invalid(PrintableText.of(name), "is none of balance, nonce, code, storage");
+            default -> {
+                if (FIELDS.stream().anyMatch(known -> FieldNames.resembles(name, known))) {
+                    throw FieldParser.invalid(PrintableText.of(name), "is none of " + String.join(", ", FIELDS));
+                }
+                parser.skipChildren();
+            }
         }
     }
 
@@ -157,15 +179,12 @@ public final class GenesisAccounts {
         }
     }
 
-    private long nonce() {
-        if (!fields.has(Column.NONCE)) {
-            return 0;
+    private BigInteger number(Column column, int bits) {
+        BigInteger number = fields.text(column).isEmpty() ? BigInteger.ZERO : FieldParser.number(fields, column);
+        if (number.bitLength() > bits) {
+            throw FieldParser.invalid(column, "must be below 2^" + bits);
         }
-        BigInteger nonce = FieldParser.number(fields, Column.NONCE);
-        if (nonce.bitLength() > NONCE_BITS) {
-            throw FieldParser.invalid(Column.NONCE, "must be below 2^63");
-        }
-        return nonce.longValue();
+        return number;
     }
 
     private void error(String reason) {

@@ -35,7 +35,7 @@ public final class InputErrors {
     }
 
     /** Adds an error that concerns an input as a whole. It is listed after the errors in the input's lines. */
-    void add(String input, String error) {
+    public void add(String input, String error) {
         keep(new InputError(indexOf(input), Long.MAX_VALUE, input + ": " + error));
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
+import org.morphogen.server.text.TextReader;
 
 /** Reads the fields of input entries from JSON. */
 final class JsonFieldReader {
@@ -14,7 +15,7 @@ final class JsonFieldReader {
      */
     static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(BoundedLineReader.MAX_LINE_BYTES)
+                    .maxStringLength(TextReader.MAX_LINE_CHARS)
                     .build())
             // Disables Jackson's cache of field names: in a genesis file every address is a field name, so the cache
             // would fill with millions of unique names.

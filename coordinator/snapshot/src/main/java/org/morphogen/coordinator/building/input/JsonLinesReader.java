@@ -3,10 +3,11 @@ package org.morphogen.coordinator.building.input;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.CharConversionException;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.server.text.TextReader;
 
 /**
  * Reads a table's input with one JSON object on each line. Its fields have the same names as the columns of a CSV file.
@@ -15,26 +16,25 @@ import org.morphogen.server.ethereum.PrintableText;
 record JsonLinesReader() implements TableEntryReader {
     @Override
     public void read(InputStream in, Columns columns, EntryHandler target) throws IOException {
-        BoundedLineReader lines = new BoundedLineReader(in);
+        BufferedReader lines = TextReader.open(in);
         EntryFields fields = new EntryFields();
-        while (lines.advance()) {
-            if (lines.isTooLong()) {
-                target.error(lines.number(), "is longer than " + BoundedLineReader.MAX_LINE_BYTES + " bytes");
-            } else if (!lines.isBlank()) {
-                String problem = parse(lines, columns, fields);
+        long number = 1;
+        for (String line; (line = lines.readLine()) != null; number++) {
+            if (!line.isBlank()) {
+                String problem = parse(line, columns, fields);
                 if (problem.isEmpty()) {
-                    target.entry(lines.number(), fields);
+                    target.entry(number, fields);
                 } else {
-                    target.error(lines.number(), problem);
+                    target.error(number, problem);
                 }
             }
         }
     }
 
-    /** Reads the current line into {@code fields}; returns what is wrong with the line, or an empty text. */
-    private static String parse(BoundedLineReader lines, Columns columns, EntryFields fields) throws IOException {
+    /** Reads a line into {@code fields}; returns what is wrong with the line, or an empty text. */
+    private static String parse(String line, Columns columns, EntryFields fields) throws IOException {
         fields.clear();
-        try (JsonParser parser = JsonFieldReader.JSON.createParser(lines.bytes(), 0, lines.length())) {
+        try (JsonParser parser = JsonFieldReader.JSON.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return "is not a JSON object";
             }
@@ -51,8 +51,6 @@ record JsonLinesReader() implements TableEntryReader {
             return parser.nextToken() == null ? "" : "has more than one JSON object";
         } catch (JacksonException e) {
             return "is not JSON: " + PrintableText.of(e.getOriginalMessage());
-        } catch (CharConversionException e) {
-            return "is not JSON: " + PrintableText.of(e.getMessage());
         }
     }
 }

@@ -15,6 +15,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Sha256;
 import org.morphogen.row.RowSchema;
+import org.morphogen.server.text.BadText;
 
 /** Reads the input of a table from CSV or JSON lines: checks every entry and writes it to a file with records. */
 public final class TableInputReader {
@@ -37,11 +38,15 @@ public final class TableInputReader {
             throws IOException {
         MessageDigest sha256 = Sha256.digest();
         try (RecordWriter writer = new RecordWriter(records);
-                DataOutputStream numbers = LineNumbers.write(lines.file())) {
-            Target target = new Target(input.name(), schema, new EntryEncoder(schema), writer, numbers, errors);
+                DataOutputStream numbers = LineNumbers.write(lines.file());
+                DataOutputStream addresses = LineNumbers.write(lines.addresses())) {
+            Target target =
+                    new Target(input.name(), schema, new EntryEncoder(schema), writer, numbers, addresses, errors);
             try (InputStream raw = InputStreams.metered(input.open(), bytesRead);
                     InputStream in = new DigestInputStream(InputStreams.unpacked(raw), sha256)) {
                 format.reader().read(in, Columns.of(schema), target);
+            } catch (BadText e) {
+                errors.add(input.name(), e.line(), e.reason());
             } catch (ZipException | EOFException e) {
                 errors.add(input.name(), "cannot be decompressed: " + e.getMessage());
             }
@@ -56,6 +61,7 @@ public final class TableInputReader {
             EntryEncoder encoder,
             RecordWriter records,
             DataOutputStream lines,
+            DataOutputStream addresses,
             InputErrors errors)
             implements EntryHandler {
         @Override
@@ -69,6 +75,9 @@ public final class TableInputReader {
             }
             records.add(key, RowContent.of(schema, encoder.row()));
             lines.writeLong(line);
+            if (fields.has(Column.ADDRESS)) {
+                addresses.write(FieldParser.address(fields));
+            }
         }
 
         @Override

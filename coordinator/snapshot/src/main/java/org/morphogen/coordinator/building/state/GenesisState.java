@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.building.state;
 
+import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -23,10 +24,11 @@ import org.morphogen.trie.TrieKind;
 
 /**
  * The state in a genesis file. Its keys are hashed and sorted, on disk if they are many, and the storage roots are
- * computed, which such a file does not have.
+ * computed, which such a file does not have. Each sorted account or slot begins with what was hashed, for messages.
  */
 final class GenesisState implements StateSource {
     private static final TrieKind KIND = TrieKind.ofEthereum();
+    private static final int ADDRESS_BYTES = 20;
     private final StateInput in;
     private final RecordSorter accountSorter;
     private final RecordSorter slotSorter;
@@ -36,6 +38,8 @@ final class GenesisState implements StateSource {
     private final SortedRecords codes;
     /** Goes through the slots too, to compute the storage roots in the order of the accounts. */
     private final StorageRoots roots;
+
+    private byte[] lastAccount = new byte[0];
 
     /** Reads the whole file. Puts files into the folder, which must not have any of the same names. */
     GenesisState(StateInput in, Path folder) throws IOException {
@@ -60,7 +64,10 @@ final class GenesisState implements StateSource {
         if (batch.count() > 0) {
             return Optional.of(StateEntryKind.ACCOUNT);
         }
-        if (copy(slots, batch)) {
+        while (!StateSource.isFull(batch) && slots.advance()) {
+            word(slots).ifPresent(word -> batch.add(slots.key(), word));
+        }
+        if (batch.count() > 0) {
             return Optional.of(StateEntryKind.SLOT);
         }
         return copy(codes, batch) ? Optional.of(StateEntryKind.CODE) : Optional.empty();
@@ -68,13 +75,14 @@ final class GenesisState implements StateSource {
 
     private void addAccount(Records batch) {
         byte[] key = accounts.key();
-        if (batch.count() > 0 && Arrays.equals(batch.key(batch.count() - 1), key)) {
-            throw FailureReason.REQUEST_INVALID.because(in.name()
-                    + ": alloc has an account twice, the one whose address has the hash 0x"
-                    + HexFormat.of().formatHex(key) + ".");
+        byte[] content = accounts.content();
+        String account = in.name() + ": account 0x" + HexFormat.of().formatHex(content, 0, ADDRESS_BYTES);
+        if (Arrays.equals(lastAccount, key)) {
+            throw FailureReason.REQUEST_INVALID.because(account + ": stands twice.");
         }
-        AccountLeaf leaf = AccountLeaf.ofStored(accounts.content());
-        Bytes32 root = roots.of(key);
+        lastAccount = key;
+        AccountLeaf leaf = AccountLeaf.ofStored(Arrays.copyOfRange(content, ADDRESS_BYTES, content.length));
+        Bytes32 root = roots.of(key, account);
         batch.add(key, new AccountLeaf(leaf.nonce(), leaf.balance(), root, leaf.codeHash()).stored());
     }
 
@@ -105,7 +113,7 @@ final class GenesisState implements StateSource {
         public void account(byte[] address, BigInteger balance, long nonce, byte[] code) throws IOException {
             Bytes32 codeHash = Keccak256.of(code);
             AccountLeaf leaf = new AccountLeaf(nonce, balance, AccountLeaf.EMPTY_ROOT, codeHash);
-            accountSorter.add(KIND.accountKey(address).bytes(), leaf.stored());
+            accountSorter.add(KIND.accountKey(address).bytes(), Bytes.concat(address, leaf.stored()));
             if (code.length > 0) {
                 codeSorter.add(codeHash.bytes(), code);
             }
@@ -113,13 +121,11 @@ final class GenesisState implements StateSource {
 
         @Override
         public void slot(byte[] address, Bytes32 slot, Bytes32 word) throws IOException {
-            if (word.equals(Bytes32.ZERO)) {
-                // A slot with zero is the same as no slot, and has no leaf.
-                return;
-            }
             byte[] key = Arrays.copyOf(KIND.accountKey(address).bytes(), StateEntryKind.SLOT.keyBytes());
             KIND.slotKey(slot).write(key, Bytes32.LENGTH);
-            slotSorter.add(key, Rlp.number(word.bytes()));
+            slotSorter.add(
+                    key,
+                    Bytes.concat(slot.bytes(), word.equals(Bytes32.ZERO) ? new byte[0] : Rlp.number(word.bytes())));
         }
     }
 
@@ -133,14 +139,28 @@ final class GenesisState implements StateSource {
             this.more = slots.advance();
         }
 
-        Bytes32 of(byte[] account) {
+        Bytes32 of(byte[] account, String name) {
+            byte[] last = new byte[0];
             TrieBuilder trie = new TrieBuilder(KIND, TrieId.WORLD, TrieBuilder.DEFAULT_LIMIT, (key, piece) -> {});
             while (more && slots.compareKeyStart(account) == 0) {
-                trie.add(Arrays.copyOfRange(slots.key(), Bytes32.LENGTH, 2 * Bytes32.LENGTH), slots.content());
+                byte[] key = Arrays.copyOfRange(slots.key(), Bytes32.LENGTH, 2 * Bytes32.LENGTH);
+                if (Arrays.equals(key, last)) {
+                    throw FailureReason.REQUEST_INVALID.because(name + ": slot 0x"
+                            + HexFormat.of().formatHex(slots.content(), 0, Bytes32.LENGTH) + " stands twice.");
+                }
+                last = key;
+                word(slots).ifPresent(word -> trie.add(key, word));
                 more = slots.advance();
             }
             return trie.finish().root();
         }
+    }
+
+    /** Returns the current slot's word as its leaf has it. A slot with zero has no leaf. */
+    private static Optional<byte[]> word(SortedRecords slots) {
+        byte[] content = slots.content();
+        return Optional.of(Arrays.copyOfRange(content, Bytes32.LENGTH, content.length))
+                .filter(word -> word.length > 0);
     }
 
     /** Fills an empty list; returns false if there are no more records. */

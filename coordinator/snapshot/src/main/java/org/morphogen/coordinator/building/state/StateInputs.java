@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.failure.FailureReason;
 
 /** Opens the state of a chain, whatever form it has. */
 public final class StateInputs {
     private static final int BEGINNING_BYTES = 64;
+
+    /** An object or a comment, after a byte order mark and white space in any encoding. */
+    private static final Pattern JSON = Pattern.compile("[\\s\\x00\\xef\\xbb\\xbf\\xfe\\xff]*[{/]");
 
     private StateInputs() {}
 
@@ -26,7 +30,7 @@ public final class StateInputs {
             if (GethExport.isExport(beginning)) {
                 return new GethExport(in);
             }
-            if (new String(beginning, StandardCharsets.UTF_8).strip().startsWith("{")) {
+            if (JSON.matcher(new String(beginning, StandardCharsets.ISO_8859_1)).lookingAt()) {
                 return new GenesisState(in, folder);
             }
             throw FailureReason.REQUEST_INVALID.because(

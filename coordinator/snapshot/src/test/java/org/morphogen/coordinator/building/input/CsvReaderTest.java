@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.server.text.TextReader;
 
 class CsvReaderTest {
     @Test
@@ -34,21 +35,21 @@ class CsvReaderTest {
     }
 
     @Test
-    void reportsLinesThatAreTooLongAndGoesOn() throws IOException {
-        String tooLong = "0".repeat(BoundedLineReader.MAX_LINE_BYTES + 1);
+    void stopsAtALineThatIsTooLong() throws IOException {
+        String tooLong = "0".repeat(TextReader.MAX_LINE_CHARS + 1);
         assertThat(read("account-32", "address,balance\n" + tooLong + "\n0xd,4\n"))
-                .containsExactly("2! is longer than 1048576 bytes", "3: address=0xd balance=4");
+                .containsExactly("2! is longer than 1048576 characters");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "address,balance,nonse | 'nonse' is none of address, balance, nonce, code_hash",
+                "address,balance,nonse | 'nonse' would be skipped; call it nonce",
                 "address,balance,balance | balance stands twice",
-                "address,nonce | header: lacks balance",
-                "address,slot,value | 'slot' is none of",
-                "0xabc,5 | '0xabc' is none of",
+                "address,nonce | must name the columns address, balance",
+                "address,slot,value | is no header",
+                "0xabc,5 | is no header",
             })
     void badHeaderIsTheOnlyError(String header, String reason) throws IOException {
         assertThat(read("account-32", header + "\n0xa,1,2\n0xb\n"))
@@ -62,6 +63,12 @@ class CsvReaderTest {
     void emptyInputLacksAHeader() throws IOException {
         assertThat(read("account-32", "")).singleElement().asString().startsWith("1! is no header");
         assertThat(read("account-32", "address,balance\n")).isEmpty();
+    }
+
+    @Test
+    void furtherColumnsAreSkippedAndNamesMayHaveAnyCase() throws IOException {
+        assertThat(read("account-32", "Note;Address;codeHash;Balance;value\nx;0xa;0xc;5;9\n"))
+                .containsExactly("2: address=0xa balance=5 code_hash=0xc");
     }
 
     private static List<String> read(String schema, String csv) throws IOException {

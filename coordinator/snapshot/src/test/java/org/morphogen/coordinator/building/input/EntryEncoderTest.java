@@ -17,7 +17,7 @@ import org.morphogen.row.RowSchema;
 import org.morphogen.trie.AccountLeaf;
 
 class EntryEncoderTest {
-    private static final String ADDRESS = "00112233445566778899AaBbCcDdEeFf00112233";
+    private static final String ADDRESS = "5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
     private static final String HASH = "12".repeat(32);
 
     @ParameterizedTest
@@ -34,6 +34,8 @@ class EntryEncoderTest {
 
         assertThat(decoded("account-32", fields)).isEqualTo(account);
         fields[3] += AccountLeaf.NO_CODE.hex();
+        assertThat(decoded("account-32", fields)).isEqualTo(account);
+        fields[3] = "code_hash=" + "0".repeat(64);
         assertThat(decoded("account-32", fields)).isEqualTo(account);
         fields[3] = "code_hash=" + HASH;
         assertThat(decoded("account-32", fields)).isEqualTo(new BasicAccount(BigInteger.ONE, (1L << 47) - 1, true));

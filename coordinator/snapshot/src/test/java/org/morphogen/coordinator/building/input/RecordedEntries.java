@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.morphogen.row.RowSchema;
+import org.morphogen.server.text.BadText;
 
 /** Records what a reader finds: entries as {@code line: column=text ...} and errors as {@code line! reason}. */
 final class RecordedEntries implements EntryHandler {
@@ -14,7 +15,11 @@ final class RecordedEntries implements EntryHandler {
     static List<String> of(TableEntryReader reader, String schema, String input) throws IOException {
         RecordedEntries recorded = new RecordedEntries();
         byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
-        reader.read(new ByteArrayInputStream(bytes), Columns.of(RowSchema.parse(schema)), recorded);
+        try {
+            reader.read(new ByteArrayInputStream(bytes), Columns.of(RowSchema.parse(schema)), recorded);
+        } catch (BadText e) {
+            recorded.error(e.line(), e.reason());
+        }
         return recorded.found;
     }
 
