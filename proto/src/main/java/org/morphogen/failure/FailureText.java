@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * at up to three times its length. Within these limits both copies and the facts stay below
  * {@code Limits.MAX_METADATA_BYTES}; beyond that, the caller would only learn that the metadata was too long.
  */
-final class FailureText {
+public final class FailureText {
     /** Maximum length of a failure's message in UTF-8 bytes. */
     static final int MAX_MESSAGE_BYTES = 1000;
 
@@ -38,6 +38,11 @@ final class FailureText {
             kept.put(printable(fact.getKey(), MAX_FACTS_BYTES), printable(fact.getValue(), MAX_FACTS_BYTES));
         }
         return kept;
+    }
+
+    /** Returns a text of somebody else's with spaces in place of what a terminal would act on. */
+    public static String printable(String text) {
+        return printable(text, Integer.MAX_VALUE);
     }
 
     private static String printable(String text, int maxBytes) {

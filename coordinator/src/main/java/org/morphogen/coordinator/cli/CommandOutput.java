@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.cli;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -12,6 +13,8 @@ public final class CommandOutput {
     private static final JsonMapper JSON = JsonMapper.builder()
             .addModule(new Jdk8Module())
             .enable(SerializationFeature.INDENT_OUTPUT)
+            // Names from other parties may hold characters that a terminal would act on.
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
 
     private final PrintWriter out;

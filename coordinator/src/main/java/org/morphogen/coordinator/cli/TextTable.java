@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.morphogen.failure.FailureText;
 
 /** Formats the output of a command as text with aligned columns. Not thread-safe. */
 public final class TextTable {
@@ -17,9 +18,12 @@ public final class TextTable {
         row((Object[]) header);
     }
 
-    /** Adds a row, which must have as many cells as the header. */
+    /** Adds a row, which must have as many cells as the header. Control characters become spaces. */
     public TextTable row(Object... cells) {
-        List<String> line = Arrays.stream(cells).map(String::valueOf).toList();
+        List<String> line = Arrays.stream(cells)
+                .map(String::valueOf)
+                .map(FailureText::printable)
+                .toList();
         if (!lines.isEmpty() && line.size() != lines.getFirst().size()) {
             throw new IllegalArgumentException("cells: the header has another number of cells");
         }

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.round;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class RoundStore {
     private final ClusterPaths paths;
     private final FencedWriter writer;
     private final Map<String, RoundRecord> records = new TreeMap<>();
+    private EndedRounds ended = new EndedRounds(ByteString.EMPTY);
 
     private RoundStore(ClusterPaths paths, FencedWriter writer) {
         this.paths = paths;
@@ -33,6 +35,10 @@ final class RoundStore {
                 String path = paths.round(id);
                 store.records.put(
                         id, RoundRecord.CODEC.decode(path, client.getData().forPath(path)));
+            }
+            if (client.checkExists().forPath(paths.endedRounds()) != null) {
+                store.ended =
+                        new EndedRounds(ByteString.copyFrom(client.getData().forPath(paths.endedRounds())));
             }
             return store;
         } catch (InterruptedException e) {
@@ -77,12 +83,13 @@ final class RoundStore {
 
     /** Adds a round unless there is one of that name; returns the one that stands. */
     synchronized RoundRecord start(RoundRecord round) {
+        if (ended.contains(round.roundId())
+                || record(round.roundId()).filter(RoundRecord::deleted).isPresent()) {
+            throw FailureReason.ROUND_UNKNOWN.because("The round with this id has ended, and an id is used once.");
+        }
         Optional<RoundRecord> there = named(round.name()).or(() -> find(round.roundId()));
         if (there.isPresent()) {
             return there.get();
-        }
-        if (record(round.roundId()).isPresent()) {
-            throw FailureReason.CHANGE_IN_PROGRESS.because("A round with this id is just being removed.");
         }
         writer.commit(List.of(ZnodeWrite.create(paths.round(round.id()), RoundRecord.CODEC.encode(round))));
         records.put(round.id(), round);
@@ -105,7 +112,14 @@ final class RoundStore {
 
     synchronized void remove(RoundId id) {
         if (records.containsKey(id.toString())) {
-            writer.commit(List.of(new ZnodeWrite.Delete(paths.round(id.toString()))));
+            EndedRounds after = ended.with(id);
+            writer.commit(List.of(
+                    new ZnodeWrite.Delete(paths.round(id.toString())),
+                    ZnodeWrite.put(
+                            !ended.ids().isEmpty(),
+                            paths.endedRounds(),
+                            after.ids().toByteArray())));
+            ended = after;
             records.remove(id.toString());
             notifyAll();
         }

@@ -191,6 +191,39 @@ class RoundLeadersTest {
 
     @Test
     @Tag("slow")
+    void noLeaderTakesTheIdOfAnEndedRound() throws Exception {
+        try (TestZooKeeper zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"));
+                Party party = new Party(zooKeeper, folder.resolve("publications"), 1)) {
+            RoundPlan plan = RoundPlan.of("a");
+            List<RoundId> ids = List.of(new RoundId(1, 1), new RoundId(2, 2));
+            for (RoundId id : ids) {
+                party.leader().start("step", id, plan);
+                party.leader().delete(id);
+                await("the record is gone")
+                        .until(() -> party.client.checkExists().forPath(party.paths.round(id.toString())) == null);
+                party.elect();
+            }
+
+            ids.forEach(id -> assertThatThrownBy(() -> party.leader().start("step", id, plan))
+                    .hasMessageContaining("has ended"));
+        }
+    }
+
+    @Test
+    void theOldestTombstoneGoesFirst() {
+        EndedRounds ended = new EndedRounds(ByteString.EMPTY);
+        for (int i = 0; i <= EndedRounds.MOST; i++) {
+            ended = ended.with(new RoundId(i, i));
+        }
+
+        assertThat(ended.contains(new RoundId(0, 0))).isFalse();
+        assertThat(ended.contains(new RoundId(1, 1))).isTrue();
+        assertThat(ended.contains(new RoundId(EndedRounds.MOST, EndedRounds.MOST)))
+                .isTrue();
+    }
+
+    @Test
+    @Tag("slow")
     void tooManyPairsAndPublishersAreRefused() throws Exception {
         List<String> crowd = IntStream.rangeClosed(0, RoundPlan.MAX_PUBLISHERS)
                 .mapToObj(i -> "p" + i)

@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.FailureText;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.Round;
@@ -65,7 +66,7 @@ public final class BothParties {
     /** Starts a round, or joins the one that stands under its name; fails with ROUND_DIFFERS if that has another plan. */
     public Round start(String name, RoundPlan plan) {
         RoundPlanMessage wanted = message(plan);
-        Round round = party0.start(name, new RoundId(random.nextLong(), random.nextLong()), wanted);
+        Round round = SameRound.named(name, party0.start(name, NamedIds.create(name, random), wanted));
         if (!round.getPlan().equals(wanted)) {
             throw FailureReason.ROUND_DIFFERS.because("'" + name + "' stands for a round with another plan.");
         }
@@ -83,7 +84,7 @@ public final class BothParties {
 
     /** Returns the round with this name; fails with ROUND_UNKNOWN if there is none. */
     public Round named(String name) {
-        return party0.named(name).orElseThrow(BothParties::gone);
+        return SameRound.named(name, party0.named(name).orElseThrow(BothParties::gone));
     }
 
     /** Returns all rounds, as party 0 has them. */
@@ -92,8 +93,10 @@ public final class BothParties {
     }
 
     /** Publishes at both parties. Fails with ROUND_DIFFERS if the publisher has published something else before. */
-    void publish(RoundId id, RoundUpload publication) {
-        Round round = party0.publish(id, publication);
+    void publish(Round known, RoundUpload publication) {
+        // Under an id that was used before, the records would show party 0 which values have changed.
+        startAtParty1(known);
+        Round round = SameRound.as(known, party0.publish(SameRound.id(known), publication));
         ByteString stands = round.getPublicationsList().stream()
                 .filter(one -> one.getPublisher().equals(publication.publisher()))
                 .map(RoundPublication::getSha256)
@@ -108,15 +111,17 @@ public final class BothParties {
     }
 
     /** Goes on without publishers who are missing; without names, all of them. */
-    public Round finish(RoundId id, List<String> without) {
-        Round round = party0.finish(id, without);
+    public Round finish(Round known, List<String> without) {
+        Round round = SameRound.as(known, party0.finish(SameRound.id(known), without));
         copy(round, others -> Optional.empty());
         return round;
     }
 
     /** Ends the round at both parties. */
-    public void delete(RoundId id) {
+    public void delete(Round known) {
+        RoundId id = SameRound.id(known);
         party0.delete(id);
+        requireNoOtherAtParty1(known);
         party1.delete(id);
     }
 
@@ -124,25 +129,27 @@ public final class BothParties {
      * Waits until both parties can answer for the round. A party 1 that stays behind is made what party 0 is.
      *
      * @throws MorphogenException DEADLINE_PASSED, naming who has not published; ROUND_UNKNOWN if the round has ended;
-     *     PARTIES_DISAGREE if the parties got different bytes
+     *     PARTIES_DISAGREE if the parties got different bytes, or know the round by another name or plan
      */
-    public ReadyRound await(RoundId id, Duration time) {
+    public ReadyRound await(Round known, Duration time) {
+        RoundId id = SameRound.id(known);
         long end = System.nanoTime() + time.toNanos();
-        Round at0 = ready(id, party0, time);
+        Round at0 = SameRound.as(known, ready(id, party0, time));
         while (true) {
             long begun = System.nanoTime();
             Duration patience =
                     Duration.ofMillis(ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
             try {
                 Duration left = Duration.ofNanos(Math.max(1, end - begun));
-                return checked(at0, ready(id, party1, left.compareTo(patience) < 0 ? left : patience));
+                Round at1 = ready(id, party1, left.compareTo(patience) < 0 ? left : patience);
+                return checked(at0, SameRound.as(known, at1));
             } catch (MorphogenException e) {
                 if (!isBehindOrAway(e) || System.nanoTime() >= end) {
                     throw e;
                 }
             }
             pause.accept(patience.minusNanos(Math.min(patience.toNanos(), System.nanoTime() - begun)));
-            mend(id);
+            mend(known);
         }
     }
 
@@ -153,10 +160,15 @@ public final class BothParties {
     }
 
     /** Makes party 1 what party 0 is, if it can be reached and this client has the token for that. */
-    private void mend(RoundId id) {
-        Round at0 = party0.find(id).orElseThrow(BothParties::gone);
+    private void mend(Round known) {
+        RoundId id = SameRound.id(known);
+        Round at0 = SameRound.as(known, party0.find(id).orElseThrow(BothParties::gone));
         try {
-            copy(at0, sha256 -> Optional.of(party0.publication(id, sha256)));
+            // A reader deletes nothing: party 0 alone says that the other round of this name has ended.
+            Round at1 = tryStartAtParty1(at0);
+            if (at1.getId().equals(at0.getId())) {
+                copyContent(id, at0, SameRound.as(at0, at1), sha256 -> Optional.of(party0.publication(id, sha256)));
+            }
         } catch (MorphogenException e) {
             if (!isBehindOrAway(e) && e.reason() != FailureReason.NOT_ALLOWED) {
                 throw e;
@@ -179,7 +191,8 @@ public final class BothParties {
             throw FailureReason.DEADLINE_PASSED
                     .because("The round is not complete at party "
                             + party.number() + ". Not published yet: "
-                            + String.join(", ", missing(round)) + ". Wait for them, or finish the round without them.")
+                            + FailureText.printable(String.join(", ", missing(round)))
+                            + ". Wait for them, or finish the round without them.")
                     .with("missing", String.join(",", missing(round)));
         }
     }
@@ -204,7 +217,7 @@ public final class BothParties {
                 && at1.getPublicationsList().contains(one));
         String who = different.isEmpty()
                 ? "nobody: one of the parties is damaged or lies"
-                : different.iterator().next().getPublisher();
+                : FailureText.printable(different.iterator().next().getPublisher());
         throw FailureReason.PARTIES_DISAGREE.because(
                 "The parties have different tables for this round. Who gave them different records: " + who
                         + ". Start another round without.");
@@ -216,24 +229,66 @@ public final class BothParties {
      * @param records returns a publication by its SHA-256; empty for one that somebody else may bring. Whoever waits for the
      *     round brings what is missing in the end
      */
-    private void copy(Round from, Function<ByteString, Optional<ByteString>> records) {
-        Round at0 = from;
-        RoundId id = RoundId.of(from.getId().toByteArray());
+    private void copy(Round at0, Function<ByteString, Optional<ByteString>> records) {
+        copyContent(SameRound.id(at0), at0, startAtParty1(at0), records);
+    }
+
+    /** Returns the round as party 1 has it, which refuses an id that it knows from another round. */
+    private Round startAtParty1(Round at0) {
+        RoundId id = SameRound.id(at0);
         for (int i = 0; i < MAX_TRIES; i++) {
-            Round at1 = party1.start(at0.getName(), id, at0.getPlan());
+            Round at1 = tryStartAtParty1(at0);
             if (at1.getId().equals(at0.getId())) {
-                copyContent(id, at0, at1, records);
-                return;
+                return SameRound.as(at0, at1);
             }
             // Another round stands there under that name: one that party 0 has ended, or one that it has begun since.
-            Optional<Round> again = party0.find(id);
-            if (again.isEmpty()) {
+            if (party0.find(id).isEmpty()) {
                 throw gone();
             }
-            at0 = again.get();
-            party1.delete(RoundId.of(at1.getId().toByteArray()));
+            party1.delete(SameRound.id(at1));
         }
         throw FailureReason.CHANGE_IN_PROGRESS.because("Others start rounds of the same name again and again.");
+    }
+
+    /** Returns what stands at party 1 under the round's name or id. */
+    private Round tryStartAtParty1(Round at0) {
+        RoundId id = SameRound.id(at0);
+        if (!NamedIds.commitsTo(id, at0.getName())) {
+            return awaitAtParty1(at0);
+        }
+        try {
+            return party1.start(at0.getName(), id, at0.getPlan());
+        } catch (MorphogenException e) {
+            // Rounds end at party 0 first.
+            if (e.reason() == FailureReason.ROUND_UNKNOWN && party0.find(id).isPresent()) {
+                throw SameRound.exchanged("Party 0 gives '" + at0.getName() + "' the id of a round that has ended.");
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * A wholly random id may be any old round's, or party 0's own invention. So only the client of an earlier release that
+     * drew it takes it to party 1.
+     */
+    private Round awaitAtParty1(Round at0) {
+        RoundId id = SameRound.id(at0);
+        for (int i = 0; i < MAX_TRIES; i++) {
+            Optional<Round> at1 = party1.find(id);
+            if (at1.isPresent()) {
+                return SameRound.as(at0, at1.get());
+            }
+            if (party0.find(id).isEmpty()) {
+                throw gone();
+            }
+            pause.accept(Duration.ofMillis(LEAST_PAUSE_MILLIS));
+        }
+        throw SameRound.exchanged("Only party 0 knows the id that it gives '" + at0.getName()
+                + "'. If a client of an earlier release started it, let that one start it again.");
+    }
+
+    private void requireNoOtherAtParty1(Round known) {
+        party1.find(SameRound.id(known)).ifPresent(at1 -> SameRound.as(known, at1));
     }
 
     private void copyContent(RoundId id, Round at0, Round at1, Function<ByteString, Optional<ByteString>> records) {

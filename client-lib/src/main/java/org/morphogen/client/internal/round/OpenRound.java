@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.query.BatchSizes;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.FailureText;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.Round;
 import org.morphogen.protocol.v1.RoundPlanMessage;
@@ -25,6 +26,7 @@ public final class OpenRound {
     /** One key of each message is there to find out damage. */
     private static final int MAX_KEYS = 255;
 
+    private final Round stated;
     private final RoundId id;
     private final RoundPlan plan;
     private final BothParties parties;
@@ -59,10 +61,11 @@ public final class OpenRound {
             List<TrustSettings> trust,
             ExecutorService executor,
             Duration deadline) {
-        RoundPlanMessage stated = round.getPlan();
+        RoundPlanMessage planned = round.getPlan();
+        this.stated = round;
         this.id = RoundId.of(round.getId().toByteArray());
         this.plan = new RoundPlan(
-                stated.getPublishersList(), stated.getValueBytes(), Duration.ofSeconds(stated.getKeepSeconds()));
+                planned.getPublishersList(), planned.getValueBytes(), Duration.ofSeconds(planned.getKeepSeconds()));
         this.parties = parties;
         this.secret = secret.clone();
         this.connections = new RoundLookups.Connections(streams, trust, executor, deadline);
@@ -96,7 +99,7 @@ public final class OpenRound {
         records.sort(Arrays::compareUnsigned);
         ByteString.Output all = ByteString.newOutput();
         records.forEach(record -> all.write(record, 0, record.length));
-        parties.publish(id, RoundUpload.of(publisher, all.toByteString()));
+        parties.publish(stated, RoundUpload.of(publisher, all.toByteString()));
     }
 
     /** Returns a key that each publication has, and that no pair can have. */
@@ -109,7 +112,7 @@ public final class OpenRound {
         if (reading.isPresent()) {
             return;
         }
-        BothParties.ReadyRound ready = parties.await(id, time);
+        BothParties.ReadyRound ready = parties.await(stated, time);
         reading = Optional.of(new Reading(
                 new RoundLookups(ready, plan.rowBytes(), connections),
                 ready.at0().getPublicationsList().stream()
@@ -119,12 +122,12 @@ public final class OpenRound {
 
     /** Goes on without publishers who are missing. */
     public void finish(List<String> without) {
-        var ignored = parties.finish(id, without);
+        var ignored = parties.finish(stated, without);
     }
 
     /** Ends the round. */
     public void delete() {
-        parties.delete(id);
+        parties.delete(stated);
     }
 
     /** Fetches the whole table, from which all later reads are answered. */
@@ -193,7 +196,7 @@ public final class OpenRound {
             values.add(sealed.get(i).open(rows.get(i)));
         }
         if (checked.isPresent() && values.remove(check).isEmpty()) {
-            throw FailureReason.PARTY_MISBEHAVES.because("What '" + checked.get()
+            throw FailureReason.PARTY_MISBEHAVES.because("What '" + FailureText.printable(checked.get())
                     + "' has published does not open. Perhaps its secret is another than this one;"
                     + " else an answer is damaged.");
         }

@@ -5,12 +5,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Sha256;
@@ -25,6 +28,7 @@ final class ModelParty implements RoundParty {
     private final int number;
     private final Runnable between;
     private final Map<ByteString, Round> rounds = new HashMap<>();
+    private final Set<RoundId> ended = new HashSet<>();
     private final Map<ByteString, ByteString> records = new HashMap<>();
 
     /** @param between runs before and after each call; may call this party too, or throw */
@@ -47,14 +51,28 @@ final class ModelParty implements RoundParty {
 
     @Override
     public Round start(String name, RoundId id, RoundPlanMessage plan) {
-        return call(() -> rounds.values().stream()
-                .filter(round -> round.getName().equals(name))
-                .findFirst()
-                .orElseGet(() -> put(Round.newBuilder()
-                        .setId(ByteString.copyFrom(id.bytes()))
-                        .setName(name)
-                        .setPlan(plan)
-                        .build())));
+        ByteString key = ByteString.copyFrom(id.bytes());
+        return call(() -> {
+            if (ended.contains(id)) {
+                throw unknown();
+            }
+            return rounds.values().stream()
+                    .filter(round -> round.getName().equals(name))
+                    .findFirst()
+                    .or(() -> Optional.ofNullable(rounds.get(key)))
+                    .orElseGet(() -> put(Round.newBuilder()
+                            .setId(key)
+                            .setName(name)
+                            .setPlan(plan)
+                            .build()));
+        });
+    }
+
+    /** Lies about a round from now on. */
+    void restate(ByteString id, UnaryOperator<Round.Builder> lie) {
+        rounds.put(
+                id,
+                lie.apply(Objects.requireNonNull(rounds.get(id)).toBuilder()).build());
     }
 
     /** Stores a round, with the table that follows from it if it is complete. */
@@ -111,7 +129,7 @@ final class ModelParty implements RoundParty {
 
     @Override
     public void delete(RoundId id) {
-        var ignored = call(() -> Optional.ofNullable(rounds.remove(ByteString.copyFrom(id.bytes()))));
+        var ignored = call(() -> rounds.remove(ByteString.copyFrom(id.bytes())) != null && ended.add(id));
     }
 
     @Override

@@ -69,14 +69,14 @@ class RoundStoriesTest {
         void someClient() {
             try {
                 BothParties both = new BothParties(party0, party1, time -> {});
-                RoundId id = id(both.start("round", PLAN));
+                Round started = both.start("round", PLAN);
                 int what = random.nextInt(20);
                 if (what == 0) {
-                    both.delete(id);
+                    both.delete(started);
                 } else if (what == 1) {
-                    var ignored = both.finish(id, List.of());
+                    var ignored = both.finish(started, List.of());
                 } else {
-                    publish(both, id, PUBLISHERS.get(random.nextInt(PUBLISHERS.size())), random.nextInt(2));
+                    publish(both, started, PUBLISHERS.get(random.nextInt(PUBLISHERS.size())), random.nextInt(2));
                 }
             } catch (Died e) {
                 // The next client finds what this one has left.
@@ -85,32 +85,32 @@ class RoundStoriesTest {
             }
         }
 
-        private void publish(BothParties both, RoundId id, String publisher, int version) {
+        private void publish(BothParties both, Round started, String publisher, int version) {
             RoundUpload publication = RoundUpload.of(publisher, ByteString.copyFromUtf8(publisher + version));
-            both.publish(id, publication);
-            acknowledged.computeIfAbsent(id, round -> new HashMap<>()).put(publisher, publication);
+            both.publish(started, publication);
+            acknowledged.computeIfAbsent(id(started), round -> new HashMap<>()).put(publisher, publication);
         }
 
         /** One client is left, and nobody dies any more. */
         void end() {
             isOver = true;
             BothParties both = new BothParties(party0, party1, time -> {});
-            RoundId id = id(both.start("round", PLAN));
+            Round started = both.start("round", PLAN);
             for (String publisher : PUBLISHERS) {
                 try {
-                    publish(both, id, publisher, 0);
+                    publish(both, started, publisher, 0);
                 } catch (MorphogenException e) {
                     assertThat(EXPECTED).as(e.getMessage()).contains(e.reason());
                 }
             }
-            BothParties.ReadyRound ready = both.await(id, Duration.ofSeconds(20));
+            BothParties.ReadyRound ready = both.await(started, Duration.ofSeconds(20));
             assertThat(ready.at0().getTable()).isEqualTo(ready.at1().getTable());
             Map<String, ByteString> there = new HashMap<>();
             for (RoundPublication publication : ready.at0().getPublicationsList()) {
                 there.put(publication.getPublisher(), publication.getSha256());
             }
             acknowledged
-                    .getOrDefault(id, Map.of())
+                    .getOrDefault(id(started), Map.of())
                     .forEach((publisher, publication) -> assertThat(there)
                             .containsEntry(
                                     publisher,

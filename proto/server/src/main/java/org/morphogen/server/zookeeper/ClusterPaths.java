@@ -104,6 +104,11 @@ public record ClusterPaths(int party) {
         return rounds() + "/" + id;
     }
 
+    /** Returns the path of the ids of the rounds that ended last. */
+    public String endedRounds() {
+        return root() + "/ended-rounds";
+    }
+
     /** Returns the path of the record that names the served generation and its head. */
     public String serving() {
         return root() + "/serving";
