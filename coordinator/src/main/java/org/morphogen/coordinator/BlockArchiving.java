@@ -50,7 +50,7 @@ final class BlockArchiving implements AutoCloseable {
     BlockArchiving(CoordinatorSettings settings, Membership membership) {
         this.settings = settings;
         this.membership = membership;
-        this.archive = Optional.of(settings.snapshots().resolve(".blocks-" + settings.coordinatorId()))
+        this.archive = Optional.of(settings.archiveFolder(settings.coordinatorId()))
                 .filter(_ -> settings.ethereumNode().isPresent()
                         && settings.keepBlocks().isPositive())
                 .map(BlockArchive::new);

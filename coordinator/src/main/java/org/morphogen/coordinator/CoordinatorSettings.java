@@ -1,5 +1,6 @@
 package org.morphogen.coordinator;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,6 +184,21 @@ public record CoordinatorSettings(
     /** Returns where blocks come from. */
     public ChainSettings chain() {
         return new ChainSettings(ethereumNode, spareEthereumNodes, accessLists, blockFile, windowEpochs);
+    }
+
+    /** Returns the file in which a coordinator with this id keeps the last view. */
+    Path lastViewFile(String id) {
+        return snapshots.resolve(".last-view-" + party + "-" + id);
+    }
+
+    /** Returns the folder in which a coordinator with this id keeps its block archive. */
+    Path archiveFolder(String id) {
+        return snapshots.resolve(".blocks-" + id);
+    }
+
+    /** Returns whether a coordinator with this id has stored something beside the snapshots. */
+    public boolean hasFilesOf(String id) {
+        return Files.exists(lastViewFile(id)) || Files.exists(archiveFolder(id));
     }
 
     /** Whether backups, and moves that can wait, may begin now. */

@@ -23,4 +23,9 @@ record EnvironmentReferences(Map<String, String> environment) {
     static boolean isIn(String text) {
         return REFERENCE.matcher(text).find();
     }
+
+    /** Returns the text without its references. */
+    static String without(String text) {
+        return REFERENCE.matcher(text).replaceAll("");
+    }
 }

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +26,12 @@ final class RecordBinder {
 
     private static final String HIDDEN = "(hidden)";
 
-    private final ScalarParser scalars;
-    private final EnvironmentReferences environment;
+    private final ValueReader reader;
     private final List<String> mistakes;
     private final List<SettingInForce> inForce = new ArrayList<>();
 
-    RecordBinder(Path folder, Map<String, String> environment, List<String> mistakes) {
-        this.scalars = new ScalarParser(folder);
-        this.environment = new EnvironmentReferences(environment);
+    RecordBinder(ValueReader reader, List<String> mistakes) {
+        this.reader = reader;
         this.mistakes = mistakes;
     }
 
@@ -71,15 +69,20 @@ final class RecordBinder {
         String path = at + component.getName();
         Setting setting = component.getAnnotation(Setting.class);
         if (node != null && !node.isNull()) {
-            note(path, node, setting, "");
-            return present(node, component.getGenericType(), path);
+            boolean isPathOrUrl = setting != null && setting.pathOrUrl() && node.isValueNode();
+            Object value = isPathOrUrl
+                    ? read(path, () -> reader.pathOrUrl(path, node))
+                    : present(node, component.getGenericType(), path);
+            Object inner = value instanceof Optional<?> some && some.isPresent() ? some.get() : value;
+            note(path, node, isPathOrUrl || inner instanceof Path ? inner : asWritten(node, inner), setting, "");
+            return value;
         }
         if (component.getType() == Optional.class) {
             return Optional.empty();
         }
         if (setting != null && !setting.byDefault().isEmpty()) {
             JsonNode byDefault = defaultOf(setting);
-            note(path, byDefault, setting, "default");
+            note(path, byDefault, setting.byDefault(), setting, "default");
             return value(byDefault, component.getGenericType(), path);
         }
         return component.getType().isRecord() && allDefaulted(component.getType())
@@ -87,14 +90,23 @@ final class RecordBinder {
                 : mistake(path + ".", "is missing" + (setting == null ? "" : " (" + setting.value() + ")"));
     }
 
-    private void note(String path, JsonNode node, @Nullable Setting setting, String source) {
+    /** A text that refers to no variable is shown as it is in force, which may be its former reading. */
+    private static Object asWritten(JsonNode node, Object value) {
+        if (node.isArray()) {
+            return node;
+        }
+        return value instanceof String && !EnvironmentReferences.isIn(node.asText()) ? value : node.asText();
+    }
+
+    private void note(String path, JsonNode node, Object shown, @Nullable Setting setting, String source) {
         if (node.isObject()) {
             return;
         }
-        String text = node.isArray() ? node.toString() : node.asText();
-        String where = EnvironmentReferences.isIn(text) ? "file and environment" : "file";
+        String where = EnvironmentReferences.isIn(node.toString()) ? "file and environment" : "file";
         inForce.add(new SettingInForce(
-                path, setting != null && setting.secret() ? HIDDEN : text, source.isEmpty() ? where : source));
+                path,
+                setting != null && setting.secret() ? HIDDEN : shown.toString(),
+                source.isEmpty() ? where : source));
     }
 
     private Object present(JsonNode node, Type type, String path) {
@@ -116,8 +128,12 @@ final class RecordBinder {
         if (!node.isValueNode()) {
             return mistake(path + ".", "must be a single value");
         }
+        return read(path, () -> reader.read(path, node, raw));
+    }
+
+    private Object read(String path, Supplier<Object> value) {
         try {
-            return scalars.parse(environment.resolve(node.asText()), raw);
+            return value.get();
         } catch (RuntimeException e) {
             return mistake(path + ".", String.valueOf(e.getMessage()));
         }

@@ -2,7 +2,6 @@ package org.morphogen.settings;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -16,11 +15,7 @@ import java.util.regex.Pattern;
 final class ScalarParser {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|min|h|d)");
 
-    private final Path folder;
-
-    ScalarParser(Path folder) {
-        this.folder = folder;
-    }
+    private ScalarParser() {}
 
     /**
      * Returns whether settings files write a record type as one value instead of as several keys: it has a static
@@ -34,16 +29,7 @@ final class ScalarParser {
                                 && Arrays.equals(method.getParameterTypes(), new Class<?>[] {String.class}));
     }
 
-    Object parse(String text, Class<?> type) {
-        if (type == String.class) {
-            return text;
-        }
-        if (type == Path.class) {
-            if (text.isBlank()) {
-                throw new IllegalArgumentException("must not be empty");
-            }
-            return folder.resolve(text).normalize();
-        }
+    static Object parse(String text, Class<?> type) {
         if (isScalarRecord(type)) {
             return record(text, type);
         }

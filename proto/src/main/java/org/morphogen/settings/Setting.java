@@ -20,4 +20,7 @@ public @interface Setting {
 
     /** Returns whether the value may hold a password, and is not shown. */
     boolean secret() default false;
+
+    /** Returns whether a text is a path, and so starts at the file's folder, unless it is a URL. */
+    boolean pathOrUrl() default false;
 }

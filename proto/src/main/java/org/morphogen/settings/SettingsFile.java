@@ -9,6 +9,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -24,7 +30,7 @@ import org.morphogen.failure.FailureReason;
  * start from the file's folder.
  */
 public final class SettingsFile {
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -46,9 +52,16 @@ public final class SettingsFile {
 
     /** Reads the settings like {@link #load}, with these environment variables, and says where each value comes from. */
     public static <T extends Record> Loaded<T> explain(Path file, Class<T> type, Map<String, String> environment) {
+        return explain(file, type, environment, reading -> reading.hasOnlyFormerFiles(""));
+    }
+
+    /** As above; {@code keepsFormer} is asked about each value that earlier releases read otherwise. */
+    public static <T extends Record> Loaded<T> explain(
+            Path file, Class<T> type, Map<String, String> environment, Predicate<FormerReading> keepsFormer) {
         Path folder = file.toAbsolutePath().getParent();
         List<String> mistakes = new ArrayList<>();
-        RecordBinder binder = new RecordBinder(folder == null ? Path.of("/") : folder, environment, mistakes);
+        RecordBinder binder = new RecordBinder(
+                new ValueReader(folder == null ? Path.of("/") : folder, environment, keepsFormer), mistakes);
         Object bound = binder.bind(parse(file), type, "");
         if (!mistakes.isEmpty() || bound instanceof RecordBinder.Mistake) {
             throw FailureReason.SETTINGS_INVALID.because(file + ":\n  " + String.join("\n  ", mistakes) + "\n");
@@ -64,8 +77,8 @@ public final class SettingsFile {
     }
 
     /** Rejects YAML aliases (such as {@code *name}), since Jackson would read an alias as a text with its name. */
-    private static void requireNoAliases(Path file, byte[] bytes) throws IOException {
-        try (YAMLParser parser = YAML.getFactory().createParser(bytes)) {
+    private static void requireNoAliases(Path file, String text) throws IOException {
+        try (YAMLParser parser = YAML.getFactory().createParser(text)) {
             while (parser.nextToken() != null) {
                 if (parser.isCurrentAlias()) {
                     throw FailureReason.SETTINGS_INVALID.because(file + ": '*" + parser.getText() + "' in line "
@@ -78,13 +91,18 @@ public final class SettingsFile {
 
     private static JsonNode parse(Path file) {
         try {
-            if (Files.size(file) > MAX_BYTES) {
-                throw FailureReason.SETTINGS_INVALID.because(file + " is over 1 MiB and so no settings file.");
+            String text = text(file);
+            requireNoAliases(file, text);
+            JsonNode root = YAML.readTree(text);
+            if (root == null || root.isMissingNode() || root.isNull()) {
+                return JsonNodeFactory.instance.objectNode();
             }
-            byte[] bytes = Files.readAllBytes(file);
-            requireNoAliases(file, bytes);
-            JsonNode root = YAML.readTree(bytes);
-            return root == null || root.isMissingNode() || root.isNull() ? JsonNodeFactory.instance.objectNode() : root;
+            try (YAMLParser parser = YAML.getFactory().createParser(text)) {
+                parser.nextToken();
+                return TypedText.restore(root, parser);
+            }
+        } catch (CharacterCodingException e) {
+            throw FailureReason.SETTINGS_INVALID.because(file + " is not UTF-8 text. Save it as UTF-8.");
         } catch (JacksonException e) {
             throw FailureReason.SETTINGS_INVALID
                     .because(file + " is not YAML: " + e.getOriginalMessage() + line(e) + ".")
@@ -94,6 +112,21 @@ public final class SettingsFile {
                     .because("Cannot read the settings file " + file + ".")
                     .causedBy(e);
         }
+    }
+
+    /** Reads UTF-8, or the UTF-16 with a byte order mark that PowerShell writes. */
+    private static String text(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MAX_BYTES + 1);
+        }
+        if (bytes.length > MAX_BYTES) {
+            throw FailureReason.SETTINGS_INVALID.because(file + " is over 1 MiB and so no settings file.");
+        }
+        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        char first = bytes.length < 2 ? 0 : buffer.getChar(0);
+        Charset charset = first == 0xFEFF || first == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        return charset.newDecoder().decode(buffer).toString();
     }
 
     private static String line(JacksonException e) {

@@ -11,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
@@ -70,6 +71,14 @@ public final class RoundToken {
         return () -> ServerInterceptors.intercept(service, check);
     }
 
+    /** Fails with SETTINGS_INVALID where {@link #guarding} would. */
+    public static void check(Optional<Path> everybody, Optional<Path> readers) {
+        if (everybody.isPresent()) {
+            read("rounds.token", everybody.get());
+            readers.ifPresent(file -> read("rounds.readerToken", file));
+        }
+    }
+
     /** Returns the token in a file, which is read again when it changes. */
     private static ReloadingFiles<byte[]> token(String setting, Path file) {
         return new ReloadingFiles<>(List.of(file), () -> read(setting, file));
@@ -81,6 +90,8 @@ public final class RoundToken {
             if (token.length() >= LEAST_CHARACTERS) {
                 return token.getBytes(StandardCharsets.UTF_8);
             }
+        } catch (NoSuchFileException e) {
+            throw FailureReason.SETTINGS_INVALID.because(setting + ": " + file + " cannot be read: it is not there.");
         } catch (IOException e) {
             throw FailureReason.SETTINGS_INVALID.because(
                     setting + ": " + file + " cannot be read: " + e.getMessage() + ".");

@@ -80,10 +80,13 @@ public enum EngineChoice {
     private ScanEngine required(EngineAvailability finding) {
         return switch (finding) {
             case EngineAvailability.Available runs -> runs.engine();
-            case EngineAvailability.Unavailable lacks ->
-                throw FailureReason.SETTINGS_INVALID.because(
-                        "engine: " + label() + " cannot run here: " + lacks.reason() + " Or set engine: auto.");
+            case EngineAvailability.Unavailable lacks -> throw FailureReason.SETTINGS_INVALID.because(refusal(lacks));
         };
+    }
+
+    /** Returns what a node says that was asked for this engine, and cannot run it. */
+    public String refusal(EngineAvailability.Unavailable lacks) {
+        return "engine: " + label() + " cannot run here: " + lacks.reason() + " Or set engine: auto.";
     }
 
     private String label() {

@@ -44,7 +44,8 @@ public record BackupFetch(String place, SnapshotStore store, String own, Snapsho
             return name;
         } catch (IOException e) {
             throw FailureReason.STORAGE_FAILED
-                    .because("The backups in " + place + " cannot be read: " + e.getMessage() + ".")
+                    .because(store.absence()
+                            .orElse("The backups in " + place + " cannot be read: " + e.getMessage() + "."))
                     .causedBy(e);
         }
     }

@@ -11,7 +11,9 @@ import org.morphogen.settings.Setting;
  * @param keep how many are kept
  */
 public record BackupSettings(
-        @Setting("Where backups go, if backups is set: a folder of another machine, or s3://BUCKET/PREFIX.")
+        @Setting(
+                value = "Where backups go, if backups is set: a folder of another machine, or s3://BUCKET/PREFIX.",
+                pathOrUrl = true)
         String to,
 
         @Setting(value = "Time from one backup to the next.", byDefault = "1d")
@@ -22,6 +24,10 @@ public record BackupSettings(
     public BackupSettings {
         if (to.isBlank()) {
             throw new IllegalArgumentException("to: names no place");
+        }
+        if (!to.startsWith("s3://") && to.matches("[A-Za-z][A-Za-z0-9+.-]+:/.*")) {
+            throw new IllegalArgumentException("to: the only kind of URL is s3://BUCKET/PREFIX, in small letters;"
+                    + " mount other storage, and name its folder");
         }
         if (!every.isPositive()) {
             throw new IllegalArgumentException("every: must be positive");

@@ -2,31 +2,17 @@ package org.morphogen.deploy.launch;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.coordinator.cli.TextTable;
-import org.morphogen.coordinator.cli.admin.AdminSettings;
 import org.morphogen.coordinator.feed.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.ExecutionClientReport;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
-import org.morphogen.node.EngineChoice;
-import org.morphogen.node.NodeSettings;
-import org.morphogen.node.engine.EngineAvailability;
-import org.morphogen.node.memory.MachineMemory;
-import org.morphogen.protocol.v1.Role;
-import org.morphogen.server.grpc.GrpcServers;
-import org.morphogen.server.web.WebSocketServer;
-import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.settings.SettingsFile;
-import org.morphogen.transport.Expiry;
-import org.morphogen.transport.GrpcChannels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -37,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = {
-            "Check a settings file of a node, coordinator, client or administrator, with the certificates that it names.",
+            "Check a settings file of a node, coordinator, client or administrator, as its start would.",
             "Prints what is in force and where it comes from. Starts nothing.",
             "Tries the execution clients of a coordinator, and connects to nobody else."
         },
@@ -55,13 +41,14 @@ final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         SettingsCommand.Kind kind = kind(SettingsFile.keys(ServerProcess.requireFile(file)));
-        SettingsFile.Loaded<?> loaded = SettingsFile.explain(file, kind.type(), System.getenv());
+        List<String> warnings = new ArrayList<>();
+        SettingsFile.Loaded<?> loaded = ServerSettings.explain(file, kind.type(), System.getenv(), warnings::add);
         TextTable table = new TextTable("key", "value", "from");
         loaded.inForce().forEach(value -> table.row(value.key(), value.value(), value.source()));
         PrintWriter out = spec.commandLine().getOut();
         out.println(table);
-        List<String> mistakes = new ArrayList<>(mistakes(loaded.settings()));
-        mistakes.addAll(endedCertificates());
+        List<String> mistakes = new ArrayList<>(StartChecks.mistakes(loaded.settings(), warnings::add));
+        warnings.forEach(warning -> out.println("warning: " + warning));
         if (!offline && loaded.settings() instanceof CoordinatorSettings coordinator) {
             for (ExecutionClientProbe probe : coordinator.chain().probes()) {
                 try (probe) {
@@ -107,68 +94,5 @@ final class CheckCommand implements Callable<Integer> {
         throw FailureReason.SETTINGS_INVALID.because(
                 "The file has none of the keys that tell whose settings it has:"
                         + " nodeId (a node), coordinatorId (a coordinator), party0 (a client), coordinators (an administrator).");
-    }
-
-    private static List<String> mistakes(Record settings) {
-        return switch (settings) {
-            case NodeSettings node ->
-                found(
-                        () -> GrpcServers.check(Role.NODE, node.listen(), node.tls(), node.clients()),
-                        () -> node.web().ifPresent(web -> WebSocketServer.check(web, node.clients())),
-                        () -> ZooKeeperConnection.check(node.zookeeper()),
-                        () -> checkMemory(node));
-            case CoordinatorSettings coordinator ->
-                found(
-                        () -> GrpcServers.check(
-                                Role.COORDINATOR, coordinator.listen(), coordinator.tls(), coordinator.clients()),
-                        () -> coordinator.web().ifPresent(web -> WebSocketServer.check(web, coordinator.clients())),
-                        () -> ZooKeeperConnection.check(coordinator.zookeeper()),
-                        () -> coordinator.otherParty().ifPresent(other -> GrpcChannels.checkClient(other.tls())));
-            case ClientSettings client ->
-                found(
-                        () -> GrpcChannels.checkClient(client.party0().tls()),
-                        () -> GrpcChannels.checkClient(client.party1().tls()));
-            case AdminSettings admin -> found(() -> GrpcChannels.checkClient(admin.tls()));
-            default -> throw new IllegalArgumentException(settings.getClass().getName());
-        };
-    }
-
-    /** Returns which of the files that the checks have read are of no use any more. */
-    private static List<String> endedCertificates() {
-        Instant now = Instant.now();
-        return Expiry.ends().entrySet().stream()
-                .filter(end -> end.getValue().isBefore(now))
-                .map(end -> end.getKey() + ": its certificate has ended at " + end.getValue() + ".")
-                .toList();
-    }
-
-    /** A GPU's memory is not the machine's. */
-    private static void checkMemory(NodeSettings node) {
-        boolean mayUseGpu = node.engine() == EngineChoice.CUDA || node.engine() == EngineChoice.AUTO;
-        if (!mayUseGpu || !hasGpu(node.memory().bytes())) {
-            MachineMemory.requireAtLeast(node.memory().bytes());
-        }
-    }
-
-    private static boolean hasGpu(long bytes) {
-        return switch (EngineChoice.CUDA.find(bytes)) {
-            case EngineAvailability.Available found -> {
-                found.engine().close();
-                yield true;
-            }
-            case EngineAvailability.Unavailable _ -> false;
-        };
-    }
-
-    private static List<String> found(Runnable... checks) {
-        List<String> mistakes = new ArrayList<>();
-        for (Runnable check : checks) {
-            try {
-                check.run();
-            } catch (MorphogenException e) {
-                mistakes.add(String.valueOf(e.getMessage()));
-            }
-        }
-        return mistakes;
     }
 }

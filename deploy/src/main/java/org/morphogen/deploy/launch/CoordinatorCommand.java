@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.Coordinator;
 import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,7 +18,7 @@ final class CoordinatorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        CoordinatorSettings settings = SettingsFile.load(ServerProcess.requireFile(config), CoordinatorSettings.class);
+        CoordinatorSettings settings = ServerSettings.forStart(config, CoordinatorSettings.class);
         Coordinator coordinator = Coordinator.start(settings);
         process.run(coordinator::awaitTermination, coordinator::close);
         return 0;

@@ -7,7 +7,6 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.node.ShardNode;
 import org.morphogen.server.cluster.ClusterId;
-import org.morphogen.settings.SettingsFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,7 +29,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodeSettings settings = SettingsFile.load(ServerProcess.requireFile(config), NodeSettings.class);
+        NodeSettings settings = ServerSettings.forStart(config, NodeSettings.class);
         if (leave.isPresent()) {
             ShardNode.leaveCluster(settings, clusterId(leave.get()));
             return 0;

@@ -24,6 +24,7 @@ import org.morphogen.server.disk.DurableFile;
  * <pre>
  * lock                      locked by the process that uses the folder
  * cluster.json              the cluster that the rows belong to
+ * node-id                   the id with which the node started last
  * term.json                 newest term that a leader has sent
  * generations/0000000001/   a {@link GenerationFolder} for each generation
  * failed/                   the one of the last publication that failed, until the next new generation

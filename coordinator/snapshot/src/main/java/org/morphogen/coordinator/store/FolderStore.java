@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
@@ -13,6 +14,14 @@ import org.morphogen.snapshot.Manifest;
 
 /** Keeps snapshots in a folder, such as one of another machine that is mounted here. */
 record FolderStore(Path folder) implements SnapshotStore {
+    @Override
+    public Optional<String> absence() {
+        return Files.isDirectory(folder)
+                ? Optional.empty()
+                : Optional.of(
+                        "The folder " + folder + " is not there; is its disk mounted? If it is, create the folder.");
+    }
+
     @Override
     public List<Stored> list(String beginning) throws IOException {
         List<Stored> stored = new ArrayList<>();

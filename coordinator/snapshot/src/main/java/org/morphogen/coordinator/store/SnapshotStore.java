@@ -7,6 +7,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -37,6 +38,11 @@ public interface SnapshotStore {
                     .because(address + " is no address of a bucket: " + e.getMessage() + ".")
                     .causedBy(e);
         }
+    }
+
+    /** Returns why the store cannot be used, where this machine can tell without a connection. */
+    default Optional<String> absence() {
+        return Optional.empty();
     }
 
     /**
