@@ -10,12 +10,12 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           action: "Start it again; it comes back from its disk. Lookups go on while another replica answers."
       - alert: MorphogenLookupsFail
-        expr: max by (job) (morphogen_party_state{state="DOWN"}) == 1
+        expr: max by (job) (morphogen_lookups_possible) == 0 or (max by (job) (morphogen_party_state{state="DOWN"}) == 1 unless on (job) morphogen_lookups_possible)
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "Lookups fail: no replica of some shard answers"
-          action: "morphogen admin status says which nodes are missing."
+          summary: "Clients cannot look up"
+          action: "morphogen admin status says which party is at fault, and the way back."
       - alert: MorphogenOneReplicaLeft
         expr: min by (job) (morphogen_party_replicas_fewest) == 1 and on (job) max by (job) (morphogen_party_problems{kind="REPLICAS_MISSING"}) > 0
         for: 2m

@@ -1,11 +1,14 @@
 package org.morphogen.client;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
@@ -14,6 +17,7 @@ final class CallCounts {
     private static final String ANSWERED = "answered";
 
     private final Map<String, Count> counts = new LinkedHashMap<>();
+    private final List<LongConsumer> answered = new CopyOnWriteArrayList<>();
 
     /** Waits for answers. */
     @FunctionalInterface
@@ -55,13 +59,22 @@ final class CallCounts {
         } finally {
             Count count = Objects.requireNonNull(counts.get(outcome));
             count.calls().increment();
-            count.nanos().add(System.nanoTime() - start);
+            long nanos = System.nanoTime() - start;
+            count.nanos().add(nanos);
+            if (outcome.equals(ANSWERED)) {
+                answered.forEach(listener -> listener.accept(nanos));
+            }
         }
     }
 
     /** Returns the counts by outcome: answered, or the reason of the failure. The outcomes are always the same. */
     Map<String, Count> byOutcome() {
         return Map.copyOf(counts);
+    }
+
+    /** Reports the nanoseconds of each answered lookup from now on. */
+    void onAnswered(LongConsumer listener) {
+        answered.add(listener);
     }
 
     private static String name(FailureReason reason) {

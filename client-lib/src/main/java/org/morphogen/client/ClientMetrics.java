@@ -3,7 +3,9 @@ package org.morphogen.client;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.client.lookup.PartyHead;
 
@@ -32,6 +34,13 @@ public final class ClientMetrics implements MeterBinder {
                         .description("Lookups and how long they took, by outcome.")
                         .tag("outcome", outcome)
                         .register(registry));
+        Timer latency = Timer.builder("morphogen.client.latency")
+                .description("How long answered lookups took.")
+                .publishPercentileHistogram()
+                .minimumExpectedValue(Duration.ofMillis(10))
+                .maximumExpectedValue(Duration.ofSeconds(30))
+                .register(registry);
+        client.counts().onAnswered(nanos -> latency.record(nanos, TimeUnit.NANOSECONDS));
         for (int i = 0; i < 2; i++) {
             int party = i;
             Gauge.builder("morphogen.client.head", client, of -> head(of, party))

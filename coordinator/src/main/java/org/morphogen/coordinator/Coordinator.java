@@ -61,6 +61,7 @@ import org.morphogen.server.metrics.HealthEndpoint;
 import org.morphogen.server.metrics.MonitoringPage;
 import org.morphogen.server.metrics.MonitoringServer;
 import org.morphogen.server.metrics.ProcessMetrics;
+import org.morphogen.server.metrics.Release;
 import org.morphogen.server.part.PartEndpoint;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
@@ -188,7 +189,7 @@ public final class Coordinator implements AutoCloseable {
                 settings.tls(),
                 admissions::current,
                 timings.pollDeadline());
-        Path lastView = settings.snapshots().resolve(".last-view-" + settings.party() + "-" + settings.coordinatorId());
+        Path lastView = settings.lastViewFile(settings.coordinatorId());
         return new ClusterState(
                 paths, mirror, membership, leaders, watch, new ServedView(mirror, paths, leaders::term, lastView));
     }
@@ -270,7 +271,8 @@ public final class Coordinator implements AutoCloseable {
      */
     private void startParts(Listeners listeners, ChainStepListener steps) {
         RecentBlocks blocks = new RecentBlocks(metrics.registry(), steps);
-        CoordinatorRegistration self = new CoordinatorRegistration(settings.coordinatorId(), endpoint.toString());
+        CoordinatorRegistration self =
+                new CoordinatorRegistration(settings.coordinatorId(), endpoint.toString(), Release.VERSION);
         LeaderContext context = leaderContext(self, blocks);
         Duration interval = timings.pollInterval();
         parts.add(cluster.mirror());

@@ -1,7 +1,9 @@
 package org.morphogen.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -11,6 +13,7 @@ import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.backup.Backups;
 import org.morphogen.coordinator.comparison.ReplicaAuditor;
 import org.morphogen.coordinator.condition.ExecutionClientWatch;
+import org.morphogen.coordinator.condition.Fallbacks;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.LeaderCommands;
@@ -164,7 +167,29 @@ final class Maintenance implements AutoCloseable {
                 cluster.view()
                         .known()
                         .flatMap(view -> state.load(view.getServing().getGeneration())),
-                executionClients.unknownFork());
+                executionClients.unknownFork(),
+                fallbacks());
+    }
+
+    private Fallbacks fallbacks() {
+        long served = cluster.view()
+                .known()
+                .map(view -> view.getServing().getGeneration())
+                .orElse(0L);
+        return new Fallbacks(
+                backups.flatMap(Backups::newestBackup)
+                        .map(backup -> new Fallbacks.Copy(
+                                backup.name(), backup.block(), Duration.between(backup.made(), Instant.now()))),
+                state.wanted().stream()
+                        .filter(generation -> generation.generation() == served)
+                        .filter(generation ->
+                                Files.isDirectory(settings.snapshots().resolve(generation.snapshot())))
+                        .filter(generation -> !generation.snapshot().isEmpty())
+                        .map(generation -> new Fallbacks.Copy(
+                                generation.snapshot(), generation.base().block().number(), Duration.ZERO))
+                        .findFirst(),
+                settings.chain().isFollowed(),
+                settings.healAfter());
     }
 
     void start() {

@@ -60,7 +60,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
                         new LeaderFinder(mirror, membership, PATHS),
                         watch,
                         new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view"))),
-                new CoordinatorRegistration("c9", "127.0.0.1:1"),
+                new CoordinatorRegistration("c9", "127.0.0.1:1", "1.0"),
                 new SnapshotLibrary(party.snapshots()),
                 new OtherPartyWatch(0, Optional.empty(), second, MonotonicClock.SYSTEM),
                 2,

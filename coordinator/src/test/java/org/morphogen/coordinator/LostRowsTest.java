@@ -196,7 +196,7 @@ class LostRowsTest {
                 .contains("shard 0")
                 .contains("n1 stands at epoch 0")
                 .contains("n2 does not answer")
-                .contains("publish --again");
+                .contains("names the way back");
         assertThat(ready(stalled)).isEmpty();
         assertThat(first.recoveries())
                 .as("no node is commanded to discard its rows in vain")

@@ -6,6 +6,7 @@ import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,10 +118,18 @@ public final class FailureCodec {
     /** Returns what gRPC says of a failed call, in words that help. */
     private static String describe(Status status) {
         String description = status.getDescription() == null ? status.getCode().name() : status.getDescription();
-        return description.startsWith("io exception") || description.startsWith("http2 exception")
-                ? "there is no connection. If something listens there, one side speaks TLS and the other does not, or it is another"
-                        + " program"
-                : description;
+        if (status.getCode() == Status.Code.UNIMPLEMENTED && description.startsWith("Method not found")) {
+            return "its release is too old for this call, or it is another kind of process ("
+                    + description.substring(description.lastIndexOf('.') + 1) + ")";
+        }
+        if (!description.startsWith("io exception") && !description.startsWith("http2 exception")) {
+            return description;
+        }
+        return status.getCause() instanceof ConnectException refused
+                        && String.valueOf(refused.getMessage()).contains("refused")
+                ? "there is no connection, because nothing listens there"
+                : "there is no connection. If something listens there, one side speaks TLS and the other does not, or it is another"
+                        + " program";
     }
 
     private static FailureReason nearest(Status.Code code) {
@@ -132,7 +141,8 @@ public final class FailureCodec {
             case PERMISSION_DENIED, UNAUTHENTICATED -> FailureReason.NOT_ALLOWED;
             case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE, NOT_FOUND, ALREADY_EXISTS ->
                 FailureReason.REQUEST_INVALID;
-            case OK, UNKNOWN, UNIMPLEMENTED, DATA_LOSS -> FailureReason.INTERNAL;
+            case UNIMPLEMENTED -> FailureReason.RELEASE_TOO_OLD;
+            case OK, UNKNOWN, DATA_LOSS -> FailureReason.INTERNAL;
         };
     }
 }

@@ -138,7 +138,12 @@ public enum FailureReason {
     /** Unusable configuration or command line. */
     SETTINGS_INVALID(Status.Code.INVALID_ARGUMENT, AskNext.NONE, "Correct the settings named in the message."),
     /** A bug in the program. */
-    INTERNAL(Status.Code.INTERNAL, AskNext.ANOTHER_PROCESS, "Report this bug with the log of the process that failed.");
+    INTERNAL(Status.Code.INTERNAL, AskNext.ANOTHER_PROCESS, "Report this bug with the log of the process that failed."),
+    /** A call that the other side does not know. */
+    RELEASE_TOO_OLD(
+            Status.Code.UNIMPLEMENTED,
+            AskNext.ANOTHER_PROCESS,
+            "Upgrade that process, or use the program of its release; 'morphogen admin nodes' shows versions.");
 
     /** Other processes that may answer a request that one process has refused. */
     private enum AskNext {

@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.net.ConnectException;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,7 @@ final class FailureCodecTest {
         "UNAUTHENTICATED, NOT_ALLOWED",
         "INVALID_ARGUMENT, REQUEST_INVALID",
         "NOT_FOUND, REQUEST_INVALID",
-        "UNIMPLEMENTED, INTERNAL",
+        "UNIMPLEMENTED, RELEASE_TOO_OLD",
         "UNKNOWN, INTERNAL",
         "DATA_LOSS, INTERNAL"
     })
@@ -171,5 +172,28 @@ final class FailureCodecTest {
                 .setCode(Status.Code.NOT_FOUND.value())
                 .addDetails(detail)
                 .build());
+    }
+
+    @Test
+    void aCallThatTheOtherSideIsTooOldForSaysSo() {
+        Throwable thrown = Status.UNIMPLEMENTED
+                .withDescription("Method not found: morphogen.v1.AdminService/Plan")
+                .asRuntimeException();
+
+        assertThat(FailureCodec.fromStatus("Coordinator c", thrown).explain())
+                .contains("too old for this call", "AdminService/Plan", "Upgrade")
+                .doesNotContain("bug");
+    }
+
+    @Test
+    void aRefusedConnectionIsNotBlamedOnTls() {
+        Throwable thrown = Status.UNAVAILABLE
+                .withDescription("io exception")
+                .withCause(new ConnectException("Connection refused"))
+                .asRuntimeException();
+
+        assertThat(FailureCodec.fromStatus("Coordinator c", thrown).getMessage())
+                .contains("nothing listens there")
+                .doesNotContain("TLS");
     }
 }

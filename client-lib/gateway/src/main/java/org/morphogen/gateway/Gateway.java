@@ -19,6 +19,7 @@ import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.morphogen.client.ClientMetrics;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -70,6 +71,7 @@ public final class Gateway implements AutoCloseable {
     public static Gateway start(Supplier<MorphogenClient> connect, GatewaySettings settings)
             throws InterruptedException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        Release.measure(registry);
         WalletNode node = new WalletNode(
                 () -> {
                     MorphogenClient client = connect.get();

@@ -99,6 +99,7 @@ final class NodeListBuilder {
                 .toList();
         info.setStateValue(status.getStateValue())
                 .setEngine(status.getEngine())
+                .setVersion(status.getVersion())
                 .setMemoryLimitBytes(status.getMemoryLimitBytes())
                 .setMemoryUsedBytes(status.getMemoryUsedBytes())
                 .setChunksReady(

@@ -14,6 +14,7 @@ import org.morphogen.coordinator.generation.GenerationRecord;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.GenerationList;
 import org.morphogen.protocol.v1.NodeList;
@@ -39,6 +40,7 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition, Supp
                 .setTerm(party.cluster().leaders().term())
                 .setCondition(checked)
                 .setView(view)
+                .addAllCoordinators(coordinators())
                 .putAllStalled(party.stalled())
                 .putAllNeeded(party.needed());
         Optional.of(maintenance.get().renewal())
@@ -52,8 +54,19 @@ public record PartyReport(PartyStateReader party, ConditionWatch condition, Supp
     public NodeList nodes() {
         return new NodeListBuilder(observe(), party.assignments(), party.drained())
                 .list()
+                .addAllCoordinators(coordinators())
                 .addAllDoubts(doubts())
                 .build();
+    }
+
+    private List<CoordinatorInfo> coordinators() {
+        return party.cluster().membership().coordinators().values().stream()
+                .map(one -> CoordinatorInfo.newBuilder()
+                        .setCoordinatorId(one.coordinatorId())
+                        .setEndpoint(one.endpoint())
+                        .setVersion(one.version())
+                        .build())
+                .toList();
     }
 
     /** Returns all generations that are recorded or held. */

@@ -233,7 +233,8 @@ public record PartyStateReader(
                 maintenance,
                 lastView,
                 observations(),
-                admission());
+                admission(),
+                otherParty.reach());
     }
 
     private Optional<PartyRecords> records() {

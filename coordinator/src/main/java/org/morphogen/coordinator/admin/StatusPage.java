@@ -11,18 +11,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.morphogen.coordinator.condition.LookupVerdict;
 import org.morphogen.coordinator.condition.RecentBlocks;
 import org.morphogen.coordinator.condition.RecentBlocks.TakenBlock;
+import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Replica;
-import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
 
 /**
@@ -40,9 +42,12 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                 + problems(status)
                 + staged(status)
                 + nodes(report.nodes().getNodesList())
+                + coordinators(status.getCoordinatorsList())
                 + coming(status.getCondition())
                 + shards(status)
-                + generations(report.generations().getGenerationsList())
+                + generations(
+                        report.generations().getGenerationsList(),
+                        status.getView().getServing().getGeneration())
                 + blocks(blocks.newestFirst(), status.getLeaderId().equals(status.getCoordinatorId()));
         return template()
                 .replace("{party}", Integer.toString(status.getParty()))
@@ -59,18 +64,14 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
     }
 
     private static String summary(PartyStatus status) {
-        ServedGeneration serving = status.getView().getServing();
-        String head = status.getView().hasServing()
-                ? "Lookups are answered at block <strong>" + serving.getHead().getBlockNumber() + "</strong>."
-                : "Nothing has been published.";
         String leader = status.getLeaderId().isEmpty()
                 ? "There is no leader."
                 : text(status.getLeaderId()) + " leads, term " + status.getTerm() + ".";
-        return "<p><span class=\"state %s\">%s</span> %s %s</p><p class=\"quiet\">As %s saw it at %s UTC.</p>"
+        return "<p id=\"lookups\">Can clients look up? <strong>%s</strong></p><p><span class=\"state %s\">%s</span> %s</p><p class=\"quiet\">As %s saw it at %s UTC.</p>"
                 .formatted(
+                        text(LookupVerdict.text(status)),
                         status.getCondition().getState().name().toLowerCase(Locale.ROOT),
                         word(status.getCondition().getState()),
-                        head,
                         leader,
                         text(status.getCoordinatorId()),
                         TIME.format(Instant.now()));
@@ -135,9 +136,9 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
     private static String nodes(List<NodeInfo> nodes) {
         return table(
                 "Nodes",
-                "<th>Node<th>State<th>Memory for chunks<th>Chunks<th>Engine<th>Address",
+                "<th>Node<th>State<th>Memory for chunks<th>Chunks<th>Engine<th>Version<th>Address",
                 nodes.stream()
-                        .map(node -> "<tr><th scope=\"row\">%s<td>%s%s<td>%s<td>%d of %d<td>%s<td>%s"
+                        .map(node -> "<tr><th scope=\"row\">%s<td>%s%s<td>%s<td>%d of %d<td>%s<td>%s<td>%s"
                                 .formatted(
                                         text(node.getNodeId()),
                                         word(node.getState()),
@@ -146,7 +147,21 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                                         node.getChunksReady(),
                                         node.getChunksWanted(),
                                         text(node.getEngine()),
+                                        node.getEngine().isEmpty() ? "" : text(Release.shown(node.getVersion())),
                                         text(node.getEndpoint())))
+                        .toList());
+    }
+
+    private static String coordinators(List<CoordinatorInfo> coordinators) {
+        return table(
+                "Coordinators",
+                "<th>Coordinator<th>Version<th>Address",
+                coordinators.stream()
+                        .map(one -> "<tr><th scope=\"row\">%s<td>%s<td>%s"
+                                .formatted(
+                                        text(one.getCoordinatorId()),
+                                        text(Release.shown(one.getVersion())),
+                                        text(one.getEndpoint())))
                         .toList());
     }
 
@@ -190,7 +205,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                 .collect(Collectors.toMap(SilentReplica::getNodeId, SilentReplica::getProblem));
     }
 
-    private static String generations(List<GenerationInfo> generations) {
+    private static String generations(List<GenerationInfo> generations, long served) {
         return table(
                 "Generations",
                 "<th>Generation<th>Snapshot<th>From block<th>State",
@@ -200,7 +215,9 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                                         one.getGeneration(),
                                         text(one.getSnapshot()),
                                         one.getBaseEpoch().getBlockNumber(),
-                                        word(one.getState()),
+                                        one.getState() == GenerationInfo.State.SERVING && one.getGeneration() < served
+                                                ? "earlier"
+                                                : word(one.getState()),
                                         one.getProblem().isEmpty() ? "" : ": " + text(one.getProblem())))
                         .toList());
     }

@@ -20,6 +20,7 @@ import org.morphogen.coordinator.store.SnapshotStore.Stored;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,9 @@ public final class Backups implements AutoCloseable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
     /** What others have changed in the store is seen after so long; some stores charge for each look. */
     private static final Duration BETWEEN_LOOKS = Duration.ofHours(1);
+
+    /** While the party lacks rows, its advice names the newest backup, which another coordinator may have made. */
+    private static final Duration BETWEEN_LOOKS_IN_NEED = Duration.ofSeconds(15);
 
     /** A backup that has got no new file for so long was given up. */
     private static final Duration GIVEN_UP = Duration.ofDays(1);
@@ -96,6 +100,17 @@ public final class Backups implements AutoCloseable {
         return newest.map(Stored::changed);
     }
 
+    /** A backup, and when it was made. */
+    public record Backup(String name, long block, Instant made) {}
+
+    /** Returns the backup that {@link #newest} dates; empty also if somebody has renamed it. */
+    public Optional<Backup> newestBackup() {
+        return newest.flatMap(
+                stored -> Optional.of(stored.name().substring(source.prefix().length()))
+                        .filter(block -> block.matches("[0-9]{1,18}"))
+                        .map(block -> new Backup(stored.name(), Long.parseLong(block), stored.changed())));
+    }
+
     /** Returns what is wrong with the backups; empty if nothing is. */
     public String problem() {
         return problem;
@@ -126,7 +141,7 @@ public final class Backups implements AutoCloseable {
         } catch (MorphogenException e) {
             failed(e.explain());
         } catch (IOException | RuntimeException e) {
-            failed(e + ".");
+            failed(store.absence().orElse(e + "."));
         }
     }
 
@@ -150,7 +165,11 @@ public final class Backups implements AutoCloseable {
         boolean able = serving.isPresent()
                 && source.leads().getAsBoolean()
                 && source.quiet().getAsBoolean();
-        if ((able && isDue(serving.get())) || !clock.instant().isBefore(looked.plus(BETWEEN_LOOKS))) {
+        boolean hasRows = serving.filter(served -> served.getShardsList().stream()
+                        .allMatch(shard -> shard.getReplicasList().stream().anyMatch(Replica::getReady)))
+                .isPresent();
+        Instant nextLook = looked.plus(hasRows ? BETWEEN_LOOKS : BETWEEN_LOOKS_IN_NEED);
+        if ((able && isDue(serving.get())) || !clock.instant().isBefore(nextLook)) {
             look();
         }
         if (able && isDue(serving.get())) {

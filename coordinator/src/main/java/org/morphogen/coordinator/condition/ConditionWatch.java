@@ -42,15 +42,18 @@ public final class ConditionWatch {
         ObservedParty now = party.get();
         List<Problem> problems = ProblemChecks.problems(now);
         Instant time = clock.instant();
-        PartyCondition condition = PartyCondition.newBuilder()
-                .setState(ProblemChecks.state(problems))
-                .addAllProblems(history.date(problems, time))
+        PartyCondition.Builder checked = PartyCondition.newBuilder();
+        new OtherPartyCheck(now).commonBlock().ifPresent(checked::setCommonBlock);
+        PartyCondition condition = checked.setState(ProblemChecks.state(problems))
+                .addAllProblems(history.date(problems, time).stream()
+                        .map(problem -> HealingAdvice.addedTo(problem, now, time))
+                        .toList())
                 .addAllSilent(ShardCheck.silent(now).toList())
                 .setBytesComing(now.bytesComing())
                 .setMinutesLeft(loading.minutes(now.bytesComing(), TimeUnit.MILLISECONDS.toNanos(time.toEpochMilli())))
                 .build();
-        observed = Optional.of(now);
         latest = condition;
+        observed = Optional.of(now);
         return condition;
     }
 

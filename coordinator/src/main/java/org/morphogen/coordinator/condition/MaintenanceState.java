@@ -15,16 +15,18 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param differences rows that differ although they should be equal; only the leader knows
  * @param load how full the served tables were found last
  * @param unknownFork a fork that an execution client announces and this release does not know
+ * @param fallbacks what the party could come back with
  */
 public record MaintenanceState(
         RenewalStatus renewal,
         String backupProblem,
         List<Difference> differences,
         Optional<TableLoad> load,
-        Optional<AnnouncedFork> unknownFork) {
+        Optional<AnnouncedFork> unknownFork,
+        Fallbacks fallbacks) {
     /** Nothing is due, and nothing is wrong. */
-    public static final MaintenanceState NONE =
-            new MaintenanceState(RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty());
+    public static final MaintenanceState NONE = new MaintenanceState(
+            RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty(), Fallbacks.NONE);
 
     public MaintenanceState {
         differences = List.copyOf(differences);

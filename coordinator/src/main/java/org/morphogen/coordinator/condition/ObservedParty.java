@@ -8,6 +8,7 @@ import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.MissingChunks;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
+import org.morphogen.coordinator.otherparty.OtherPartyReach;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
@@ -29,6 +30,7 @@ import org.morphogen.protocol.v1.EpochBinding;
  * @param lastView last view written by a leader of this party, as far as this coordinator knows
  * @param nodes latest observation of each registered node, by id
  * @param admission which nodes may get something
+ * @param otherParty what clients find at the other party
  */
 public record ObservedParty(
         String coordinatorId,
@@ -42,7 +44,8 @@ public record ObservedParty(
         MaintenanceState maintenance,
         Optional<ClusterView> lastView,
         Map<String, NodeObservation> nodes,
-        NodeAdmission admission) {
+        NodeAdmission admission,
+        OtherPartyReach otherParty) {
     public ObservedParty {
         nodes = Map.copyOf(nodes);
     }

@@ -47,6 +47,10 @@ public final class PartyMetrics {
             }
         }
         party(
+                "morphogen.lookups.possible",
+                "1 while clients can look up; with otherParty, that party counts too.",
+                _ -> LookupVerdict.isYes(watch.latest()) ? 1 : 0);
+        party(
                 "morphogen.party.replicas.fewest",
                 "Answering replicas of the shard that has the fewest.",
                 ShardCheck::fewestReady);

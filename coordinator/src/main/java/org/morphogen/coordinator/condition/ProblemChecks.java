@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.condition;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,6 +23,7 @@ final class ProblemChecks {
     private static final List<Function<ObservedParty, Stream<Problem>>> CHECKS = List.of(
             ProblemChecks::generation,
             party -> ShardCheck.problems(party, Kind.SHARD_DOWN),
+            party -> new OtherPartyCheck(party).problem().stream(),
             ProblemChecks::zooKeeper,
             RecordChecks::lost,
             ProblemChecks::differences,
@@ -50,7 +52,7 @@ final class ProblemChecks {
     private static final long RENEWAL_SOON_BLOCKS = 7_200;
 
     /** Problems that make lookups fail. */
-    private static final Set<Kind> FATAL = Set.of(Kind.SHARD_DOWN);
+    private static final Set<Kind> FATAL = Set.of(Kind.SHARD_DOWN, Kind.NO_COMMON_BLOCK, Kind.OTHER_PARTY_AWAY);
 
     private ProblemChecks() {}
 
@@ -88,11 +90,20 @@ final class ProblemChecks {
                         Kind.NO_GENERATION,
                         "",
                         "Nothing has been published, so there is nothing to look up.",
-                        party.nodes().isEmpty()
-                                ? "Start the nodes. If they hold rows from before, this command then shows how to"
-                                        + " serve them again; otherwise publish a snapshot with 'morphogen admin"
-                                        + " publish'."
-                                : "Publish a snapshot with 'morphogen admin publish'."));
+                        firstGeneration(party)));
+    }
+
+    private static String firstGeneration(ObservedParty party) {
+        Optional<String> restore = party.maintenance().fallbacks().restore();
+        if (party.nodes().isEmpty()) {
+            return "Start the nodes. If they hold rows from before, this command then shows how to serve them again;"
+                    + " otherwise " + restore.orElse("publish a snapshot with 'morphogen admin publish'.");
+        }
+        if (party.recordsContradiction().isPresent() && party.lossWithoutNodes().isEmpty()) {
+            return "Nodes hold rows from before: see RECORDS_LOST.";
+        }
+        return restore.map(command -> "To serve what the party had, " + command)
+                .orElse("Publish a snapshot with 'morphogen admin publish'.");
     }
 
     private static Stream<Problem> zooKeeper(ObservedParty party) {

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.morphogen.coordinator.epoch.ChainStepListener;
+import org.morphogen.server.metrics.Latency;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The last {@value #MOST} blocks that this coordinator has taken in as the leader, and how long each took. Thread-safe. */
@@ -28,9 +29,8 @@ public final class RecentBlocks implements ChainStepListener {
     /** Creates an empty list; {@code next} is notified too. */
     public RecentBlocks(MeterRegistry registry, ChainStepListener next) {
         this.next = next;
-        this.times = Timer.builder("morphogen.block")
-                .description("From a block's arrival at the leader until clients can ask for it.")
-                .register(registry);
+        this.times = Latency.histogram(
+                registry, "morphogen.block", "From a block's arrival at the leader until clients can ask for it.");
     }
 
     @Override

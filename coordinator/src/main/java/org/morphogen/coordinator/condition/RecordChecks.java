@@ -14,12 +14,17 @@ final class RecordChecks {
         String effect = party.lossWithoutNodes().isPresent()
                 ? " No running node holds rows."
                 : " Lookups go on, and nothing is changed: no block is taken in.";
+        String withoutRows = party.lossWithoutNodes().isPresent()
+                ? " If the nodes' rows are lost too, "
+                        + party.maintenance().fallbacks().wayBack()
+                : "";
         return party.recordsContradiction().stream()
                 .map(why -> ProblemChecks.problem(
                         Kind.RECORDS_LOST,
                         "",
                         why + effect,
-                        "Restore ZooKeeper's data, or start all nodes and then run 'morphogen admin adopt'."));
+                        "Restore ZooKeeper's data, or start all nodes and then run 'morphogen admin adopt'."
+                                + withoutRows));
     }
 
     static Stream<Problem> nodesOfOtherClusters(ObservedParty party) {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.coordinator.membership.MissingChunks;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.view.ViewBuilder;
@@ -75,8 +76,7 @@ final class ShardCheck {
                     Kind.SHARD_DOWN,
                     name,
                     "No replica of " + name + " answers, so lookups fail: " + flaws() + ".",
-                    "Start or repair one of these nodes. If the rows are gone for good, publish the snapshot again with"
-                            + " 'morphogen admin publish NAME --again'."));
+                    wayBack()));
         }
         if (ready < party.replicas()) {
             return Optional.of(ProblemChecks.problem(
@@ -90,6 +90,28 @@ final class ShardCheck {
                             : "Start or repair these nodes; one that loads or catches up needs only time."));
         }
         return Optional.empty();
+    }
+
+    private String wayBack() {
+        String command = party.maintenance().fallbacks().wayBack();
+        List<String> away = shard.getReplicasList().stream()
+                .map(Replica::getNodeId)
+                .filter(id -> Optional.ofNullable(party.nodes().get(id))
+                        .map(NodeObservation::isUnreachable)
+                        .orElse(true))
+                .toList();
+        if (!away.isEmpty()) {
+            return "Start or repair " + String.join(" or ", away)
+                    + ". If the rows are gone for good, start empty nodes and " + command;
+        }
+        if (areRowsLost() || party.lossWithoutNodes().isPresent()) {
+            return "The rows are lost, and waiting does not help: " + command;
+        }
+        return "A node that loads or catches up needs only time. If the rows are gone for good, " + command;
+    }
+
+    private boolean areRowsLost() {
+        return party.view().getServing().getStalled().equals(StallReason.ROWS_LOST.sentence());
     }
 
     private String flaws() {
@@ -119,6 +141,9 @@ final class ShardCheck {
         }
         if (party.leader().isEmpty()) {
             return Optional.of("was not ready when the party last had a leader, and clients still skip it");
+        }
+        if (areRowsLost() && shard.getReplicasList().stream().noneMatch(Replica::getReady)) {
+            return Optional.of("has no rows that lead to the newest block");
         }
         boolean hasProblem = node.held(party.view().getServing().getGeneration())
                 .filter(held -> !held.getProblem().isEmpty())

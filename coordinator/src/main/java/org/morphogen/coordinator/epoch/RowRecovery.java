@@ -135,8 +135,8 @@ final class RowRecovery {
                     .append(';');
         }
         text.setCharAt(text.length() - 1, '.');
-        return text.append(" Start those that do not answer; if no node has the rows on its disk, publish the snapshot"
-                        + " again with 'morphogen admin publish --again'.")
+        return text.append(" Start those that do not answer; if no node has the rows on its disk,"
+                        + " 'morphogen admin status' names the way back under SHARD_DOWN.")
                 .toString();
     }
 

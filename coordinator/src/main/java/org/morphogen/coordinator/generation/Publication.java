@@ -317,7 +317,7 @@ final class Publication {
                 .setMinutesLeft(minutesLeft)
                 .setNote(note);
         if (phase == Phase.CATCHING_UP) {
-            next.setBlock(catchUp.block()).setTargetBlock(catchUp.target());
+            next.setBlock(catchUp.block()).setTargetBlock(Math.max(catchUp.block(), catchUp.target()));
         }
         PublishProgress update = next.build();
         if (progress.newest().filter(update::equals).isEmpty()) {

@@ -70,7 +70,8 @@ final class SnapshotVerification {
                 throw FailureReason.SNAPSHOT_INVALID.because(
                         "Snapshot " + record.snapshot() + " is no longer the one whose publication began.");
             }
-            files = snapshot.manifest().files().size();
+            files = snapshot.manifest().files().size()
+                    + snapshot.manifest().smallFiles().size();
             snapshot.verify((file, bytes) -> {
                 filesChecked.incrementAndGet();
                 if (strategy) {

@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.membership;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import org.morphogen.server.zookeeper.NodeRegistration;
 
 /**
@@ -7,8 +9,12 @@ import org.morphogen.server.zookeeper.NodeRegistration;
  *
  * @param coordinatorId unique in the party; an id that {@link NodeRegistration#requireId} accepts
  * @param endpoint host:port at which other processes reach the coordinator
+ * @param version its release; empty for earlier ones
  */
-public record CoordinatorRegistration(String coordinatorId, String endpoint) {
+public record CoordinatorRegistration(
+        String coordinatorId,
+        String endpoint,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) String version) {
     public CoordinatorRegistration {
         NodeRegistration.requireId(coordinatorId);
     }

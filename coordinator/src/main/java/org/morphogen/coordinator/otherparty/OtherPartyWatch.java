@@ -2,6 +2,9 @@ package org.morphogen.coordinator.otherparty;
 
 import io.grpc.ManagedChannel;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,10 @@ public final class OtherPartyWatch {
     private final Duration timeout;
     private final MonotonicClock clock;
     private volatile Answer last;
+    private volatile OtherPartyReach reach = OtherPartyReach.UNKNOWN;
+    /** The view of each coordinator that answered when it was last asked. */
+    private final Map<Endpoint, ClusterView> answering = new HashMap<>();
+
     private int calls;
     /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
     private int failures;
@@ -73,6 +80,11 @@ public final class OtherPartyWatch {
     /** Asks the next of the other party's coordinators. One thread calls this. */
     public void poll() {
         settings.ifPresent(this::ask);
+    }
+
+    /** Returns what clients find there now; {@link #view} bridges a short silence instead. */
+    public OtherPartyReach reach() {
+        return reach;
     }
 
     public OtherPartyView view() {
@@ -128,6 +140,7 @@ public final class OtherPartyWatch {
                 LOG.info("Party {} answers at {}", 1 - party, coordinator);
             }
             failures = 0;
+            answering.put(coordinator, view);
             last = new Answer(Optional.of(view), clock.nanos(), "");
         } catch (RuntimeException e) {
             String problem =
@@ -136,7 +149,14 @@ public final class OtherPartyWatch {
                 LOG.warn("Party {} does not answer. {}", 1 - party, problem);
             }
             last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
+            answering.remove(coordinator);
         }
+        reach = new OtherPartyReach(
+                answering.values().stream()
+                        .sorted(Comparator.comparingLong(ClusterView::getVersion)
+                                .reversed())
+                        .toList(),
+                failures >= named.coordinators().size() ? last.problem() : "");
     }
 
     private ClusterView read(Endpoint coordinator, OtherPartySettings named) {

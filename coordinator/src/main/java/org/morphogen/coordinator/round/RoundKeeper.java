@@ -165,7 +165,9 @@ final class RoundKeeper implements Runnable {
 
     private void failed(RoundRecord round, String home, MorphogenException why) {
         LOG.debug("Round {}, node {}: {}", id, home, why.explain());
-        boolean cannot = why.reason() == FailureReason.CAPACITY_LACKING || why.reason() == FailureReason.INTERNAL;
+        boolean cannot = why.reason() == FailureReason.CAPACITY_LACKING
+                || why.reason() == FailureReason.INTERNAL
+                || why.reason() == FailureReason.RELEASE_TOO_OLD;
         if (cannot && round.table().isEmpty() && reported.add(home)) {
             LOG.warn("Round {}: node {} cannot make its table. {}", id, home, why.explain());
         }

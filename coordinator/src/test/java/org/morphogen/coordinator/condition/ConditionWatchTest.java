@@ -1,20 +1,25 @@
 package org.morphogen.coordinator.condition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.protobuf.ByteString;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
+import org.morphogen.coordinator.otherparty.OtherPartyReach;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ChunkRange;
@@ -41,6 +46,8 @@ class ConditionWatchTest {
     private Bytes32 overflow = Bytes32.ZERO;
     private long comingBytes;
     private MaintenanceState maintenance = MaintenanceState.NONE;
+    private OtherPartyReach otherParty = OtherPartyReach.UNKNOWN;
+    private List<String> nodeIds = List.of("n1");
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
     private final ConditionWatch watch = new ConditionWatch(() -> party, () -> now);
@@ -162,7 +169,12 @@ class ConditionWatchTest {
     void tablesThatFillAreAProblemUnlessARenewalComesSoon() {
         Optional<TableLoad> load = Optional.of(new TableLoad(100, "slot-groups", 943, 100, true));
         maintenance = new MaintenanceState(
-                RenewalStatus.newBuilder().setBlock(1_000_000).build(), "", List.of(), load, Optional.empty());
+                RenewalStatus.newBuilder().setBlock(1_000_000).build(),
+                "",
+                List.of(),
+                load,
+                Optional.empty(),
+                Fallbacks.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
@@ -172,10 +184,131 @@ class ConditionWatchTest {
         });
 
         maintenance = new MaintenanceState(
-                RenewalStatus.newBuilder().setBlock(1_100).build(), "", List.of(), load, Optional.empty());
+                RenewalStatus.newBuilder().setBlock(1_100).build(),
+                "",
+                List.of(),
+                load,
+                Optional.empty(),
+                Fallbacks.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).isEmpty();
+    }
+
+    @Test
+    void lookupsNeedABlockThatBothPartiesList() {
+        PartyCondition condition = beside(other(99, 102));
+        assertThat(condition.getState()).isEqualTo(State.SERVING);
+        assertThat(condition.getCommonBlock()).isEqualTo(100);
+        assertThat(metrics(watch, true).scrape()).contains("morphogen_lookups_possible 1.0\n");
+
+        assertThat(fatal(Kind.NO_COMMON_BLOCK, other(101, 104)).getSubject()).isEqualTo("party 0");
+        assertThat(metrics(watch, true).scrape()).contains("morphogen_lookups_possible 0.0\n");
+        Problem theirs = fatal(Kind.NO_COMMON_BLOCK, other(90, 96).setStalled("No\u001bblocks."));
+        assertThat(theirs.getSubject()).isEqualTo("party 1");
+        assertThat(theirs.getDescription()).contains("is 96", "is 97", "No blocks.");
+    }
+
+    @Test
+    void otherSnapshotsAndOtherStatesAreNoCommonBlock() {
+        assertThat(fatal(Kind.NO_COMMON_BLOCK, other(97, 100).setSnapshotDigest(ByteString.copyFromUtf8("x")))
+                        .getDescription())
+                .contains("no snapshot in common");
+        ServedGeneration.Builder forked = other(100, 100);
+        forked.getWindowBuilder(0).setDigest(ByteString.copyFromUtf8("x"));
+        assertThat(fatal(Kind.NO_COMMON_BLOCK, forked).getDescription()).contains("different states of block 100");
+    }
+
+    @Test
+    void anEarlierGenerationOfTheOtherPartyWillDo() {
+        ClusterView view = ClusterView.newBuilder()
+                .setServing(other(97, 100).setSnapshotDigest(ByteString.copyFromUtf8("newer")))
+                .addEarlier(other(97, 100))
+                .build();
+        ClusterView cutOff = ClusterView.newBuilder().setServing(other(1, 2)).build();
+
+        assertThat(beside(new OtherPartyReach(List.of(cutOff, view), "")).getState())
+                .isEqualTo(State.SERVING);
+    }
+
+    @Test
+    void theOtherPartyIsAwayWithoutCoordinatorsGenerationOrNodes() {
+        fatal(Kind.OTHER_PARTY_AWAY, other(97, 100).addShards(Shard.getDefaultInstance()));
+        for (OtherPartyReach reach : List.of(
+                new OtherPartyReach(List.of(), "Nothing listens."),
+                new OtherPartyReach(List.of(ClusterView.getDefaultInstance()), ""))) {
+            assertThat(beside(reach).getProblemsList())
+                    .extracting(Problem::getKind, Problem::getSubject)
+                    .containsExactly(tuple(Kind.OTHER_PARTY_AWAY, "party 1"));
+        }
+    }
+
+    @Test
+    void theWayBackIsTheCopyWithTheLeastToCatchUp() {
+        Optional<Fallbacks.Copy> backup = Optional.of(new Fallbacks.Copy("b", 90, Duration.ofHours(3)));
+        Optional<Fallbacks.Copy> older = Optional.of(new Fallbacks.Copy("first", 5, Duration.ZERO));
+        Optional<Fallbacks.Copy> same = Optional.of(new Fallbacks.Copy("first", 90, Duration.ZERO));
+
+        assertThat(new Fallbacks(backup, older, true, Duration.ZERO).wayBack())
+                .isEqualTo("run 'morphogen admin restore' (newest backup: block 90, 3 hours old).");
+        assertThat(new Fallbacks(backup, same, true, Duration.ZERO).wayBack()).contains("publish first --again");
+        assertThat(Fallbacks.NONE.wayBack()).contains("admin save").doesNotContain("restore");
+    }
+
+    @Test
+    void aMissingNodeSaysWhenThePartyHeals() {
+        furtherShards = List.of(Shard.newBuilder()
+                .setId(1)
+                .addReplicas(Replica.newBuilder().setNodeId("n1").setReady(true))
+                .addReplicas(Replica.newBuilder().setNodeId("n2"))
+                .addChunks(WayChunks.newBuilder()
+                        .setTable("t")
+                        .addRanges(ChunkRange.newBuilder().setCount(1)))
+                .build());
+        maintenance = new MaintenanceState(
+                RenewalStatus.getDefaultInstance(),
+                "",
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)));
+        party = party(true, "", 100);
+        assertThat(watch.check().getProblems(0).getAdvice()).contains("cannot heal by itself");
+
+        nodeIds = List.of("n1", "n3");
+        party = party(true, "", 100);
+        assertThat(watch.check().getProblems(0).getAdvice()).contains("at about 2026-12-17T08:15:00Z");
+    }
+
+    private Problem fatal(Kind kind, ServedGeneration.Builder theirs) {
+        PartyCondition condition = beside(theirs);
+        assertThat(condition.getState()).isEqualTo(State.DOWN);
+        assertThat(condition.getProblemsList()).extracting(Problem::getKind).containsExactly(kind);
+        return condition.getProblems(0);
+    }
+
+    private PartyCondition beside(ServedGeneration.Builder theirs) {
+        return beside(new OtherPartyReach(
+                List.of(ClusterView.newBuilder().setParty(1).setServing(theirs).build()), ""));
+    }
+
+    private PartyCondition beside(OtherPartyReach reach) {
+        otherParty = reach;
+        party = party(true, "", 100);
+        return watch.check();
+    }
+
+    private static ServedGeneration.Builder other(long oldest, long head) {
+        return ServedGeneration.newBuilder()
+                .addAllWindow(window(oldest, head))
+                .setHead(window(oldest, head).getLast());
+    }
+
+    private static List<EpochBinding> window(long oldest, long head) {
+        return LongStream.rangeClosed(oldest, head)
+                .mapToObj(
+                        block -> EpochBinding.newBuilder().setBlockNumber(block).build())
+                .toList();
     }
 
     private Instant since() {
@@ -198,8 +331,6 @@ class ConditionWatchTest {
                         .setBytesReady(900)
                         .setBytesArrived(100))
                 .build();
-        NodeObservation node =
-                new NodeObservation(new NodeRegistration("n1", "127.0.0.1:1", 1 << 20), Optional.of(status), 0, "", "");
         Shard shard = Shard.newBuilder()
                 .addChunks(WayChunks.newBuilder()
                         .setTable("t")
@@ -209,6 +340,7 @@ class ConditionWatchTest {
         ServedGeneration serving = ServedGeneration.newBuilder()
                 .setGeneration(1)
                 .setHead(EpochBinding.newBuilder().setBlockNumber(100).setOverflow(DeltaCodec.bytes(overflow)))
+                .addAllWindow(window(97, 100))
                 .setHeadSince(1_790_000_000L)
                 .setStalled(StallReason.WRONG_STATE.sentence())
                 .addShards(shard)
@@ -217,7 +349,7 @@ class ConditionWatchTest {
         return new ObservedParty(
                 "c1",
                 connected,
-                connected ? Optional.of(new CoordinatorRegistration("c1", "127.0.0.1:2")) : Optional.empty(),
+                connected ? Optional.of(new CoordinatorRegistration("c1", "127.0.0.1:2", "1.0")) : Optional.empty(),
                 1,
                 ClusterView.newBuilder().setVersion(3).setServing(serving).build(),
                 stalled,
@@ -225,8 +357,17 @@ class ConditionWatchTest {
                 Optional.empty(),
                 maintenance,
                 Optional.empty(),
-                Map.of("n1", node),
-                NodeAdmission.OPEN);
+                nodeIds.stream()
+                        .collect(Collectors.toMap(
+                                id -> id,
+                                id -> new NodeObservation(
+                                        new NodeRegistration(id, "127.0.0.1:1", 1 << 20),
+                                        Optional.of(status),
+                                        0,
+                                        "",
+                                        ""))),
+                NodeAdmission.OPEN,
+                otherParty);
     }
 
     private static PrometheusMeterRegistry metrics(ConditionWatch watch, boolean connected) {

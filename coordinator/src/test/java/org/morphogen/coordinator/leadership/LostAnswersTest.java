@@ -3,6 +3,7 @@ package org.morphogen.coordinator.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.morphogen.coordinator.TestZooKeeper;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.SelfRegistration;
 import org.morphogen.server.zookeeper.ClusterPaths;
+import org.morphogen.server.zookeeper.RecordCodec;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.server.zookeeper.ZooKeeperSettings;
 
@@ -93,10 +95,18 @@ class LostAnswersTest {
         client.checkExists().creatingParentsIfNeeded().forPath(PATHS.coordinator("c1"));
         proxy.loseNextAnswer(OpCode.create2);
         try (SelfRegistration presence =
-                new SelfRegistration(client, PATHS, new CoordinatorRegistration("c1", "127.0.0.1:1"))) {
+                new SelfRegistration(client, PATHS, new CoordinatorRegistration("c1", "127.0.0.1:1", "1.0"))) {
             presence.start();
 
             await().until(() -> proxy.hasLost() && client.checkExists().forPath(PATHS.coordinator("c1")) != null);
         }
+    }
+
+    @Test
+    void theRegistrationOfAReleaseWithoutVersionIsRead() {
+        byte[] stored = "{\"coordinatorId\":\"c1\",\"endpoint\":\"127.0.0.1:1\"}".getBytes(StandardCharsets.UTF_8);
+
+        assertThat(new RecordCodec<>(CoordinatorRegistration.class).decode("path", stored))
+                .isEqualTo(new CoordinatorRegistration("c1", "127.0.0.1:1", ""));
     }
 }

@@ -36,8 +36,9 @@ public final class CertificatesCommand {
     @Command(
             name = "make",
             description = {
-                "Make certificates. Writes NAME.pem and NAME.key for each, for processes NAME-zookeeper.pem, and authority.pem, which",
-                "is what 'tls.trusted' and 'tls.members' name. Keep authority.key where nobody else can read it.",
+                "Make certificates.",
+                "Writes NAME.pem and NAME.key for each, for processes NAME-zookeeper.pem, and authority.pem, which "
+                        + "is what 'tls.trusted' and 'tls.members' name. Keep authority.key where nobody else can read it.",
                 "What is there already stays, unless its role or hosts have changed."
             },
             mixinStandardHelpOptions = true)
@@ -77,8 +78,8 @@ public final class CertificatesCommand {
     @Command(
             name = "renew",
             description = {
-                "Replace certificates that end within 60 days, or those that are named. Copy the new files over the old ones",
-                "on their machines: processes read them at once, and connections go on."
+                "Replace certificates that end within 60 days, or those that are named.",
+                "Copy the new files over the old ones on their machines: processes read them at once, and connections go on."
             },
             mixinStandardHelpOptions = true)
     int renew(

@@ -1,12 +1,12 @@
 package org.morphogen.deploy.launch;
 
+import org.morphogen.server.metrics.Release;
 import picocli.CommandLine.IVersionProvider;
 
-/** Reads the program's version from the jar's manifest. */
+/** The versions of the program and of Java. */
 final class VersionProvider implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        String version = VersionProvider.class.getPackage().getImplementationVersion();
-        return new String[] {"morphogen " + (version == null ? "(unpacked)" : version), "Java " + Runtime.version()};
+        return new String[] {"morphogen " + Release.VERSION, "Java " + Runtime.version()};
     }
 }

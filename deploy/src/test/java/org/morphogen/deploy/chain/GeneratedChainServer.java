@@ -35,6 +35,7 @@ final class GeneratedChainServer implements AutoCloseable {
     private final GeneratedChain chain;
     private final HttpServer server;
     private final AtomicLong traced = new AtomicLong();
+    private volatile boolean away;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     GeneratedChainServer(GeneratedChain chain) throws IOException {
@@ -47,6 +48,11 @@ final class GeneratedChainServer implements AutoCloseable {
 
     String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** While it is away, it hangs up on every call. */
+    void away(boolean isAway) {
+        away = isAway;
     }
 
     /** Returns the newest block that somebody has had traced. */
@@ -62,6 +68,9 @@ final class GeneratedChainServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
+            if (away) {
+                return;
+            }
             JsonNode request = JSON.readTree(exchange.getRequestBody().readAllBytes());
             String answer = request.isObject()
                     ? answer(request)

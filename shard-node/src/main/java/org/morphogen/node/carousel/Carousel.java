@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.node.engine.ScanEngine;
@@ -87,6 +88,19 @@ public final class Carousel implements AutoCloseable {
         }
         scan.abort(ScanAbort.STOPPED);
         scan.notifyListener();
+    }
+
+    /**
+     * Reports from now on, in nanoseconds, how long each query waited for its first segment, and how long each completed
+     * one took. Both run under the carousel's lock.
+     */
+    public void time(LongConsumer waits, LongConsumer turns) {
+        lock.lock();
+        try {
+            counters.time(waits, turns);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns how many queries are active, and what was scanned since the start. */

@@ -13,9 +13,6 @@ package org.morphogen.node.carousel;
  * @param expired queries that ended early because their deadline passed
  * @param failed queries that ended early because of a defect or because the node stopped
  * @param lastQueryNanos duration of the query that completed last; 0 before the first
- * @param allQueriesNanos duration of all completed queries together
- * @param begun queries of which at least one segment was taken to be scanned
- * @param allWaitsNanos time from the start of these queries until their first segment was taken, all together
  */
 public record CarouselState(
         int queries,
@@ -27,7 +24,4 @@ public record CarouselState(
         long cancelled,
         long expired,
         long failed,
-        long lastQueryNanos,
-        long allQueriesNanos,
-        long begun,
-        long allWaitsNanos) {}
+        long lastQueryNanos) {}

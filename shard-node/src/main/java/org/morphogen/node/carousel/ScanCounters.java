@@ -1,5 +1,7 @@
 package org.morphogen.node.carousel;
 
+import java.util.function.LongConsumer;
+
 /** Counts queries and scanned segments for {@link CarouselState}. Guarded by the carousel's lock. */
 final class ScanCounters {
     private int keys;
@@ -11,17 +13,20 @@ final class ScanCounters {
     private long expired;
     private long failed;
     private long lastTurnNanos;
-    private long allTurnsNanos;
-    private long begun;
-    private long allWaitsNanos;
+    private LongConsumer waits = _ -> {};
+    private LongConsumer turns = _ -> {};
+
+    void time(LongConsumer waits, LongConsumer turns) {
+        this.waits = waits;
+        this.turns = turns;
+    }
 
     void started(ActiveScan scan) {
         keys += scan.request().keys();
     }
 
     void begun(long waitNanos) {
-        begun++;
-        allWaitsNanos += waitNanos;
+        waits.accept(waitNanos);
     }
 
     void scanned(SegmentTask segment) {
@@ -35,7 +40,7 @@ final class ScanCounters {
         keys -= scan.request().keys();
         arrived++;
         lastTurnNanos = turnNanos;
-        allTurnsNanos += turnNanos;
+        turns.accept(turnNanos);
     }
 
     void aborted(ActiveScan scan, ScanAbort why) {
@@ -49,18 +54,6 @@ final class ScanCounters {
 
     CarouselState state(int queries) {
         return new CarouselState(
-                queries,
-                keys,
-                segments,
-                bytes,
-                keyBytes,
-                arrived,
-                cancelled,
-                expired,
-                failed,
-                lastTurnNanos,
-                allTurnsNanos,
-                begun,
-                allWaitsNanos);
+                queries, keys, segments, bytes, keyBytes, arrived, cancelled, expired, failed, lastTurnNanos);
     }
 }

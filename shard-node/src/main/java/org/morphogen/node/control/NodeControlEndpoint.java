@@ -47,6 +47,7 @@ import org.morphogen.protocol.v1.RewindRequest;
 import org.morphogen.protocol.v1.RewindResponse;
 import org.morphogen.round.RoundId;
 import org.morphogen.server.cluster.ClusterId;
+import org.morphogen.server.metrics.Release;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.transport.Endpoint;
 
@@ -200,6 +201,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setMemoryLimitBytes(budget.limitBytes())
                 .setMemoryUsedBytes(budget.usedBytes())
                 .setClusterId(generations.cluster().id().map(ClusterId::hex).orElse(""))
+                .setVersion(Release.VERSION)
                 .setNewestTerm(generations.newestTerm());
         identity.clientEndpoint().map(Endpoint::toString).ifPresent(status::setClientEndpoint);
         identity.webEndpoint().map(Endpoint::toString).ifPresent(status::setWebEndpoint);

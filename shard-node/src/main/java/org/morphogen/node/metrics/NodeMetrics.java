@@ -1,10 +1,10 @@
 package org.morphogen.node.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -20,6 +20,7 @@ import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.server.metrics.Latency;
 
 /** The metrics of one node, as listed in docs/operating/monitoring.md. Thread-safe. */
 public final class NodeMetrics {
@@ -98,22 +99,11 @@ public final class NodeMetrics {
         outcome("cancelled", carousel, CarouselState::cancelled);
         outcome("expired", carousel, CarouselState::expired);
         outcome("failed", carousel, CarouselState::failed);
-        FunctionTimer.builder(
-                        "morphogen.scan",
-                        carousel,
-                        from -> from.state().completed(),
-                        from -> from.state().allQueriesNanos(),
-                        TimeUnit.NANOSECONDS)
-                .description("Time that answered queries spent in the scan.")
-                .register(registry);
-        FunctionTimer.builder(
-                        "morphogen.queue",
-                        carousel,
-                        from -> from.state().begun(),
-                        from -> from.state().allWaitsNanos(),
-                        TimeUnit.NANOSECONDS)
-                .description("Time that queries waited until the scan took them in.")
-                .register(registry);
+        Timer scans = Latency.histogram(registry, "morphogen.scan", "Time that answered queries spent in the scan.");
+        Timer waits =
+                Latency.histogram(registry, "morphogen.queue", "Time that queries waited until the scan took them in.");
+        carousel.time(
+                nanos -> waits.record(nanos, TimeUnit.NANOSECONDS), nanos -> scans.record(nanos, TimeUnit.NANOSECONDS));
         gauge(
                 "morphogen.turn.seconds",
                 "Duration of the last completed query.",

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -113,6 +114,8 @@ class CarouselTest {
         GatedEngine engine = new GatedEngine();
         AtomicLong nanos = new AtomicLong();
         try (Carousel carousel = new Carousel(1, engine, MemoryBanks.ONE, nanos::get)) {
+            LongSummaryStatistics waits = new LongSummaryStatistics();
+            carousel.time(waits, _ -> {});
             engine.shut();
             List<DpfKeyPair> keys = wide.keys(List.of(5L));
             List<RecordingListener> listeners = new ArrayList<>();
@@ -130,8 +133,8 @@ class CarouselTest {
             // The first query scanned its first segment alone. The ten others shared all segments, and scanned that one
             // again.
             assertThat(carousel.state().segmentsScanned()).isEqualTo(wide.segments() + 1);
-            assertThat(carousel.state().begun()).isEqualTo(11);
-            assertThat(carousel.state().allWaitsNanos())
+            assertThat(waits.getCount()).isEqualTo(11);
+            assertThat(waits.getSum())
                     .as("ten queries waited while the first segment was scanned")
                     .isEqualTo(10 * 7);
         }

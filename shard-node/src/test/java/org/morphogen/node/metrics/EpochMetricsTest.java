@@ -48,6 +48,7 @@ class EpochMetricsTest {
                             "morphogen_epoch_head NaN\n",
                             "morphogen_delta_log_bytes 0.0\n",
                             "morphogen_queue_seconds_count 0",
+                            "morphogen_scan_seconds_bucket{le=\"0.25\"} 0",
                             "morphogen_zookeeper_connected 1.0\n");
             node.generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
             node.awaitComplete(1);

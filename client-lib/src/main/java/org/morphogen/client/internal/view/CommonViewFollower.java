@@ -80,7 +80,8 @@ public final class CommonViewFollower implements AutoCloseable {
 
     /**
      * Returns these views if the parties agree on them. Otherwise replaces the one that comes from another cluster than
-     * the party's other coordinators, if the parties agree then.
+     * the party's other coordinators, if the parties agree then. If nothing agrees, returns the views by which a
+     * new client would fail.
      */
     private List<PartyView> agreeing(List<PartyView> newest) {
         return AgreeingViews.among(newest.subList(0, 1), newest.subList(1, 2))
@@ -94,7 +95,7 @@ public final class CommonViewFollower implements AutoCloseable {
                     return other;
                 })
                 .map(AgreeingViews::both)
-                .orElse(newest);
+                .orElseGet(() -> followers.stream().map(ViewFollower::asStated).toList());
     }
 
     /** Returns a sentence for each party whose coordinators do not answer, or which lacks a node for a shard. */

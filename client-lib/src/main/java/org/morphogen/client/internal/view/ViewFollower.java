@@ -58,12 +58,16 @@ final class ViewFollower implements AutoCloseable {
     /** The newest valid cluster view, and the failure to report if the party has sent an invalid one since. */
     private record LatestView(PartyView newest, Optional<MorphogenException> broken) {}
 
+    private record Seen(PartyView view, long nanos) {}
+
     private final Coordinators coordinators;
     private final Patience patience;
     private final Thread thread;
     private volatile LatestView latest;
     /** The last view of another cluster than the present one, if some coordinator has sent one. */
-    private volatile Optional<PartyView> otherCluster = Optional.empty();
+    private volatile Optional<Seen> otherCluster = Optional.empty();
+    /** The party's last view, if that serves nothing and an older one was kept in its place. */
+    private volatile Optional<PartyView> empty = Optional.empty();
 
     private final AtomicInteger failedWatches = new AtomicInteger();
 
@@ -110,7 +114,24 @@ final class ViewFollower implements AutoCloseable {
 
     /** Returns the newest cluster view, and the last one of another cluster if some coordinator has sent one. */
     List<PartyView> candidates() {
-        return Stream.concat(Stream.of(latest.newest()), otherCluster.stream()).toList();
+        PartyView newest = latest.newest();
+        // A coordinator that still sends it is watched again within this time.
+        long valid = patience.lag()
+                .plus(patience.watch().multipliedBy(coordinators.endpoints().size()))
+                .toNanos();
+        Stream<PartyView> other = otherCluster.stream()
+                .filter(seen -> System.nanoTime() - seen.nanos() < valid)
+                .map(Seen::view)
+                .filter(view -> !view.cluster().equals(newest.cluster()));
+        return Stream.concat(Stream.of(newest), other).toList();
+    }
+
+    /** Returns the view that a new client would get, to explain a failure with; fails as that client would. */
+    PartyView asStated() {
+        if (isCutOff()) {
+            throw FailureReason.UNAVAILABLE.because("No coordinator of party " + coordinators.party() + " answers.");
+        }
+        return empty.orElseGet(this::current);
     }
 
     /** Changes to the cluster of this view, which is one of {@link #candidates}. */
@@ -202,11 +223,14 @@ final class ViewFollower implements AutoCloseable {
         if (lower && view.serving().isEmpty()) {
             // The party serves nothing yet after a restart. Its nodes still answer for what it served before, so keep
             // that view.
+            empty = Optional.of(view);
             return true;
         }
+        empty = Optional.empty();
         if (lower && !hasRestarted()) {
             otherCluster = Optional.of(view)
                     .filter(other -> !other.cluster().equals(newest.cluster()))
+                    .map(other -> new Seen(other, System.nanoTime()))
                     .or(() -> otherCluster);
             return false;
         }

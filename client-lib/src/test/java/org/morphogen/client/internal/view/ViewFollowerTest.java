@@ -85,6 +85,23 @@ final class ViewFollowerTest {
         }
     }
 
+    @Test
+    void theFirstViewOfAPartyThatWasSetUpAnewIsNoCandidateLater() throws Exception {
+        ClusterView anew = version(1).toBuilder().setClusterId("c0".repeat(16)).build();
+        try (ViewFollower follower = follow(new Patience(Duration.ZERO, NEVER))) {
+            for (FakeCoordinator coordinator : party.coordinators()) {
+                coordinator.restart(anew);
+            }
+            await().until(() -> follower.current().version() == 1);
+            party.coordinators()
+                    .forEach(coordinator ->
+                            coordinator.publish(anew.toBuilder().setVersion(2).build()));
+            await().until(() -> follower.current().version() == 2);
+
+            assertThat(follower.candidates()).containsExactly(follower.current());
+        }
+    }
+
     /** Nodes still answer for what the party served before. */
     @Test
     void aPartyThatLostItsRecordsAndServesNothingYetTakesNoViewAway() throws Exception {
@@ -99,6 +116,7 @@ final class ViewFollowerTest {
 
             assertThat(follower.current().version()).isEqualTo(18);
             assertThat(follower.current().serving()).isPresent();
+            await().ignoreExceptions().until(() -> follower.asStated().serving().isEmpty());
         }
     }
 

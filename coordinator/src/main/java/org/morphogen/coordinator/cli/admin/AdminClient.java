@@ -141,7 +141,8 @@ public final class AdminClient {
                 return call(coordinator, isLast ? Long.MAX_VALUE : mostNanos, question);
             } catch (MorphogenException e) {
                 last = moreUseful(last, e);
-                if (!isRetryable(e)) {
+                // During an upgrade, the next coordinator may know the call.
+                if (!isRetryable(e) && e.reason() != FailureReason.RELEASE_TOO_OLD) {
                     throw e;
                 }
             }
@@ -153,7 +154,9 @@ public final class AdminClient {
      * Returns which of two coordinators' failures to report: the one that names the leader, otherwise the later one.
      */
     private static MorphogenException moreUseful(MorphogenException earlier, MorphogenException later) {
-        return leaderEndpoint(earlier).isPresent() ? earlier : later;
+        boolean leaderIsAwaited =
+                earlier.reason() == FailureReason.NOT_LEADER && later.reason() == FailureReason.RELEASE_TOO_OLD;
+        return leaderEndpoint(earlier).isPresent() || leaderIsAwaited ? earlier : later;
     }
 
     /**

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import org.morphogen.coordinator.condition.LookupVerdict;
 import org.morphogen.protocol.v1.AdoptResponse;
 import org.morphogen.protocol.v1.ChunkRange;
+import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.NodeInfo;
@@ -32,7 +34,7 @@ final class AdminReports {
      * {@code epoch} and {@code oldestEpoch} are 0 or empty while {@code state} is NOTHING_PUBLISHED. {@code staged} has
      * one entry while a generation is being published, and {@code renewal} while the next one is due or planned; {@code earlier} has the earlier generations that are still
      * answered. {@code bytesComing} is what nodes still have to load or to copy, and {@code minutesLeft} how long that
-     * takes; 0 while that is not known.
+     * takes; 0 while that is not known. {@code lookups} is {@code canLookUp} as a sentence, with its reason.
      */
     record Status(
             int party,
@@ -55,7 +57,10 @@ final class AdminReports {
             List<EarlierLine> earlier,
             List<RenewalLine> renewal,
             long bytesComing,
-            int minutesLeft) {
+            int minutesLeft,
+            boolean canLookUp,
+            String lookups,
+            List<CoordinatorLine> coordinators) {
 
         static Status of(PartyStatus status) {
             ServedGeneration serving = status.getView().getServing();
@@ -91,7 +96,12 @@ final class AdminReports {
                             .toList(),
                     status.hasRenewal() ? List.of(RenewalLine.of(status.getRenewal())) : List.of(),
                     status.getCondition().getBytesComing(),
-                    status.getCondition().getMinutesLeft());
+                    status.getCondition().getMinutesLeft(),
+                    LookupVerdict.isYes(status.getCondition()),
+                    LookupVerdict.text(status),
+                    status.getCoordinatorsList().stream()
+                            .map(CoordinatorLine::of)
+                            .toList());
         }
 
         /**
@@ -182,6 +192,13 @@ final class AdminReports {
         }
     }
 
+    /** A running coordinator, in {@link Status}; {@code version} is empty if its release is too old to say. */
+    record CoordinatorLine(String coordinator, String endpoint, String version) {
+        static CoordinatorLine of(CoordinatorInfo info) {
+            return new CoordinatorLine(info.getCoordinatorId(), info.getEndpoint(), info.getVersion());
+        }
+    }
+
     /** A shard of the served generation, in {@link Status}. */
     record ShardLine(int id, int chunks, List<ReplicaLine> replicas) {
         static ShardLine of(Shard shard, List<SilentReplica> silent) {
@@ -232,7 +249,8 @@ final class AdminReports {
             long memoryUsedBytes,
             int chunksWanted,
             int chunksReady,
-            String problem) {
+            String problem,
+            String version) {
 
         static Node of(NodeInfo info) {
             return new Node(
@@ -245,7 +263,8 @@ final class AdminReports {
                     info.getMemoryUsedBytes(),
                     info.getChunksWanted(),
                     info.getChunksReady(),
-                    info.getProblem());
+                    info.getProblem(),
+                    info.getVersion());
         }
     }
 

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
                     + " move."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:done; the node is emptied in the background", "1:failed; nothing changed", "2:usage"},
-        footer = "JSON: draining, a list of all nodes that are drained.")
+        exitCodeList = {"0:begun; the node is emptied in the background", "1:failed; nothing changed", "2:usage"},
+        footer = "JSON: draining, a list of all nodes that are being drained, or have been.")
 final class DrainCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -50,7 +50,7 @@ final class DrainCommand implements Callable<Integer> {
     private static String text(Drained drained) {
         return drained.draining().isEmpty()
                 ? "All nodes are in use."
-                : "Drained: " + String.join(", ", drained.draining())
-                        + ". 'morphogen admin nodes' shows how far that is.";
+                : "Being drained: " + String.join(", ", drained.draining())
+                        + ". Keep a node running until 'morphogen admin nodes' shows it as DRAINED.";
     }
 }

@@ -46,11 +46,18 @@ final class GenerationsCommand implements Callable<Integer> {
         if (generations.isEmpty()) {
             return "Nothing has been published.";
         }
+        long served = generations.stream()
+                .filter(generation -> generation.state().equals("SERVING"))
+                .mapToLong(AdminReports.Generation::generation)
+                .max()
+                .orElse(0);
         TextTable table = new TextTable("GENERATION", "STATE", "SNAPSHOT", "DIGEST", "BLOCK", "PROBLEM");
         for (AdminReports.Generation generation : generations) {
             table.row(
                     Long.toString(generation.generation()),
-                    generation.state(),
+                    generation.state().equals("SERVING") && generation.generation() < served
+                            ? "EARLIER"
+                            : generation.state(),
                     generation.snapshot().isEmpty() ? "-" : generation.snapshot(),
                     generation.snapshotDigest().substring(0, DIGEST_DIGITS_SHOWN),
                     generation.blockHash().isEmpty() ? "-" : Long.toString(generation.blockNumber()),

@@ -9,6 +9,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodeList;
 import org.morphogen.protocol.v1.NodesRequest;
+import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
-        description = "Lists the party's shard nodes.",
+        description = "Lists the party's shard nodes and coordinators, with their versions.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:done",
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
         },
         footer =
                 "JSON: a list of node, endpoint, alive, state, engine, memoryLimitBytes, memoryUsedBytes, chunksWanted,"
-                        + " chunksReady, problem.")
+                        + " chunksReady, problem, version. 'admin status' has the coordinators.")
 final class NodesCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
@@ -48,7 +49,7 @@ final class NodesCommand implements Callable<Integer> {
         NodeList list = wanted > 0 ? waitForNodes(client) : ask(client);
         List<AdminReports.Node> nodes =
                 list.getNodesList().stream().map(AdminReports.Node::of).toList();
-        admin.output().print(nodes, NodesCommand::text);
+        admin.output().print(nodes, all -> text(all) + coordinators(list));
         return AdminOptions.reportDoubts(admin.spec(), list.getDoubtsList());
     }
 
@@ -81,18 +82,30 @@ final class NodesCommand implements Callable<Integer> {
         if (nodes.isEmpty()) {
             return "No node is registered.";
         }
-        TextTable table = new TextTable("NODE", "ENDPOINT", "STATE", "ENGINE", "MEMORY", "CHUNKS", "PROBLEM");
+        TextTable table =
+                new TextTable("NODE", "ENDPOINT", "STATE", "VERSION", "ENGINE", "MEMORY", "CHUNKS", "PROBLEM");
         for (AdminReports.Node node : nodes) {
             table.row(
                     node.node(),
                     node.endpoint(),
                     node.state(),
+                    node.engine().isEmpty() ? "-" : Release.shown(node.version()),
                     node.engine().isEmpty() ? "-" : node.engine(),
                     display(node.memoryUsedBytes()) + " of " + display(node.memoryLimitBytes()),
                     node.chunksReady() + "/" + node.chunksWanted(),
                     node.problem().isEmpty() ? "-" : node.problem());
         }
         return table.toString();
+    }
+
+    private static String coordinators(NodeList list) {
+        if (list.getCoordinatorsCount() == 0) {
+            return "";
+        }
+        TextTable table = new TextTable("COORDINATOR", "ENDPOINT", "VERSION");
+        list.getCoordinatorsList()
+                .forEach(one -> table.row(one.getCoordinatorId(), one.getEndpoint(), Release.shown(one.getVersion())));
+        return "\n\n" + table;
     }
 
     private static String display(long bytes) {

@@ -1,10 +1,12 @@
 package org.morphogen.coordinator.cli.admin;
 
 import java.io.Console;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import picocli.CommandLine.Command;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
         footer = "JSON: snapshot, generation, changed (false: it was served already), note.")
 final class PublishCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(24);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
 
     @Mixin
     private AdminCall admin = new AdminCall();
@@ -73,7 +76,22 @@ final class PublishCommand implements Callable<Integer> {
         AdminReports.Published published = new AdminReports.Published(
                 snapshot, last.getGeneration(), last.getNote().isEmpty(), last.getNote());
         admin.output().print(published, PublishCommand::text);
+        noteObstacle(last.getGeneration());
         return ExitCode.OK;
+    }
+
+    /** That a generation is served does not mean that clients can use it. */
+    private void noteObstacle(long generation) {
+        PrintWriter err = admin.spec().commandLine().getErr();
+        try {
+            Optional.of(new CatchUpWait(admin.client(STATUS_TIMEOUT), generation).status())
+                    .filter(status -> status.getView().getServing().getGeneration() == generation)
+                    .flatMap(CatchUpWait::obstacle)
+                    .ifPresent(problem -> err.println("note: " + problem.getDescription() + " " + problem.getAdvice()));
+        } catch (MorphogenException e) {
+            err.println("note: whether clients can look up is not known. " + e.getMessage());
+        }
+        err.flush();
     }
 
     private static String text(AdminReports.Published published) {

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.coordinator.condition.LookupVerdict;
 import org.morphogen.protocol.v1.FetchBackupProgress;
 import org.morphogen.protocol.v1.FetchBackupRequest;
+import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.Replica;
@@ -21,12 +23,17 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Takes a backup from where the coordinators' setting 'backups.to' says, and serves it. If the party follows the"
-                    + " chain, it first catches up from the backup's block.",
+                    + " chain, the command waits until it has caught up from the backup's block.",
             "The party then holds the same rows as the other one, which has nothing to do. Give the same command again if it"
                     + " was interrupted."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:served", "1:failed; what was served before still is", "2:usage"},
+        exitCodeList = {
+            "0:served",
+            "1:failed; what was served before still is",
+            "2:usage",
+            "3:served, but the party has stopped catching up, or clients cannot look up"
+        },
         footer = "JSON: snapshot, generation.")
 final class RestoreCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofHours(24);
@@ -61,11 +68,16 @@ final class RestoreCommand implements Callable<Integer> {
                         .setOlder(true)
                         .setPause(isNothingAnswered())
                         .build());
+        PartyStatus status = new CatchUpWait(admin.client(TIMEOUT), last.getGeneration())
+                .await(admin.spec().commandLine().getErr());
+        boolean isBehind = CatchUpWait.isBehind(status);
+        String outcome = isBehind ? ", but the party has not caught up: 'morphogen admin status' says why." : ".";
         admin.output()
                 .print(
                         new Restored(snapshot, last.getGeneration()),
-                        done -> "Backup %s is served as generation %d.".formatted(done.snapshot(), done.generation()));
-        return ExitCode.OK;
+                        done -> "Backup %s is served as generation %d%s%nLookups: %s"
+                                .formatted(done.snapshot(), done.generation(), outcome, LookupVerdict.text(status)));
+        return isBehind || !LookupVerdict.isYes(status.getCondition()) ? ExitCode.DEGRADED : ExitCode.OK;
     }
 
     /** Whether some shard has no node left that answers, so that there is nothing to lose by a pause. */

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ import org.morphogen.fixture.Waits;
 import org.morphogen.hash.Sha256;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PublishProgress;
+import org.morphogen.server.metrics.Release;
 
 class AdminCommandTest {
     @TempDir
@@ -74,7 +76,19 @@ class AdminCommandTest {
 
         party.awaitView("c1", view -> TestParty.ready(view).size() == 2);
         assertThat(admin("status")).isZero();
+        assertThat(out.lines())
+                .containsExactly(
+                        "lookups      yes at this party, for block 5. The other party is not checked; that needs 'otherParty'.",
+                        "party        0",
+                        "state        SERVING",
+                        "leader       c1 at " + coordinator.endpoint(),
+                        "block        5");
+        assertThat(admin("status", "--verbose")).isZero();
         assertThat(out).contains("state        SERVING\nleader").contains("2/2").contains("n1, n2");
+        assertThat(admin("nodes")).isZero();
+        assertThat(out)
+                .containsPattern("(?m)^n1 .* READY +older ")
+                .containsPattern("(?m)^c1 .* " + Pattern.quote(Release.VERSION) + "$");
         party.awaitGeneration(1, "SERVING");
         assertThat(admin("generations")).isZero();
         assertThat(out).containsPattern("(?m)^1 +SERVING +first +[0-9a-f]{12} +5 +-$");
@@ -112,7 +126,10 @@ class AdminCommandTest {
                         "earlier",
                         "renewal",
                         "bytesComing",
-                        "minutesLeft");
+                        "minutesLeft",
+                        "canLookUp",
+                        "lookups",
+                        "coordinators");
         JsonNode shard = json(out).get("shards").get(0);
         assertThat(shard.get("chunks").asInt()).isEqualTo(9);
         assertThat(shard.get("replicas").get(0).get("ready").asBoolean()).isTrue();
@@ -128,7 +145,8 @@ class AdminCommandTest {
                         "memoryUsedBytes",
                         "chunksWanted",
                         "chunksReady",
-                        "problem");
+                        "problem",
+                        "version");
         assertThat(admin("generations", "--output", "json")).isZero();
         assertThat(names(json(out).get(0).toString()))
                 .containsExactly(
@@ -359,7 +377,9 @@ class AdminCommandTest {
         party.publish("second");
         party.awaitView("c1", view -> view.getEarlierCount() == 1);
 
-        assertThat(admin("status")).isZero();
+        assertThat(admin("generations")).isZero();
+        assertThat(out).containsPattern("(?m)^1 +EARLIER").containsPattern("(?m)^2 +SERVING");
+        assertThat(admin("status", "--verbose")).isZero();
         assertThat(out)
                 .contains("earlier      generation 1, block 5, answered until it is retired\n"
                         + "             Whether party 1 still needs generation 1 cannot be known");

@@ -32,6 +32,7 @@ public final class ProcessMetrics {
 
     /** Creates the metrics of a process that keeps its files in this folder. */
     public ProcessMetrics(Path folder) {
+        Release.measure(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new JvmInfoMetrics().bindTo(registry);
