@@ -118,6 +118,8 @@ launch() {
                 archive=$node_archive
             fi
             ;;
+        # Left alone, the young generation grows with the machine's memory, and all of it becomes resident.
+        gateway) memory="-Xms192m -Xmn48m -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
         query) memory="-Xmx1g -XX:+UseSerialGC" ;;
         *) memory="-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;;
     esac
