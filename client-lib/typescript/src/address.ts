@@ -11,7 +11,7 @@ export function parseAddress(text: string): Hex {
   const typed = text.trim().replace(/^0x/i, '');
   const digits = digitsOf('address', `0x${typed}`, 20);
   const hash = keccak(bytesToHex(utf8ToBytes(digits)));
-  const withChecksum = [...digits].map((digit, i) => (hash[i] >= '8' ? digit.toUpperCase() : digit)).join('');
+  const withChecksum = digits.replace(/[a-f]/g, (digit, i: number) => (hash[i] >= '8' ? digit.toUpperCase() : digit));
   if (![digits, digits.toUpperCase(), withChecksum].includes(typed)) {
     throw new MorphogenError(
       'REQUEST_INVALID',

@@ -9,12 +9,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -30,7 +24,6 @@ import org.morphogen.failure.FailureReason;
  * start from the file's folder.
  */
 public final class SettingsFile {
-    private static final int MAX_BYTES = 1 << 20;
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -91,7 +84,7 @@ public final class SettingsFile {
 
     private static JsonNode parse(Path file) {
         try {
-            String text = text(file);
+            String text = TextFile.read(file, 1);
             requireNoAliases(file, text);
             JsonNode root = YAML.readTree(text);
             if (root == null || root.isMissingNode() || root.isNull()) {
@@ -101,32 +94,15 @@ public final class SettingsFile {
                 parser.nextToken();
                 return TypedText.restore(root, parser);
             }
-        } catch (CharacterCodingException e) {
-            throw FailureReason.SETTINGS_INVALID.because(file + " is not UTF-8 text. Save it as UTF-8.");
         } catch (JacksonException e) {
             throw FailureReason.SETTINGS_INVALID
                     .because(file + " is not YAML: " + e.getOriginalMessage() + line(e) + ".")
                     .causedBy(e);
         } catch (IOException e) {
             throw FailureReason.SETTINGS_INVALID
-                    .because("Cannot read the settings file " + file + ".")
+                    .because("Cannot read the settings file " + file + ": " + e.getMessage() + ".")
                     .causedBy(e);
         }
-    }
-
-    /** Reads UTF-8, or the UTF-16 with a byte order mark that PowerShell writes. */
-    private static String text(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
-        }
-        if (bytes.length > MAX_BYTES) {
-            throw FailureReason.SETTINGS_INVALID.because(file + " is over 1 MiB and so no settings file.");
-        }
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        char first = bytes.length < 2 ? 0 : buffer.getChar(0);
-        Charset charset = first == 0xFEFF || first == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        return charset.newDecoder().decode(buffer).toString();
     }
 
     private static String line(JacksonException e) {

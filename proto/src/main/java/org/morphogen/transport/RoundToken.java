@@ -10,14 +10,13 @@ import io.grpc.ServerInterceptors;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.settings.TextFile;
 
 /** What calls about rounds need: a token that all who take part have of the party's operator. */
 public final class RoundToken {
@@ -86,12 +85,10 @@ public final class RoundToken {
 
     private static byte[] read(String setting, Path file) {
         try {
-            String token = Files.readString(file).strip();
+            String token = TextFile.read(file, 1).strip();
             if (token.length() >= LEAST_CHARACTERS) {
                 return token.getBytes(StandardCharsets.UTF_8);
             }
-        } catch (NoSuchFileException e) {
-            throw FailureReason.SETTINGS_INVALID.because(setting + ": " + file + " cannot be read: it is not there.");
         } catch (IOException e) {
             throw FailureReason.SETTINGS_INVALID.because(
                     setting + ": " + file + " cannot be read: " + e.getMessage() + ".");

@@ -19,6 +19,7 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.settings.SettingsFile;
+import org.morphogen.settings.TextFile;
 
 class SettingsAsTypedTest {
     private static final String COMMON = "party: 0\nlisten: 127.0.0.1:0\nzookeeper: { servers: [\"127.0.0.1:1\"] }\n";
@@ -156,6 +157,15 @@ class SettingsAsTypedTest {
                 .contains("wrong: rounds.token: " + folder.resolve("nothing") + " cannot be read")
                 .contains("wrong: snapshots: " + folder.resolve("snapshots") + " is a file")
                 .contains("warning: backups.to: The folder " + folder.resolve("unmounted") + " is not there");
+    }
+
+    @Test
+    void aTokensFileMayHaveAByteOrderMarkAndMustBeSmall() throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "\ufeff0123456789abcdef\r\n");
+        assertThat(TextFile.read(token, 1).strip()).isEqualTo("0123456789abcdef");
+
+        Files.write(token, new byte[(1 << 20) + 1]);
+        assertThatThrownBy(() -> TextFile.read(token, 1)).hasMessage("it is over 1 MiB");
     }
 
     private static String backups(CoordinatorSettings settings) {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.settings.TextFile;
 import org.morphogen.transport.BearerToken;
 import org.morphogen.transport.ReloadingFiles;
 
@@ -30,6 +30,7 @@ import org.morphogen.transport.ReloadingFiles;
  * wherever they call. The file is read again when it changes. Thread-safe.
  */
 public final class Tokens implements ServerInterceptor {
+    private static final int MOST_MEBIBYTES = 32;
     private static final int LEAST_CHARACTERS = 16;
     private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(\\S{" + LEAST_CHARACTERS + ",})");
     private static final int ADDRESS_BYTES = 16;
@@ -45,7 +46,7 @@ public final class Tokens implements ServerInterceptor {
     private static Map<String, Peer> read(Path file) {
         Map<String, Peer> holders = new HashMap<>();
         try {
-            List<String> lines = Files.readAllLines(file);
+            List<String> lines = TextFile.read(file, MOST_MEBIBYTES).lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i).strip();
                 if (line.isEmpty() || line.startsWith("#")) {
