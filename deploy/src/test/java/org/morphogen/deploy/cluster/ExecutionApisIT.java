@@ -8,18 +8,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.coordinator.building.SnapshotBlock;
+import org.morphogen.coordinator.building.SnapshotPlan;
+import org.morphogen.coordinator.building.StatePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
+import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.deploy.TestLauncher;
-import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.Manifest;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -46,8 +52,18 @@ class ExecutionApisIT {
         Path set = Path.of(System.getProperty("executionApis"));
         try (RunningCluster cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, "", "");
                 Stream<Path> files = Files.walk(set.resolve("tests"))) {
-            cluster.publish(
-                    MainnetGenesis.statePlan(HEAD, set.resolve("head-as-genesis.json"), RunningCluster.CHUNK_ROWS));
+            cluster.publish(new SnapshotPlan(
+                    new SnapshotBlock.Given(HEAD),
+                    Optional.of(new StatePlan(
+                            TableInput.file(set.resolve("head-as-genesis.json")),
+                            Optional.empty(),
+                            Optional.empty(),
+                            false)),
+                    List.of(),
+                    Optional.empty(),
+                    LoadFactor.DEFAULT,
+                    RunningCluster.CHUNK_ROWS,
+                    Manifest.DEFAULT_RENEW_BLOCKS));
             List<Path> cases = files.filter(file -> file.toString().endsWith(".io") && !file.endsWith(LEFT_OUT))
                     .filter(file ->
                             file.getName(file.getNameCount() - 2).toString().matches(METHODS))
