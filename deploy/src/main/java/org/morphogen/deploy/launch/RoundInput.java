@@ -48,6 +48,10 @@ final class RoundInput {
     static RoundInput read(Path file, long room) {
         RoundInput input = new RoundInput(room);
         try (InputStream in = Files.newInputStream(file)) {
+            if (Files.size(file) > 2 * room) {
+                throw invalid("the file is larger than the heap; a round has at most " + RoundPlan.MAX_PAIRS
+                        + " pairs. If it has no more, give more heap, as with MORPHOGEN_JAVA_OPTS=-Xmx8g");
+            }
             BufferedReader text = TextReader.open(in);
             CsvHeader header = CsvHeader.require(text, COLUMNS);
             if (PlainPairs.isUnder(header)) {

@@ -56,7 +56,8 @@ final class RoundInputTest {
         assertThatThrownBy(() -> read("key,value\na,0x1")).hasMessageContaining("line 2: the value begins with 0x");
         assertThatThrownBy(() -> read("key,value\na,1\nb," + "x".repeat(17)))
                 .hasMessageContaining("line 3: the value has 17 bytes");
-        assertThatThrownBy(() -> read("key,value\na," + "x".repeat(1000))).hasMessageContaining("heap");
+        assertThatThrownBy(() -> read("key,value\na," + "x".repeat(1000))).hasMessageContaining("half of the heap");
+        assertThatThrownBy(() -> read("key,value\na," + "x".repeat(2000))).hasMessageContaining("larger than the heap");
         assertThatThrownBy(() -> read("key,value\na,1\nb,1\nc,1\nd,1\ne,1")).hasMessageContaining("5 values padded");
         assertThatThrownBy(() -> read("key,value\na,\"1\nb,2")).hasMessageContaining("line 2: has a quote");
     }
