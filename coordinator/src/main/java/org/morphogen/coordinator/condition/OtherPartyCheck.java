@@ -49,9 +49,7 @@ record OtherPartyCheck(ObservedParty party) {
         if (views.isEmpty()) {
             return Optional.of(party.otherParty().silence())
                     .filter(why -> !why.isEmpty())
-                    .map(why -> away(
-                            "No coordinator of " + other() + " answers. " + why,
-                            " If its own status is fine, mend 'otherParty' here, or the network between you."));
+                    .map(this::silent);
         }
         Optional<Pair> used = used();
         if (used.isPresent()) {
@@ -63,6 +61,17 @@ record OtherPartyCheck(ObservedParty party) {
         }
         return Optional.of(
                 pairs(theirs).findFirst().map(this::apart).orElseGet(() -> differentSnapshots(theirs.getServing())));
+    }
+
+    private Problem silent(String why) {
+        String description = "No coordinator of " + other() + " answers. " + why + (why.endsWith(".") ? "" : ".");
+        return why.contains("otherParty.coordinators")
+                ? ProblemChecks.problem(
+                        Kind.OTHER_PARTY_AWAY,
+                        other(),
+                        description,
+                        "Correct that setting. Until then, whether clients can look up is not known.")
+                : away(description, " If its own status is fine, mend 'otherParty' here, or the network between you.");
     }
 
     /** Returns the generations that clients query. */

@@ -1,9 +1,14 @@
 package org.morphogen.coordinator.otherparty;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -39,6 +44,7 @@ public final class OtherPartyWatch {
 
     private static final Duration QUERY_DEADLINE = Duration.ofSeconds(30);
 
+    private static final Duration PROBE_DEADLINE = Duration.ofSeconds(3);
     private static final String NOT_ASKED = "It has not been asked yet.";
 
     private final int party;
@@ -50,6 +56,7 @@ public final class OtherPartyWatch {
     /** The view of each coordinator that answered when it was last asked. */
     private final Map<Endpoint, ClusterView> answering = new HashMap<>();
 
+    private final OtherNodes nodes = new OtherNodes(this::answers);
     private int calls;
     /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
     private int failures;
@@ -151,12 +158,34 @@ public final class OtherPartyWatch {
             last = new Answer(last.view(), last.nanos(), String.valueOf(problem));
             answering.remove(coordinator);
         }
+        List<ClusterView> views = answering.values().stream()
+                .sorted(Comparator.comparingLong(ClusterView::getVersion).reversed())
+                .toList();
+        views.stream().findFirst().ifPresent(nodes::tryNext);
         reach = new OtherPartyReach(
-                answering.values().stream()
-                        .sorted(Comparator.comparingLong(ClusterView::getVersion)
-                                .reversed())
-                        .toList(),
+                views.stream().map(nodes::corrected).toList(),
                 failures >= named.coordinators().size() ? last.problem() : "");
+    }
+
+    /** Any answer will do, a refusal too. */
+    private boolean answers(String node) {
+        try {
+            ManagedChannel channel = GrpcChannels.channel(
+                    Endpoint.parse(node), settings.orElseThrow().tls(), Thread::startVirtualThread);
+            try {
+                var _ = HealthGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(PROBE_DEADLINE)
+                        .check(HealthCheckRequest.getDefaultInstance());
+                return true;
+            } finally {
+                channel.shutdownNow();
+            }
+        } catch (StatusRuntimeException e) {
+            Status.Code code = e.getStatus().getCode();
+            return code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED;
+        } catch (IllegalArgumentException | MorphogenException e) {
+            return false;
+        }
     }
 
     private ClusterView read(Endpoint coordinator, OtherPartySettings named) {

@@ -64,6 +64,12 @@ final class StartChecks {
         run(() -> settings.web().ifPresent(web -> WebSocketServer.check(web, settings.clients())));
         run(() -> ZooKeeperConnection.check(settings.zookeeper()));
         run(() -> settings.otherParty().ifPresent(other -> GrpcChannels.checkClient(other.tls())));
+        if (settings.otherParty()
+                .filter(other ->
+                        other.coordinators().contains(settings.advertise().orElse(settings.listen())))
+                .isPresent()) {
+            warnings.accept("otherParty.coordinators names this coordinator itself, so 'admin status' will say DOWN.");
+        }
         if (settings.rounds().isOn()) {
             run(() -> RoundToken.check(
                     settings.rounds().token(), settings.rounds().readerToken()));
