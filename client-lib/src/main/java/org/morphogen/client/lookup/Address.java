@@ -39,7 +39,10 @@ public final class Address implements LookupKey {
             String digits = hex.replaceFirst("^0[xX]", "");
             throw FailureReason.REQUEST_INVALID.because("address: must be 0x and 40 hex digits; this text has "
                     + hex.length() + " characters"
-                    + (digits.chars().allMatch(HexFormat::isHexDigit) ? "." : ", of which one is no hex digit."));
+                    + (hex.length() == 2 + 2 * LENGTH ? "" : " instead of 42")
+                    + (digits.chars().allMatch(HexFormat::isHexDigit)
+                            ? "."
+                            : ", and a character that is no hex digit."));
         }
         return new Address(HexFormat.of().parseHex(matcher.group(1)));
     }

@@ -63,7 +63,7 @@ final class DemoPrinter {
                             .collect(Collectors.joining(", ")));
         }
         say(
-                "   Each party holds all %d tables, %,d KiB of rows in %d chunks, on %d nodes.",
+                "   Each party holds all %d tables, %,d KiB of rows in %d chunks, on %d node(s).",
                 manifest.tables().size(),
                 manifest.matrixBytes() >> 10,
                 manifest.tables().stream()

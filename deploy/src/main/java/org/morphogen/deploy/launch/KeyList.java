@@ -112,12 +112,16 @@ enum KeyList {
         return keys;
     }
 
-    private static List<TypedKey> lines(BufferedReader in) throws IOException {
+    private List<TypedKey> lines(BufferedReader in) throws IOException {
         List<TypedKey> keys = new ArrayList<>();
         int number = 1;
         for (String line; (line = in.readLine()) != null; number++) {
             Matcher quoted = QUOTED.matcher(line.strip());
             String text = quoted.matches() ? quoted.group(1).replace("\"\"", "\"") : line.strip();
+            if (this == HEX && text.chars().anyMatch(c -> ",;\t|".indexOf(c) >= 0)) {
+                throw new BadText(
+                        number, "has several cells; a table needs a header with a column named address or key");
+            }
             if (!text.isEmpty()) {
                 keys.add(new TypedKey("line " + number, text));
             }

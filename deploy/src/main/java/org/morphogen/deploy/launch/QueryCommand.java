@@ -63,7 +63,7 @@ final class QueryCommand implements Callable<Integer> {
             paramLabel = "KEY",
             description = {
                 "Addresses; with --table, hex bytes for a table of bytes.",
-                "- reads them from standard input, one per line. Other users of this machine can see arguments."
+                "- reads them from standard input: one per line, or a CSV table with a column 'address'. Other users of this machine can see arguments."
             })
     private List<String> keys = new ArrayList<>();
 

@@ -56,6 +56,8 @@ final class KeyListTest {
                 .containsExactly("b ");
         assertThatThrownBy(() -> read(KeyList.HEX, "key,value,address\n0xaa,1,0xbb\n"))
                 .hasMessageContaining("both columns");
+        assertThatThrownBy(() -> read(KeyList.HEX, "Name,Wallet\nx,0xaa\n"))
+                .hasMessageContaining("line 1: has several cells; a table needs a header");
     }
 
     @Test
