@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.morphogen.coordinator.condition.LookupVerdict;
+import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.coordinator.condition.RecentBlocks;
 import org.morphogen.coordinator.condition.RecentBlocks.TakenBlock;
 import org.morphogen.protocol.v1.CoordinatorInfo;

@@ -1,4 +1,5 @@
 package org.morphogen.coordinator.condition;
+import org.morphogen.server.metrics.LookupVerdict;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

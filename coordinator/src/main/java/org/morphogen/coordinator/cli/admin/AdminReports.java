@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import org.morphogen.coordinator.condition.LookupVerdict;
+import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.protocol.v1.AdoptResponse;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.CoordinatorInfo;

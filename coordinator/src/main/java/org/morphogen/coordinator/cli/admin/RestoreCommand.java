@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.cli.ExitCode;
-import org.morphogen.coordinator.condition.LookupVerdict;
+import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.protocol.v1.FetchBackupProgress;
 import org.morphogen.protocol.v1.FetchBackupRequest;
 import org.morphogen.protocol.v1.PartyStatus;

@@ -1,4 +1,4 @@
-package org.morphogen.coordinator.condition;
+package org.morphogen.server.metrics;
 
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
