@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.coordinator.condition.RecentBlocks;
 import org.morphogen.coordinator.condition.RecentBlocks.TakenBlock;
 import org.morphogen.protocol.v1.CoordinatorInfo;
@@ -24,6 +23,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
 

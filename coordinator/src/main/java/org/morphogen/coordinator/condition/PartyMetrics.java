@@ -1,5 +1,4 @@
 package org.morphogen.coordinator.condition;
-import org.morphogen.server.metrics.LookupVerdict;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,6 +10,7 @@ import java.util.function.ToDoubleFunction;
 import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
+import org.morphogen.server.metrics.LookupVerdict;
 
 /** The metrics of one coordinator; docs/operating/monitoring.md lists them. Thread-safe. */
 public final class PartyMetrics {

@@ -221,7 +221,7 @@ class GuardedPartyIT {
         assertThat(get("/metrics"))
                 .contains("morphogen_certificate_days{file=\"" + folder.resolve("own-0/c.pem") + "\"} 39")
                 .contains("morphogen_party_state{state=\"SERVING\"} 1.0");
-        assertThat(get("/")).contains("Lookups are answered at block", "<meter", "node-0a");
+        assertThat(get("/")).contains("Can clients look up? <strong>yes", "<meter", "node-0a");
     }
 
     private String get(String path) throws IOException, InterruptedException {

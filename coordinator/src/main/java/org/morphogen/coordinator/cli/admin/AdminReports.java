@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.protocol.v1.AdoptResponse;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.CoordinatorInfo;
@@ -20,6 +19,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.server.metrics.LookupVerdict;
 
 /**
  * The JSON documents that the {@code admin} commands print. Their field names are stable: fields are added, never

@@ -31,8 +31,6 @@ record CatchUpWait(AdminClient client, long generation) {
     static boolean isBehind(PartyStatus status) {
         return status.getCondition().getProblemsList().stream().anyMatch(problem -> switch (problem.getKind()) {
             case HEAD_BEHIND, SHARD_DOWN, NO_GENERATION -> true;
-            // Without an execution client, only the other party tells how far the chain is.
-            case HEAD_STALLED -> !status.getCondition().hasCommonBlock();
             case NO_COMMON_BLOCK -> problem.getSubject().equals("party " + status.getParty());
             default -> false;
         });

@@ -5,14 +5,15 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.cli.ExitCode;
-import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.protocol.v1.FetchBackupProgress;
 import org.morphogen.protocol.v1.FetchBackupRequest;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.server.metrics.LookupVerdict;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -70,6 +71,9 @@ final class RestoreCommand implements Callable<Integer> {
                         .build());
         PartyStatus status = new CatchUpWait(admin.client(TIMEOUT), last.getGeneration())
                 .await(admin.spec().commandLine().getErr());
+        status.getCondition().getProblemsList().stream()
+                .filter(problem -> problem.getKind() == Problem.Kind.HEAD_STALLED)
+                .forEach(problem -> admin.spec().commandLine().getErr().println("note: " + problem.getDescription()));
         boolean isBehind = CatchUpWait.isBehind(status);
         String outcome = isBehind ? ", but the party has not caught up: 'morphogen admin status' says why." : ".";
         admin.output()
