@@ -39,7 +39,9 @@ export const reads = {
 export const journeys = {
   async 'web3-send-ether'(c) {
     const { eth, from } = await connect(c);
-    expect('status', (await eth.sendTransaction({ from, to: PAYEE, value: 1n })).status, 1n);
+    // web3.js first tries a transfer with 21,000 gas, which from Amsterdam on cannot create an account.
+    const { address: to } = await c.user();
+    expect('status', (await eth.sendTransaction({ from, to, value: 1n })).status, 1n);
   },
   async 'web3-send-all-tokens'(c) {
     const { token, from } = await connect(c);
