@@ -39,7 +39,7 @@ import org.morphogen.protocol.v1.QueryRequest;
  */
 class EarlierReleaseTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "b7c1be9f"})
+    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
     void everythingThatAReleaseSaysHasTheSameForm(String release) throws IOException {
         Map<String, String> then;
         try (InputStream in = Objects.requireNonNull(

@@ -93,7 +93,7 @@ class EarlierReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "b7c1be9f")
+    @ValueSource(strings = {"0.3.0", "0.4.0"})
     void goesOnWithArchivesSavedEpochsBackupsAndRounds(String release) throws Exception {
         unzip(release);
         // Only the release's archives have the earlier blocks.
