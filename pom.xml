@@ -4,7 +4,7 @@
 
   <groupId>org.morphogen</groupId>
   <artifactId>morphogen</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Morphogen</name>
   <description>Private Ethereum account lookups from two clusters that do not collude.</description>

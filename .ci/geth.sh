@@ -2,7 +2,7 @@
 # Prints the path of the geth that tests and benchmarks run, and builds it if it is not there. Needs Go.
 set -eu
 
-version=v1.17.10
+version=v1.17.11
 folder=${XDG_CACHE_HOME:-$HOME/.cache}/morphogen/geth-$version
 if [ ! -x "$folder/geth" ]; then
     echo "Building geth $version into $folder; that takes some minutes, once." >&2

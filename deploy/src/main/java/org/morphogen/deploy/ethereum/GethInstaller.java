@@ -14,7 +14,7 @@ import org.morphogen.failure.FailureReason;
 /** Finds a geth on this machine, or builds one with Go. */
 public final class GethInstaller {
     /** The same as in {@code .ci/geth.sh}, which builds it into the same folder. */
-    static final String VERSION = "v1.17.10";
+    static final String VERSION = "v1.17.11";
 
     private static final Duration MOST_TIME = Duration.ofMinutes(30);
 

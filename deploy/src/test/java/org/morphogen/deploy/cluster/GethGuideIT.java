@@ -65,7 +65,7 @@ class GethGuideIT {
                 await().ignoreExceptions()
                         .until(() -> geth.call("eth_getBalance", PAYEE, "0x1").isTextual());
                 assertThat(run("Check", party, environment))
-                        .contains("Geth/v1.17.10", "1337", "a snapshot of block 0 or later")
+                        .contains("Geth/v1.17.11", "1337", "a snapshot of block 0 or later")
                         .doesNotContain("wrong:");
                 cluster.restartCoordinator(0);
                 assertThat(run("Export", party, environment)).containsPattern("block +[1-9]");
