@@ -5,11 +5,11 @@
 //   out   {"id", "read", "result"} or {"id", "read", "error"}  its end; without "read" if it has not run
 // The process ends with its input.
 import { createInterface } from 'node:readline';
-import { readHeader } from '../src/block-header.js';
-import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../src/evm/evm.js';
-import type { Found, Leaf } from '../src/evm/leaves.js';
+import { readHeader } from '../src/view/block-header.js';
+import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../src/wallet/evm/evm.js';
+import type { Found, Leaf } from '../src/wallet/evm/leaves.js';
 import type { Hex } from '../src/hex.js';
-import { failed, ProviderError } from '../src/rpc/error.js';
+import { failed, ProviderError } from '../src/wallet/rpc/rpc-error.js';
 
 interface Request {
   readonly id: number;

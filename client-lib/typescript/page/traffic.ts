@@ -1,4 +1,4 @@
-import type { WebSocketClass } from '../src/call.js';
+import type { WebSocketClass } from '../src/transport/call.js';
 
 /** A message between this page and a node of a party. */
 export interface Message {

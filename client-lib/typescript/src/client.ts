@@ -1,23 +1,23 @@
-import type { Account, Block } from './account.js';
-import { type BlockChoice, epochOf } from './agreement.js';
-import type { BlockHeader } from './block-header.js';
-import type { Door, WebSocketClass } from './call.js';
-import { CommonViews } from './common.js';
-import { CorruptionLimit, type Notes, usualNotes } from './corruption.js';
+import type { Account, Block } from './read/account.js';
+import { type BlockChoice, epochOf } from './view/agreement.js';
+import type { BlockHeader } from './view/block-header.js';
+import type { Door, WebSocketClass } from './transport/call.js';
+import { CommonViews } from './view/common.js';
+import { CorruptionLimit, type Notes, usualNotes } from './read/corruption.js';
 import { MorphogenError } from './failure.js';
-import { contradicted, type Headers, Vouching } from './headers.js';
+import { contradicted, type Headers, Vouching } from './view/headers.js';
 import { digitsOf, type Hex } from './hex.js';
-import { type EpochLookups, Lookups } from './lookup.js';
-import { Nodes } from './nodes.js';
-import { Overflows } from './overflows.js';
-import { Party } from './party.js';
-import { askForAccounts, askForCode, type Wanted } from './question.js';
-import { rehearse } from './rehearsal.js';
-import { isExposed, requireSeparate } from './separation.js';
+import { type EpochLookups, Lookups } from './pir/lookup.js';
+import { Nodes } from './transport/nodes.js';
+import { Overflows } from './pir/overflows.js';
+import { Party } from './transport/party.js';
+import { askForAccounts, askForCode, type Wanted } from './read/question.js';
+import { rehearse } from './read/rehearsal.js';
+import { isExposed, requireSeparate } from './transport/separation.js';
 import { invalidProof } from './trie/verifier.js';
-import type { BlockInfo } from './view.js';
+import type { BlockInfo } from './view/view.js';
 import { warnOnce } from './warning.js';
-import { type ProvenWave, type Wave, WaveRead } from './wave.js';
+import { type ProvenWave, type Wave, WaveRead } from './read/wave.js';
 
 export interface Settings {
   /** The URLs of party 0's coordinators, and of party 1's: `[['https://a.example'], ['https://b.example']]`. */

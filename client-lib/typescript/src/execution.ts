@@ -1,4 +1,4 @@
-import type { Requests } from './headers.js';
+import type { Requests } from './view/headers.js';
 
 interface JsonRpc {
   readonly id: unknown;

@@ -1,11 +1,11 @@
 import type { Client, Reader } from './client.js';
-import type { Requests } from './headers.js';
-import { Latest } from './latest.js';
-import { blockNameOf } from './rpc/block-name.js';
-import { asProviderError, CODE, failed, invalid, ProviderError } from './rpc/error.js';
-import { isHarmless } from './rpc/forwarding.js';
-import { type Method, stateMethods } from './rpc/state-methods.js';
-import { quantity, word } from './rpc/values.js';
+import type { Requests } from './view/headers.js';
+import { Latest } from './wallet/head/chain-head.js';
+import { blockNameOf } from './wallet/rpc/block-name.js';
+import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
+import { isHarmless } from './wallet/methods/forwarding.js';
+import { type Method, stateMethods } from './wallet/methods/account-methods.js';
+import { quantity, word } from './wallet/rpc/parameters.js';
 import { warnOnce } from './warning.js';
 
 export interface ProviderSettings {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { agreementOf, epochOf } from '../src/agreement.js';
+import { agreementOf, epochOf } from '../src/view/agreement.js';
 import { MorphogenError } from '../src/failure.js';
-import { requireSeparate } from '../src/separation.js';
-import type { Epoch, Generation, PartyView } from '../src/view.js';
+import { requireSeparate } from '../src/transport/separation.js';
+import type { Epoch, Generation, PartyView } from '../src/view/view.js';
 
 const NO_OVERFLOW = '0'.repeat(64);
 

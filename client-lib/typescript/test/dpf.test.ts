@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
-import { depthOf, keyBytes, keyPair } from '../src/dpf.js';
+import { depthOf, keyBytes, keyPair } from '../src/pir/dpf.js';
 import { expand } from './party/expansion.js';
 import { vectors } from './vectors.js';
 

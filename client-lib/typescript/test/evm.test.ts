@@ -1,12 +1,12 @@
 // How calls run ahead, and their bounds. That they give geth's results is shown by deploy/src/test/javascript/wallets.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readHeader } from '../src/block-header.js';
-import { Evm, type EvmSettings } from '../src/evm/evm.js';
-import type { Found, Leaf } from '../src/evm/leaves.js';
-import { accountOf, isCode, slotOf } from '../src/state/leaf.js';
+import { readHeader } from '../src/view/block-header.js';
+import { Evm, type EvmSettings } from '../src/wallet/evm/evm.js';
+import type { Found, Leaf } from '../src/wallet/evm/leaves.js';
+import { accountOf, isCode, slotOf } from '../src/wallet/state/leaf.js';
 import type { Hex } from '../src/index.js';
-import { word } from '../src/rpc/values.js';
+import { word } from '../src/wallet/rpc/parameters.js';
 import { keccak } from '../src/trie/keccak.js';
 import { headerOf } from './party/state.js';
 

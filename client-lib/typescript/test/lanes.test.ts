@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keysOf, LANE_TABLE, lanesFor, match, MISFIT } from '../src/lanes.js';
-import { seedOf } from '../src/siphash.js';
+import { keysOf, LANE_TABLE, lanesFor, match, MISFIT } from '../src/pir/lanes.js';
+import { seedOf } from '../src/pir/siphash.js';
 import { Random } from './party/random.js';
 import { vectors } from './vectors.js';
 

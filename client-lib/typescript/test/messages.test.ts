@@ -11,8 +11,8 @@ import {
   readOverflowEntries,
   readPiece,
   withId,
-} from '../src/messages.js';
-import { readView } from '../src/view.js';
+} from '../src/transport/messages.js';
+import { readView } from '../src/view/view.js';
 
 const FIXTURES: { message: string; hex: string }[] = JSON.parse(
   readFileSync('test/fixtures/messages.json', 'utf8'),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pauseAfter } from '../src/pause.js';
+import { pauseAfter } from '../src/read/pause.js';
 
 test('a question with many slots pauses longer', async () => {
   const answeredAt = performance.now();

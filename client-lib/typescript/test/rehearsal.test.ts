@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WebSocket } from 'ws';
-import { CommonViews } from '../src/common.js';
-import type { Table } from '../src/manifest.js';
-import { Party } from '../src/party.js';
-import { rehearse } from '../src/rehearsal.js';
-import type { WebSocketClass } from '../src/call.js';
+import { CommonViews } from '../src/view/common.js';
+import type { Table } from '../src/view/manifest.js';
+import { Party } from '../src/transport/party.js';
+import { rehearse } from '../src/read/rehearsal.js';
+import type { WebSocketClass } from '../src/transport/call.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js';
-import { targetOf } from '../src/addressing.js';
-import { contentsIn, isSealed } from '../src/rows.js';
-import { seedOf, sipHash } from '../src/siphash.js';
+import { targetOf } from '../src/pir/addressing.js';
+import { contentsIn, isSealed } from '../src/pir/rows.js';
+import { seedOf, sipHash } from '../src/pir/siphash.js';
 import { vectors } from './vectors.js';
 
 const ROWS = vectors('trie-vectors.json').rows;

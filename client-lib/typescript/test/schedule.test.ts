@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Block } from '../src/index.js';
-import { type Burst, Call, type Outcome } from '../src/state/burst.js';
-import { Schedule } from '../src/state/schedule.js';
+import { type Burst, Call, type Outcome } from '../src/wallet/state/burst.js';
+import { Schedule } from '../src/wallet/state/schedule.js';
 import { vectors } from './vectors.js';
 
 const WAVE_MILLIS = 100;

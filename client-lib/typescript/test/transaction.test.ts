@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Transaction } from '../src/chain/transaction.js';
+import { Transaction } from '../src/wallet/blocks/transaction.js';
 
 test('a transaction that nobody has signed is from nobody in a block, and cannot be sent', () => {
   const fields = { nonce: '0x0', gasPrice: '0x1', gas: '0x1', to: null, value: '0x0', input: '0x' };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { provider } from '../src/index.js';
-import { Latest } from '../src/latest.js';
+import { Latest } from '../src/wallet/head/chain-head.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState, headerOf } from './party/state.js';

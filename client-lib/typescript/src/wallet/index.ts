@@ -1,6 +1,6 @@
 // The entry point @morphogen/client/evm.
-export type { Fork } from '../evm/forks.js';
+export type { Fork } from './evm/forks.js';
 export { MorphogenError } from '../failure.js';
-export { ProviderError } from '../rpc/error.js';
+export { ProviderError } from './rpc/rpc-error.js';
 export { connectProvider, type WalletProvider } from './provider.js';
 export type { WalletSettings } from './settings.js';

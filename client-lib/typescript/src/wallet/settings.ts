@@ -1,10 +1,10 @@
 import type { Settings } from '../client.js';
-import type { Fork } from '../evm/forks.js';
+import type { Fork } from './evm/forks.js';
 import { MorphogenError } from '../failure.js';
-import type { Requests } from '../headers.js';
+import type { Requests } from '../view/headers.js';
 import type { Events } from '../provider.js';
-import { ProviderError } from '../rpc/error.js';
-import { isExposed } from '../separation.js';
+import { ProviderError } from './rpc/rpc-error.js';
+import { isExposed } from '../transport/separation.js';
 
 export interface WalletSettings extends Settings {
   /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */

@@ -17,7 +17,7 @@ import {
   type WayKeys,
 } from '../../src/generated/morphogen/v1/query_pb.js';
 import { FilePieceSchema } from '../../src/generated/morphogen/v1/snapshot_pb.js';
-import { keysOf } from '../../src/lanes.js';
+import { keysOf } from '../../src/pir/lanes.js';
 import { keccak } from '../../src/trie/keccak.js';
 import { expand } from './expansion.js';
 import type { FakeState } from './state.js';

@@ -1,7 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { hexToBytes } from '@noble/hashes/utils.js';
-import { targetOf } from '../../src/addressing.js';
-import { type Seed, seedOf } from '../../src/siphash.js';
+import { targetOf } from '../../src/pir/addressing.js';
+import { type Seed, seedOf } from '../../src/pir/siphash.js';
 import type { Random } from './random.js';
 
 const WAYS = 3;

@@ -19,15 +19,23 @@ import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.morphogen.client.ClientMetrics;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.http.BrowserPages;
+import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.http.HttpHandler;
+import org.morphogen.gateway.http.WebSocketHandler;
+import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.rpc.JsonRpc;
+import org.morphogen.gateway.rpc.RpcCounts;
+import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
 /**
  * An Ethereum JSON-RPC endpoint for wallets and light clients that reads state through PIR. At most
- * {@value #MOST_CONNECTIONS} connections are open; one that is silent or too slow is closed.
+ * {@value #MAX_CONNECTIONS} connections are open; one that is silent or too slow is closed.
  */
 public final class Gateway implements AutoCloseable {
-    private static final int MOST_CONNECTIONS = 256;
+    private static final int MAX_CONNECTIONS = 256;
     private static final Duration SILENCE = Duration.ofSeconds(70);
 
     private final Server server = new Server(new VirtualThreadPool());
@@ -53,14 +61,14 @@ public final class Gateway implements AutoCloseable {
         connector.setPort(listen.port());
         connector.setIdleTimeout(SILENCE.toMillis());
         server.addConnector(connector);
-        server.addBean(new NetworkConnectionLimit(MOST_CONNECTIONS, server));
+        server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
         JsonRpc rpc = new JsonRpc(new RpcCounts(services.methods(), registry));
-        server.setHandler(new HttpDoor(
+        server.setHandler(new HttpHandler(
                 rpc,
                 new BrowserPages(status, this::url, registry),
                 listen.host(),
                 path,
-                WebSocketDoor.handler(server, rpc, services.feeds(), HttpDoor.MOST_BYTES)));
+                WebSocketHandler.handler(server, rpc, services.feeds(), HttpHandler.MAX_BYTES)));
     }
 
     /**

@@ -75,7 +75,7 @@ public record GatewaySettings(
                 folder,
                 true,
                 USUAL_ROUND_PAUSE,
-                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.patience()),
+                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout()),
                 HistoryLimits.USUAL);
     }
 

@@ -20,17 +20,24 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.evm.EvmBundle;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.HeaderTrust;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
-import org.morphogen.gateway.head.Vouching;
 import org.morphogen.gateway.helios.Helios;
-import org.morphogen.gateway.history.Feed;
+import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
+import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.methods.ChainMethods;
+import org.morphogen.gateway.methods.EvmCalls;
+import org.morphogen.gateway.methods.StateMethods;
+import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
@@ -51,7 +58,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
             new ClosingStack(e -> LOG.error("A part of the gateway could not be stopped", e));
     private final GatewaySettings settings;
     private final PartyConnection parties;
-    private final Vouching vouching;
+    private final HeaderTrust trust;
     private final ChainHead head;
     private final PrivateState state;
     private final Optional<EvmProcess> evm;
@@ -65,12 +72,12 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
         try {
             this.parties = parts.add(new PartyConnection(connect));
             Optional<Upstream> upstream = client(settings.peers().upstream())
-                    .map(node -> new Upstream(node::call, settings.head().patience()));
+                    .map(node -> new Upstream(node::call, settings.head().timeout()));
             Optional<EthereumNodeClient> relayNode = client(settings.peers().relay());
-            this.vouching = new Vouching(sources());
-            HeaderChain chain = new HeaderChain(upstream, vouching);
-            this.head = new ChainHead(parties, vouching, chain, settings.head(), InstantSource.system());
-            NamedBlocks names = new NamedBlocks(head, vouching, chain, upstream);
+            this.trust = new HeaderTrust(sources());
+            HeaderChain chain = new HeaderChain(upstream, trust);
+            this.head = new ChainHead(parties, trust, chain, settings.head(), InstantSource.system());
+            NamedBlocks names = new NamedBlocks(head, trust, chain, upstream);
             SentStore sent = new SentStore(settings.folder().resolve("private/sent-" + settings.chainId()));
             Optional<Relay> relay = relayNode.map(node -> new Relay(node::reply, sent, head::last));
             this.history = upstream.map(node -> History.of(names, node, sent, settings.limits()));
@@ -84,8 +91,8 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
                     .map(of -> parts.add(new EvmProcess(
                             () -> EvmBundle.find(of.launcher(), settings.folder()), settings.chainId(), of.fork())));
             this.chainMethods = new ChainMethods(names, history, relay);
-            this.methods = new EthereumMethods(
-                    settings.chainId(), names, state, evm.map(one -> new Calls(one, names)), relay, chainMethods);
+            this.methods = new StateMethods(
+                    settings.chainId(), names, state, evm.map(one -> new EvmCalls(one, names)), relay, chainMethods);
         } catch (RuntimeException | InterruptedException e) {
             parts.close();
             throw e;
@@ -170,7 +177,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
 
     /** Opens the feed that eth_subscribe names. */
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
-        Feed feed = chainMethods.feed(parameters);
+        Filter feed = chainMethods.feed(parameters);
         Changes changes = new Changes(head);
         return () -> changes.await().isEmpty() ? List.of() : feed.changes(head);
     }
@@ -184,7 +191,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
         long id = settings.chainId();
         String chain = CHAINS.containsKey(id) ? CHAINS.get(id) + " (id " + id + ")" : "the one with id " + id;
         return Stream.concat(
-                        Stream.of("The chain is " + chain + ". Answers rest on the word of " + vouching.whose() + "."),
+                        Stream.of("The chain is " + chain + ". Answers rest on the word of " + trust.whose() + "."),
                         settings.lacks().stream())
                 .toList();
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
+import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.transport.Endpoint;
 
 /** Starts gateways that answer as a test says. */

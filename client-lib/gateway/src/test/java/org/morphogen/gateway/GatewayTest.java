@@ -37,7 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.gateway.disk.UrlSecret;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.rpc.RpcMethods;
 
 class GatewayTest {
     private static final String CALL = "{'jsonrpc':'2.0','id':%s,'method':'eth_%s','params':[]}";

@@ -16,7 +16,7 @@ final class BlobPrices {
             .mapToObj(BigInteger::valueOf)
             .toList();
     /** Far above what anybody could pay for; bounds the series below. */
-    private static final BigInteger MOST_EXCESS = BigInteger.TWO.pow(33);
+    private static final BigInteger MAX_EXCESS = BigInteger.TWO.pow(33);
 
     private BlobPrices() {}
 
@@ -30,7 +30,7 @@ final class BlobPrices {
     static List<BigInteger> possible(BlockHeader header) {
         return HeaderJson.number(header, "excessBlobGas").stream()
                 .flatMap(excess ->
-                        UPDATE_FRACTIONS.stream().map(fraction -> exponential(excess.min(MOST_EXCESS), fraction)))
+                        UPDATE_FRACTIONS.stream().map(fraction -> exponential(excess.min(MAX_EXCESS), fraction)))
                 .toList();
     }
 

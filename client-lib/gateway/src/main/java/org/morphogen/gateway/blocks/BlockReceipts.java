@@ -24,13 +24,13 @@ public final class BlockReceipts {
     private static final Struct RECEIPT = Struct.of(
             "status cumulativeGasUsed logsBloom logs", Map.of("logsBloom", Scalar.BYTES, "logs", new ListOf(LOG)));
 
-    private final Block block;
+    private final VerifiedBlock block;
     private final List<byte[]> receipts;
     private final int[] firstLogs;
     private final Optional<BigInteger> blobPrice;
 
     /** Verifies what a node has sent; fails with IllegalArgumentException unless these are the block's receipts. */
-    BlockReceipts(Block block, JsonNode sent) {
+    BlockReceipts(VerifiedBlock block, JsonNode sent) {
         this.block = block;
         this.receipts = sent.valueStream().map(RECEIPT::encode).toList();
         if (!sent.isArray() || receipts.size() != block.transactions().size()) {
@@ -42,7 +42,7 @@ public final class BlockReceipts {
             typed.add(block.transactions().get(i).typed(receipts.get(i)));
             firstLogs[i + 1] = firstLogs[i] + sent.path(i).path("logs").size();
         }
-        Block.requireRoot(HeaderJson.of(block.header()), "receipts", typed);
+        VerifiedBlock.requireRoot(HeaderJson.of(block.header()), "receipts", typed);
         this.blobPrice = BlobPrices.of(
                 block.header(),
                 sent.valueStream()
@@ -51,7 +51,7 @@ public final class BlockReceipts {
                         .findFirst());
     }
 
-    public Block block() {
+    public VerifiedBlock block() {
         return block;
     }
 

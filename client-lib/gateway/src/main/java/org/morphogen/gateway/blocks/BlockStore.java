@@ -22,14 +22,14 @@ public final class BlockStore {
     /** Everybody asks for so many of the newest blocks. */
     private static final int NEWEST = 4;
     /** Some 100 MB on mainnet. */
-    private static final int MOST_BLOCKS = 3 * BlockRange.ALIGNED;
+    private static final int MAX_BLOCKS = 3 * BlockRange.ALIGNED;
 
     private final HeaderChain chain;
     private final Upstream upstream;
     private final AtomicLong newestNumber = new AtomicLong();
-    private final ByHash<Block> bodies = new ByHash<>(2 * NEWEST);
+    private final ByHash<VerifiedBlock> bodies = new ByHash<>(2 * NEWEST);
     /** {@link #evict} keeps it below this bound. */
-    private final ByHash<BlockReceipts> blocks = new ByHash<>(2 * MOST_BLOCKS);
+    private final ByHash<BlockReceipts> blocks = new ByHash<>(2 * MAX_BLOCKS);
     /** New blocks that could not be had. A wallet's polls must not ask again: they end when something is found. */
     private final ByHash<Failure> failures = new ByHash<>(2 * BlockRange.ALIGNED);
     /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
@@ -43,11 +43,11 @@ public final class BlockStore {
     public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks) {
         this.chain = chain;
         this.upstream = upstream;
-        this.indexes = new ByHash<>(2 * searchBlocks + MOST_BLOCKS);
+        this.indexes = new ByHash<>(2 * searchBlocks + MAX_BLOCKS);
     }
 
     /** Returns a block of the chain. */
-    public Block block(BlockInfo newest, long number) throws InterruptedException {
+    public VerifiedBlock block(BlockInfo newest, long number) throws InterruptedException {
         return number > newest.number() - NEWEST
                 ? single(chain.header(newest, number))
                 : withReceipts(newest, new BlockRange(number, number))
@@ -56,7 +56,7 @@ public final class BlockStore {
     }
 
     /** Returns a block that tells nothing of the user, or that only the upstream can find. */
-    public Block single(BlockHeader header) throws InterruptedException {
+    public VerifiedBlock single(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         return once(
                 hash,
@@ -79,8 +79,8 @@ public final class BlockStore {
     private BlockReceipts fetch(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         try {
-            Optional<Block> known = bodies.find(hash);
-            Block block = known.isPresent() ? known.get() : upstream.block(header);
+            Optional<VerifiedBlock> known = bodies.find(hash);
+            VerifiedBlock block = known.isPresent() ? known.get() : upstream.block(header);
             BlockReceipts receipts = blocks.add(hash, upstream.receipts(block));
             indexes.add(
                     hash, block.transactions().stream().map(Transaction::hash).toList());
@@ -128,7 +128,7 @@ public final class BlockStore {
         List<BlockReceipts> all = blocks.all();
         all.stream()
                 .map(one -> rangeOf(one.block().number()))
-                .filter(range -> all.size() > MOST_BLOCKS && range < oldestNewRange() && range != growing)
+                .filter(range -> all.size() > MAX_BLOCKS && range < oldestNewRange() && range != growing)
                 .findFirst()
                 .ifPresent(range -> blocks.removeIf(one -> rangeOf(one.block().number()) == range));
     }

@@ -15,15 +15,15 @@ import org.morphogen.snapshot.BlockInfo;
  * do not serve come from the upstream. Thread-safe.
  */
 public final class HeaderChain {
-    private static final int MOST_HEADERS = 8192;
+    private static final int MAX_HEADERS = 8192;
     /** A year and a half of mainnet. */
-    private static final int MOST_SKIPS = 1 << 16;
+    private static final int MAX_SKIPS = 1 << 16;
     /** Up to here, a source of headers is not asked. */
     private static final int SHORT_WALK = 4 * BlockRange.ALIGNED;
 
-    private final ByHash<BlockHeader> headers = new ByHash<>(MOST_HEADERS);
+    private final ByHash<BlockHeader> headers = new ByHash<>(MAX_HEADERS);
     /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
-    private final ByHash<Bytes32> skips = new ByHash<>(MOST_SKIPS);
+    private final ByHash<Bytes32> skips = new ByHash<>(MAX_SKIPS);
 
     private final Optional<Upstream> upstream;
     private final Anchors anchors;

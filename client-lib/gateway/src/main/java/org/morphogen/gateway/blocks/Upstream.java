@@ -20,12 +20,12 @@ import org.morphogen.rlp.RlpException;
 
 /** The execution client that has blocks and receipts. Nothing that it sends is believed. Thread-safe. */
 public final class Upstream {
-    private static final int MOST_AT_ONCE = 8;
+    private static final int MAX_CONCURRENT = 8;
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final Node node;
-    private final Duration patience;
-    private final Semaphore free = new Semaphore(MOST_AT_ONCE, true);
+    private final Duration timeout;
+    private final Semaphore free = new Semaphore(MAX_CONCURRENT, true);
 
     /** Answers JSON-RPC; fails with a MorphogenException. */
     public interface Node {
@@ -37,10 +37,10 @@ public final class Upstream {
         R apply(T block) throws InterruptedException;
     }
 
-    /** @param patience how long to wait for a block that the parties have first */
-    public Upstream(Node node, Duration patience) {
+    /** @param timeout how long to wait for a block that the parties have first */
+    public Upstream(Node node, Duration timeout) {
         this.node = node;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Returns a result that the caller must check. */
@@ -79,19 +79,19 @@ public final class Upstream {
                 .orElseThrow(() -> unusable("a header", "it has another hash than was asked for")));
     }
 
-    Block block(BlockHeader header) throws InterruptedException {
+    VerifiedBlock block(BlockHeader header) throws InterruptedException {
         JsonNode sent = await("eth_getBlockByHash", header.block().hash().toString(), true);
         if (sent.isNull()) {
             throw lacks(header.block().number());
         }
         try {
-            return new Block(header, sent);
+            return new VerifiedBlock(header, sent);
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("block " + header.block().number(), String.valueOf(e.getMessage()));
         }
     }
 
-    BlockReceipts receipts(Block block) throws InterruptedException {
+    BlockReceipts receipts(VerifiedBlock block) throws InterruptedException {
         JsonNode sent = await("eth_getBlockReceipts", block.hash().toString());
         if (sent.isNull()) {
             throw lacks(block.number());
@@ -104,7 +104,7 @@ public final class Upstream {
     }
 
     private JsonNode await(String method, Object... parameters) throws InterruptedException {
-        for (long left = patience.dividedBy(PAUSE); ; left--) {
+        for (long left = timeout.dividedBy(PAUSE); ; left--) {
             JsonNode sent = call(method, parameters);
             if (!sent.isNull() || left == 0) {
                 return sent;

@@ -25,10 +25,10 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.server.ethereum.PrintableText;
 
-/** Sends JSON-RPC calls to an Ethereum node. Answers have at most {@value #MOST_BYTES} bytes. Thread-safe. */
+/** Sends JSON-RPC calls to an Ethereum node. Answers have at most {@value #MAX_BYTES} bytes. Thread-safe. */
 public final class EthereumNodeClient implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final long MOST_BYTES = 64 << 20;
+    private static final long MAX_BYTES = 64 << 20;
     /** Enough for a gateway's whole advice. */
     private static final int MAX_REASON_CHARS = 1000;
 
@@ -72,7 +72,7 @@ public final class EthereumNodeClient implements AutoCloseable {
                 .POST(BodyPublishers.ofString(request.toString()));
         url.authorization().ifPresent(value -> post.header("Authorization", value));
         CompletableFuture<HttpResponse<byte[]>> exchange =
-                client.sendAsync(post.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_BYTES));
+                client.sendAsync(post.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES));
         try {
             // A request's own timeout would end with the headers, not with the body.
             return parse(method, exchange.get(DEADLINE.toSeconds(), TimeUnit.SECONDS));
@@ -94,7 +94,7 @@ public final class EthereumNodeClient implements AutoCloseable {
                 response.headers().firstValue("Content-Encoding").orElse("").equalsIgnoreCase("gzip");
         InputStream bytes = new ByteArrayInputStream(response.body());
         try (InputStream body = isCompressed ? new GZIPInputStream(bytes) : bytes) {
-            JsonNode reply = JSON.readTree(ByteStreams.limit(body, MOST_BYTES));
+            JsonNode reply = JSON.readTree(ByteStreams.limit(body, MAX_BYTES));
             if (!reply.has("result") && !reply.path("error").has("message")) {
                 throw failed(method, status, null);
             }

@@ -19,20 +19,20 @@ import org.morphogen.snapshot.BlockInfo;
 public final class NodeHeaders implements HeaderSource, AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
     /** The longest that a question waits for those before it. */
-    private static final Duration MOST_WAIT = Duration.ofSeconds(10);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final ReentrantLock asking = new ReentrantLock();
     private final EthereumNodeClient node;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * Reads headers from the node whose JSON-RPC interface has this address.
      *
-     * @param patience how long to wait for a block that the node does not have yet: the parties may know it first
+     * @param timeout how long to wait for a block that the node does not have yet: the parties may know it first
      */
-    public NodeHeaders(URI url, Duration patience) {
+    public NodeHeaders(URI url, Duration timeout) {
         this.node = new EthereumNodeClient(url);
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class NodeHeaders implements HeaderSource, AutoCloseable {
         long start = System.nanoTime();
         try {
             Optional<BlockInfo> block = ask(number);
-            while (block.isEmpty() && System.nanoTime() - start < patience.toNanos()) {
+            while (block.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
                 Thread.sleep(PAUSE);
                 block = ask(number);
             }
@@ -52,7 +52,7 @@ public final class NodeHeaders implements HeaderSource, AutoCloseable {
     }
 
     private Optional<BlockInfo> ask(long number) throws InterruptedException {
-        if (!asking.tryLock(MOST_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (!asking.tryLock(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
             throw FailureReason.UNAVAILABLE.because(
                     "The execution client does not answer for headers. Check that it runs and can be reached.");
         }

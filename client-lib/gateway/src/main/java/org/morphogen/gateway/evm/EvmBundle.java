@@ -18,7 +18,7 @@ import org.morphogen.server.disk.WorkFolder;
 /** Finds the EVM's script: a release has it, a clone makes it with npm. */
 public final class EvmBundle {
     private static final String FILE = "evm.mjs";
-    private static final Duration MOST_TIME = Duration.ofMinutes(3);
+    private static final Duration MAX_TIME = Duration.ofMinutes(3);
 
     private EvmBundle() {}
 
@@ -61,7 +61,7 @@ public final class EvmBundle {
     private static void make(Path script, Path made) throws IOException {
         Path work = Files.createTempDirectory(Files.createDirectories(made.resolveSibling("")), "making-");
         try (Npm npm = new Npm("npm")) {
-            npm.run("its packages", work, MOST_TIME, List.of("sh", script.toString(), work.toString()));
+            npm.run("its packages", work, MAX_TIME, List.of("sh", script.toString(), work.toString()));
             DurableFile.commit(work.resolve(FILE), made);
         } finally {
             WorkFolder.remove(work);

@@ -25,11 +25,11 @@ public final class EvmProcess implements AutoCloseable {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String HEAP_LIMIT = "--max-old-space-size=768";
     /** The EVM ends a call after 20 s of work; calls that loop take turns. */
-    private static final Duration MOST_SILENCE = Duration.ofMinutes(3);
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 
     private final NodeScript script;
 
-    /** The state at a call's block. All is JSON as {@code src/evm/leaves.ts} declares it, and secret. */
+    /** The state at a call's block. All is JSON as {@code src/wallet/evm/leaves.ts} declares it, and secret. */
     public interface State {
         /** Returns the leaves with which the call begins. */
         ObjectNode first() throws InterruptedException;
@@ -74,7 +74,7 @@ public final class EvmProcess implements AutoCloseable {
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
         try (NodeScript.Exchange exchange = script.ask(request)) {
-            JsonNode message = exchange.next(MOST_SILENCE);
+            JsonNode message = exchange.next(MAX_SILENCE);
             while (message.has("lacks")) {
                 ObjectNode reply = JSON.objectNode();
                 try {
@@ -82,7 +82,7 @@ public final class EvmProcess implements AutoCloseable {
                 } finally {
                     exchange.send(reply);
                 }
-                message = exchange.next(MOST_SILENCE);
+                message = exchange.next(MAX_SILENCE);
             }
             if (message.has("read")) {
                 state.done(message.path("read"));

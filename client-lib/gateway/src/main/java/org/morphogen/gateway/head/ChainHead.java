@@ -28,12 +28,12 @@ public final class ChainHead {
 
     private static final Duration RETRY = Duration.ofMillis(250);
     /** A light client needs time to install and sync. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(50);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(50);
     /** A light client is a block or two behind the parties. */
     private static final int USUAL_LAG = 5;
 
     private final Parties parties;
-    private final Vouching vouching;
+    private final HeaderTrust trust;
     private final HeaderChain chain;
     private final HeadSettings settings;
     private final InstantSource clock;
@@ -61,15 +61,15 @@ public final class ChainHead {
             Instant waitUntil) {}
 
     public ChainHead(
-            Parties parties, Vouching vouching, HeaderChain chain, HeadSettings settings, InstantSource clock) {
+            Parties parties, HeaderTrust trust, HeaderChain chain, HeadSettings settings, InstantSource clock) {
         this.parties = parties;
-        this.vouching = vouching;
+        this.trust = trust;
         this.chain = chain;
         this.settings = settings;
         this.clock = clock;
         Instant now = clock.instant();
         Optional<String> failure = Optional.of("The gateway has no block yet.");
-        this.state = new State(List.of(), Optional.empty(), now, now, failure, now.plus(FIRST_PATIENCE));
+        this.state = new State(List.of(), Optional.empty(), now, now, failure, now.plus(START_TIMEOUT));
     }
 
     /** Looks for a new block. Cheap unless the parties have one, or some seconds have passed. */
@@ -87,7 +87,7 @@ public final class ChainHead {
         } catch (MorphogenException e) {
             asked = List.of();
             fail(List.of(), e.explain());
-        } catch (Vouching.Conflict e) {
+        } catch (HeaderTrust.Conflict e) {
             fail(List.of(), String.valueOf(e.getMessage()));
         } catch (RpcError e) {
             // What was vouched for stays true, until it is too old.
@@ -95,7 +95,7 @@ public final class ChainHead {
         }
     }
 
-    private void ask(List<BlockInfo> window) throws Vouching.Conflict, InterruptedException {
+    private void ask(List<BlockInfo> window) throws HeaderTrust.Conflict, InterruptedException {
         List<BlockInfo> lacking = window.stream()
                 .filter(block -> chain.known(block.hash()).isEmpty())
                 .toList();
@@ -105,7 +105,7 @@ public final class ChainHead {
             parties.headers(lacking).forEach(chain::add);
         }
         asked = window;
-        List<BlockInfo> vouched = vouching.vouched(window);
+        List<BlockInfo> vouched = trust.vouched(window);
         due = clock.instant().plus(vouched.size() < window.size() ? RETRY : RECHECK);
         choose(vouched, timeOf(vouched.getLast()));
     }
@@ -152,7 +152,7 @@ public final class ChainHead {
                 before.chosen(),
                 before.time(),
                 Optional.of(why),
-                Comparators.min(before.waitUntil(), clock.instant().plus(settings.patience()))));
+                Comparators.min(before.waitUntil(), clock.instant().plus(settings.timeout()))));
     }
 
     private synchronized void publish(State next) {
@@ -178,13 +178,13 @@ public final class ChainHead {
         return state.latest();
     }
 
-    /** Returns the blocks that count, oldest first, once they satisfy a condition or patience has run out. */
+    /** Returns the blocks that count, oldest first, once they satisfy a condition or timeout has run out. */
     List<BlockInfo> window(Predicate<List<BlockInfo>> wanted) throws InterruptedException {
-        return await(wanted, settings.patience()).window();
+        return await(wanted, settings.timeout()).window();
     }
 
-    private synchronized State await(Predicate<List<BlockInfo>> wanted, Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+    private synchronized State await(Predicate<List<BlockInfo>> wanted, Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
         while (state.latest().isPresent()
                 ? !wanted.test(state.window()) && System.nanoTime() < end
                 : clock.instant().isBefore(state.waitUntil())) {
@@ -225,7 +225,7 @@ public final class ChainHead {
     public SequencedMap<String, String> problems() {
         State now = state;
         SequencedMap<String, String> problems = new LinkedHashMap<>();
-        vouching.sources().forEach(source -> source.problem().ifPresent(why -> problems.put(source.name(), why)));
+        trust.sources().forEach(source -> source.problem().ifPresent(why -> problems.put(source.name(), why)));
         now.failure()
                 .filter(why -> !problems.containsValue(why))
                 .ifPresent(why -> problems.put("the latest block", why));
@@ -247,10 +247,10 @@ public final class ChainHead {
                     .mapToLong(head -> head.epoch().block().number())
                     .min()
                     .orElseThrow();
-            if (!vouching.sources().isEmpty() && both - newest.number() > USUAL_LAG) {
+            if (!trust.sources().isEmpty() && both - newest.number() > USUAL_LAG) {
                 problems.put(
                         "the lag of the source of headers",
-                        "The source of headers, " + vouching.whose() + ", has fallen behind: it is at block "
+                        "The source of headers, " + trust.whose() + ", has fallen behind: it is at block "
                                 + newest.number() + ", the parties at " + both + ".");
             }
         } catch (MorphogenException e) {

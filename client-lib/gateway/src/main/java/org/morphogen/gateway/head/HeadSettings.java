@@ -7,9 +7,9 @@ import java.time.Duration;
  *
  * @param refresh for how long "latest" stays the same block although there are newer ones
  * @param maxAge the age from which it is refused; zero for none
- * @param patience how long a request waits for what may be there soon
+ * @param timeout how long a request waits for what may be there soon
  */
-public record HeadSettings(Duration refresh, Duration maxAge, Duration patience) {
+public record HeadSettings(Duration refresh, Duration maxAge, Duration timeout) {
     public static final HeadSettings USUAL =
             new HeadSettings(Duration.ZERO, Duration.ofMinutes(2), Duration.ofSeconds(12));
 }

@@ -12,9 +12,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Finds the blocks that callers name. A named block is that block or an error. Thread-safe. */
-public record NamedBlocks(ChainHead head, Vouching vouching, HeaderChain chain, Optional<Upstream> upstream) {
+public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, Optional<Upstream> upstream) {
     /** A caller may know so many blocks before the parties do. */
-    private static final int MOST_AHEAD = 64;
+    private static final int MAX_AHEAD = 64;
 
     /** Returns a block whose state both parties answer for. Waits a while for one that they may get soon. */
     public BlockInfo withState(BlockName name) throws InterruptedException {
@@ -30,7 +30,7 @@ public record NamedBlocks(ChainHead head, Vouching vouching, HeaderChain chain, 
             case BlockName.OfNumber(long number) ->
                 among(
                         head.window(window -> window.getLast().number() >= number
-                                || window.getLast().number() + MOST_AHEAD < number),
+                                || window.getLast().number() + MAX_AHEAD < number),
                         block -> block.number() == number,
                         "header not found: block " + number);
             case BlockName.OfHash(Bytes32 hash) -> {
@@ -62,8 +62,8 @@ public record NamedBlocks(ChainHead head, Vouching vouching, HeaderChain chain, 
                         .takeWhile(header -> header.block().number() >= block.number())
                         .noneMatch(header -> header.block().equals(block))) {
             try {
-                vouching.require(block);
-            } catch (Vouching.Conflict e) {
+                trust.require(block);
+            } catch (HeaderTrust.Conflict e) {
                 throw RpcError.failed(String.valueOf(e.getMessage()));
             }
         }
@@ -83,8 +83,8 @@ public record NamedBlocks(ChainHead head, Vouching vouching, HeaderChain chain, 
     }
 
     private Optional<BlockInfo> tagged(String tag) throws InterruptedException {
-        if (!vouching.sources().isEmpty()) {
-            return vouching.sources().getFirst().block(tag);
+        if (!trust.sources().isEmpty()) {
+            return trust.sources().getFirst().block(tag);
         }
         Upstream node = upstream.orElseThrow(() -> RpcError.failed(
                 "The parties do not tell which block is " + tag + ". Start the gateway with --upstream URL."));

@@ -42,7 +42,7 @@ final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
     private static final Duration MAX_AGE = Duration.ofDays(14);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
-    private static final long MOST_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 1 << 20;
     private static final int LEAVES = 8;
     private static final String ADVICE =
             " Take the root of a finalized block of the last two weeks from somebody whom you trust, and add --checkpoint 0xROOT.";
@@ -145,7 +145,7 @@ final class Checkpoints {
                     .readTree(http.sendAsync(
                                     request.header("Accept", "application/json").build(),
                                     HttpResponse.BodyHandlers.limiting(
-                                            HttpResponse.BodyHandlers.ofByteArray(), MOST_BYTES))
+                                            HttpResponse.BodyHandlers.ofByteArray(), MAX_BYTES))
                             .get(DEADLINE.toSeconds(), TimeUnit.SECONDS)
                             .body());
         } catch (ExecutionException | TimeoutException e) {

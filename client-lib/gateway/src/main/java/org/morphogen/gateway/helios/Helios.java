@@ -18,7 +18,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** The unmodified light client Helios in a process of its own. It is asked for headers alone. Thread-safe. */
 public final class Helios implements TrustedSource, AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_REASON_CHARS = 300;
 
     private final Checkpoints checkpoints;
@@ -73,7 +73,7 @@ public final class Helios implements TrustedSource, AutoCloseable {
         String asked = name.equals("safe") ? "finalized" : name;
         try (NodeScript.Exchange exchange =
                 script.ask(JsonNodeFactory.instance.objectNode().put("block", asked))) {
-            JsonNode answer = exchange.next(PATIENCE);
+            JsonNode answer = exchange.next(TIMEOUT);
             if (answer.hasNonNull("checkpoint")) {
                 checkpoints.keep(Hex.hash(answer.path("checkpoint")));
             }

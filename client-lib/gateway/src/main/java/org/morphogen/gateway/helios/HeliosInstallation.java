@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class HeliosInstallation {
     private static final List<String> FILES = List.of("package.json", "package-lock.json", "helios.mjs");
     private static final Logger LOG = LoggerFactory.getLogger(HeliosInstallation.class);
-    private static final int MOST_MINUTES = 5;
+    private static final int MAX_MINUTES = 5;
 
     private HeliosInstallation() {}
 
@@ -35,7 +35,7 @@ final class HeliosInstallation {
                 LOG.info("Installing Helios in {}", folder);
                 Files.deleteIfExists(done);
                 try (Npm npm = new Npm("npm")) {
-                    npm.install("its packages", folder, Duration.ofMinutes(MOST_MINUTES));
+                    npm.install("its packages", folder, Duration.ofMinutes(MAX_MINUTES));
                 }
                 Files.createFile(done);
             }

@@ -1,43 +1,62 @@
 package org.morphogen.gateway.history;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-import java.time.Duration;
-import java.util.Optional;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Function;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockStore;
+import org.morphogen.gateway.blocks.HeaderJson;
+import org.morphogen.gateway.head.NamedBlocks;
+import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.snapshot.BlockInfo;
 
-/** The filters that callers poll. One that nobody has asked for in five minutes is gone, as at geth. Thread-safe. */
-public final class Filters {
-    private static final int MOST = 256;
+/** Opens feeds that begin after the latest block. Thread-safe. */
+public record Filters(NamedBlocks names) {
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int ID_BITS = 127;
 
-    private final Cache<String, Installed> filters =
-            CacheBuilder.newBuilder().expireAfterAccess(Duration.ofMinutes(5)).build();
+    /** Returns an id for a filter or a subscription that no other caller can guess. */
+    public static String newId() {
+        return Hex.of(new BigInteger(ID_BITS, RANDOM).setBit(ID_BITS));
+    }
 
-    /** A filter. One of blocks has no {@code logs}. */
-    public record Installed(Feed feed, Optional<LogFilter> logs) {}
+    public Filter ofBlockHashes() throws InterruptedException {
+        return ofHeaders(header -> TextNode.valueOf(header.block().hash().toString()));
+    }
 
-    /** Returns the new filter's id. */
-    public synchronized String install(Feed feed, Optional<LogFilter> logs) {
-        filters.cleanUp();
-        if (filters.size() >= MOST) {
-            throw RpcError.failed("There are " + MOST + " filters already. Uninstall some.");
+    public Filter ofHeaders() throws InterruptedException {
+        return ofHeaders(HeaderJson::of);
+    }
+
+    private Filter ofHeaders(Function<BlockHeader, JsonNode> item) throws InterruptedException {
+        return new Filter(
+                names.chain(),
+                names.head().latest(),
+                (_, headers) -> headers.stream()
+                        .<Filter.Items>map(header -> () -> List.of(item.apply(header)))
+                        .toList());
+    }
+
+    public Filter ofLogs(LogFilter filter, BlockStore store, BlockFollower follower) throws InterruptedException {
+        if (filter.block().isPresent()) {
+            throw RpcError.parameters("A filter of new logs cannot name a block's hash.");
         }
-        String id = Feeds.newId();
-        filters.put(id, new Installed(feed, logs));
-        return id;
-    }
-
-    public Installed find(String id) {
-        return Optional.ofNullable(filters.getIfPresent(id)).orElseThrow(Filters::notFound);
-    }
-
-    /** Libraries install a filter anew after these words. */
-    public static RpcError notFound() {
-        return RpcError.failed("filter not found");
-    }
-
-    /** Returns whether there was such a filter. */
-    public boolean uninstall(String id) {
-        return filters.asMap().remove(id) != null;
+        BlockInfo start = names.head().latest();
+        follower.keepGoing(start);
+        return new Filter(names.chain(), start, (latest, headers) -> {
+            follower.keepGoing(latest);
+            BlockRange range = new BlockRange(
+                    headers.getFirst().block().number(),
+                    headers.getLast().block().number());
+            return store.withReceipts(latest, range).stream()
+                    .<Filter.Items>map(
+                            block -> () -> filter.covers(block.block().number()) ? filter.select(block) : List.of())
+                    .toList();
+        });
     }
 }

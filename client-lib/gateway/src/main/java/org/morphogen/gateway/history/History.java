@@ -3,24 +3,24 @@ package org.morphogen.gateway.history;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.gateway.blocks.Block;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.BlockStore;
 import org.morphogen.gateway.blocks.Fees;
 import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /** All that needs an upstream. Thread-safe. */
-public record History(Blocks blocks, Transactions transactions, BlockFollower follower, Fees fees) {
+public record History(BlockQueries blocks, TransactionQueries transactions, BlockFollower follower, Fees fees) {
     public static History of(NamedBlocks names, Upstream upstream, SentStore sent, HistoryLimits limits) {
         BlockStore store = new BlockStore(names.chain(), upstream, limits.searchBlocks());
-        Blocks blocks = new Blocks(names, store, upstream, limits);
+        BlockQueries blocks = new BlockQueries(names, store, upstream, limits);
         BlockFollower follower = new BlockFollower(store);
         return new History(
-                blocks, new Transactions(blocks, follower, sent), follower, new Fees(names.chain(), upstream));
+                blocks, new TransactionQueries(blocks, follower, sent), follower, new Fees(names.chain(), upstream));
     }
 
     /** Does what a new latest block calls for. One thread calls this. */
@@ -30,7 +30,7 @@ public record History(Blocks blocks, Transactions transactions, BlockFollower fo
     }
 
     /** Returns a block; empty if there is none so far. */
-    public Optional<Block> block(BlockName name) throws InterruptedException {
+    public Optional<VerifiedBlock> block(BlockName name) throws InterruptedException {
         return blocks.block(name, transactions::blockOfOwn);
     }
 
@@ -47,7 +47,7 @@ public record History(Blocks blocks, Transactions transactions, BlockFollower fo
                         .orElseThrow(() -> RpcError.failed("unknown block")));
     }
 
-    public Feed feedOf(LogFilter filter) throws InterruptedException {
-        return new Feeds(blocks.names()).ofLogs(filter, blocks.store(), follower);
+    public Filter feedOf(LogFilter filter) throws InterruptedException {
+        return new Filters(blocks.names()).ofLogs(filter, blocks.store(), follower);
     }
 }

@@ -21,15 +21,15 @@ import org.morphogen.hash.Bytes32;
  */
 public record LogFilter(
         Set<String> addresses, List<Set<String>> topics, BlockName from, BlockName to, Optional<Bytes32> block) {
-    private static final int MOST_TOPICS = 4;
+    private static final int MAX_TOPICS = 4;
     private static final int ADDRESS_DIGITS = 40;
     private static final int HASH_DIGITS = 64;
 
     /** Reads a filter; fails with an RpcError. */
     public static LogFilter of(JsonNode filter) {
         JsonNode topics = filter.path("topics");
-        if (!filter.isObject() || topics.isTextual() || topics.size() > MOST_TOPICS) {
-            throw RpcError.parameters("A filter must be an object, with a list of at most " + MOST_TOPICS + " topics.");
+        if (!filter.isObject() || topics.isTextual() || topics.size() > MAX_TOPICS) {
+            throw RpcError.parameters("A filter must be an object, with a list of at most " + MAX_TOPICS + " topics.");
         }
         Optional<Bytes32> block = texts(filter.path("blockHash"), HASH_DIGITS).stream()
                 .findFirst()

@@ -27,7 +27,7 @@ final class SentSearch {
     /** The relay may lag, and take a transaction that is in a block already. */
     private static final int EARLIER = 2;
 
-    private static final Duration MOST_WAIT = Duration.ofSeconds(25);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(25);
 
     private final SentStore sent;
     private final ChainHead head;
@@ -44,10 +44,10 @@ final class SentSearch {
 
     /** Searches up to the latest block. If that takes long, it goes on in the background and this call fails. */
     Optional<SentTransaction> await(Bytes32 hash) throws InterruptedException {
-        FutureTask<Optional<SentTransaction>> search = new FutureTask<>(() -> advance(hash, MOST_WAIT));
+        FutureTask<Optional<SentTransaction>> search = new FutureTask<>(() -> advance(hash, MAX_WAIT));
         Thread.ofVirtual().name("sent-search").start(search);
         try {
-            return search.get(MOST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            return search.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw stillSearching();
         } catch (ExecutionException e) {
@@ -60,10 +60,10 @@ final class SentSearch {
         return RpcError.failed("The blocks since the transaction was sent are still being searched. Ask again.");
     }
 
-    /** Searches up to the latest block, unless another thread does that for longer than patience lasts. */
-    Optional<SentTransaction> advance(Bytes32 hash, Duration patience) throws InterruptedException {
+    /** Searches up to the latest block, unless another thread does that for longer than timeout lasts. */
+    Optional<SentTransaction> advance(Bytes32 hash, Duration timeout) throws InterruptedException {
         Lock lock = searching.get(hash);
-        if (!lock.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             throw stillSearching();
         }
         try {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class SentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SentStore.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int MOST = 4096;
-    private static final long MOST_FILE_BYTES = 64 << 20;
+    private static final int MAX_TRANSACTIONS = 4096;
+    private static final long MAX_FILE_BYTES = 64 << 20;
 
     private final Path folder;
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
@@ -57,7 +57,7 @@ public final class SentStore {
 
     private static Optional<SentTransaction> read(Path file) {
         try {
-            return Files.size(file) > MOST_FILE_BYTES
+            return Files.size(file) > MAX_FILE_BYTES
                     ? Optional.empty()
                     : Optional.of(SentTransaction.parse(JSON.readTree(Files.readAllBytes(file))));
         } catch (IOException | IllegalArgumentException e) {
@@ -79,7 +79,7 @@ public final class SentStore {
             return false;
         }
         put(SentTransaction.of(transaction, nextSequence(), now), true);
-        if (all.size() > MOST) {
+        if (all.size() > MAX_TRANSACTIONS) {
             remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence))
                     .transaction()
                     .hash());

@@ -106,8 +106,8 @@ public final class NodeScript implements AutoCloseable {
         }
 
         /** Returns the script's next message; fails with an RpcError if none comes. */
-        public JsonNode next(Duration patience) throws InterruptedException {
-            Optional<JsonNode> message = received.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+        public JsonNode next(Duration timeout) throws InterruptedException {
+            Optional<JsonNode> message = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (message == null) {
                 process.ifPresent(Process::destroyForcibly);
                 throw RpcError.failed(name + " has not answered in time, and is started again.");

@@ -11,14 +11,14 @@ import org.morphogen.snapshot.BlockInfo;
 /** A run of waves of one shape at one block. Nothing makes it end before the length that it has reached. Not thread-safe. */
 final class Burst {
     private static final NavigableSet<Integer> LENGTHS = new TreeSet<>(List.of(1, 2, 4, 8, 12, 16, 24, 32, 48, 64));
-    private static final int MOST_REFUSALS = 3;
+    private static final int MAX_REFUSALS = 3;
     private static final long AFTER_REFUSAL = 250;
-    private static final int MOST_MOVES = 2;
-    private static final int MOST_IDLE_GAPS = 8;
+    private static final int MAX_MOVES = 2;
+    private static final int MAX_IDLE_GAPS = 8;
 
     private final Shape shape;
     private final long gap;
-    private final List<Call> calls = new ArrayList<>();
+    private final List<ScheduledCall> calls = new ArrayList<>();
     private BlockInfo block;
     private int length;
     private int reserved;
@@ -83,7 +83,7 @@ final class Burst {
     }
 
     /** Returns its open calls, oldest first. */
-    List<Call> calls() {
+    List<ScheduledCall> calls() {
         return calls;
     }
 
@@ -98,10 +98,10 @@ final class Burst {
 
     /** Whether the parties have refused a wave so often that its calls fail. The remaining waves are tried once each. */
     boolean hasGivenUp() {
-        return refusals >= MOST_REFUSALS;
+        return refusals >= MAX_REFUSALS;
     }
 
-    boolean serves(Call call) {
+    boolean serves(ScheduledCall call) {
         return !call.waits || (call.block.equals(block) && (shape.hasCode() || !call.needsCode));
     }
 
@@ -116,7 +116,7 @@ final class Burst {
      * Takes calls in. Each time adds the waves that they would get alone, so the length does not show how early the calls before
      * them were answered.
      */
-    void add(List<Call> more, boolean areNew) {
+    void add(List<ScheduledCall> more, boolean areNew) {
         calls.addAll(more);
         reserved += wavesFor(areNew);
         length = Math.max(length, Objects.requireNonNull(LENGTHS.ceiling(reserved)));
@@ -126,7 +126,7 @@ final class Burst {
         return areNew ? shape.leastLength : 1;
     }
 
-    void remove(Call call) {
+    void remove(ScheduledCall call) {
         calls.remove(call);
     }
 
@@ -142,7 +142,7 @@ final class Burst {
     /** At its end, waits for a further gap if a call still runs and may lack more. */
     boolean lingers() {
         due += gap;
-        return canGrow() && !calls.isEmpty() && ++idleGaps <= MOST_IDLE_GAPS;
+        return canGrow() && !calls.isEmpty() && ++idleGaps <= MAX_IDLE_GAPS;
     }
 
     private boolean canGrow() {
@@ -163,7 +163,7 @@ final class Burst {
 
     /** Begins anew at another block, because the parties have left its own; false if it has done that too often. */
     boolean moveTo(BlockInfo other, long now) {
-        if (other.equals(block) || ++moves > MOST_MOVES) {
+        if (other.equals(block) || ++moves > MAX_MOVES) {
             return false;
         }
         block = other;

@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
 final class CodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(CodeStore.class);
 
-    private static final int MOST_BYTES_IN_MEMORY = 16 << 20;
+    private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
 
     private final Path folder;
     private final Cache<Bytes32, byte[]> inMemory = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
-            .maximumWeight(MOST_BYTES_IN_MEMORY)
+            .maximumWeight(MAX_BYTES_IN_MEMORY)
             .weigher((Bytes32 _, byte[] code) -> code.length)
             .build();
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ListFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ListFollower.class);
-    private static final int MOST_BLOCKS = 64;
+    private static final int MAX_BLOCKS = 64;
     private static final Duration IN_USE = Duration.ofMinutes(10);
 
     private final StateSource source;
@@ -72,7 +72,7 @@ final class ListFollower {
     /** Returns the blocks that lead from one in the cache to this one; none if lists do not. */
     private List<BlockHeader> pathTo(BlockInfo block) {
         List<BlockHeader> path = source.headersFrom(block.hash())
-                .limit(MOST_BLOCKS)
+                .limit(MAX_BLOCKS)
                 .takeWhile(header -> !cache.has(header.block().hash())
                         && header.accessListHash().isPresent())
                 .toList()

@@ -24,7 +24,7 @@ public final class PrivateState implements AutoCloseable {
         this.stream = new WaveStream(source, cache, history, roundPause);
     }
 
-    public Reading open(Request request) {
+    public Reading open(CallProfile request) {
         return new Reading(stream, lists, history, request);
     }
 

@@ -12,10 +12,10 @@ public final class Reading implements AutoCloseable {
     private final WaveStream stream;
     private final ListFollower lists;
     private final RememberedReads history;
-    private final Request request;
+    private final CallProfile request;
     private Optional<WaveStream.Entry> entry = Optional.empty();
 
-    Reading(WaveStream stream, ListFollower lists, RememberedReads history, Request request) {
+    Reading(WaveStream stream, ListFollower lists, RememberedReads history, CallProfile request) {
         this.stream = stream;
         this.lists = lists;
         this.history = history;

@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
 final class RememberedReads {
     private static final Logger LOG = LoggerFactory.getLogger(RememberedReads.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int MOST_TARGETS = 4096;
-    private static final int MOST_REQUESTS = 256;
-    private static final int MOST_LEAVES = 16_384;
-    private static final long MOST_FILE_BYTES = 8 << 20;
+    private static final int MAX_TARGETS = 4096;
+    private static final int MAX_REQUESTS = 256;
+    private static final int MAX_LEAVES = 16_384;
+    private static final long MAX_FILE_BYTES = 8 << 20;
 
     private final Optional<Path> file;
-    private final Set<Bytes32> targets = Collections.newSetFromMap(new RecentEntries<>(MOST_TARGETS));
+    private final Set<Bytes32> targets = Collections.newSetFromMap(new RecentEntries<>(MAX_TARGETS));
     private final SequencedMap<Bytes32, List<Leaf>> reads = new LinkedHashMap<>();
     private final Object writing = new Object();
     private boolean hasChanged;
@@ -52,7 +52,7 @@ final class RememberedReads {
     }
 
     private void read(Path from) throws IOException {
-        if (Files.size(from) > MOST_FILE_BYTES) {
+        if (Files.size(from) > MAX_FILE_BYTES) {
             throw new IOException("too long");
         }
         JsonNode json = JSON.readTree(Files.readAllBytes(from));
@@ -67,12 +67,12 @@ final class RememberedReads {
         }
     }
 
-    synchronized boolean isNew(Request request) {
+    synchronized boolean isNew(CallProfile request) {
         return !targets.containsAll(request.targets());
     }
 
     /** Returns what a request read last time. */
-    synchronized List<Leaf> of(Request request) {
+    synchronized List<Leaf> of(CallProfile request) {
         return reads.getOrDefault(request.key(), List.of());
     }
 
@@ -85,15 +85,15 @@ final class RememberedReads {
     }
 
     /** Notes a request that has come to its end. */
-    synchronized void add(Request request, List<Leaf> leaves) {
+    synchronized void add(CallProfile request, List<Leaf> leaves) {
         hasChanged |= targets.addAll(request.targets()) || !leaves.equals(of(request));
         keep(request.key(), leaves);
     }
 
     private void keep(Bytes32 key, List<Leaf> leaves) {
         reads.putLast(key, leaves);
-        while (reads.size() > MOST_REQUESTS
-                || reads.values().stream().mapToInt(List::size).sum() > MOST_LEAVES) {
+        while (reads.size() > MAX_REQUESTS
+                || reads.values().stream().mapToInt(List::size).sum() > MAX_LEAVES) {
             reads.pollFirstEntry();
         }
     }

@@ -15,15 +15,15 @@ final class Schedule {
     /** Calls that come within this time wait together. */
     private static final long GATHERING = 20;
 
-    private static final int MOST_SMALL_CALLS = 8;
-    private static final int MOST_SMALL_BYTES = 1024;
+    private static final int MAX_SMALL_CALLS = 8;
+    private static final int MAX_SMALL_BYTES = 1024;
     private static final long FIRST_PAUSE = 1000;
     private static final long LONGEST_PAUSE = 3_600_000;
     private static final long CLEAN_DAY = 86_400_000;
 
     private final long roundPause;
     /** Calls that are in no burst, oldest first. */
-    private final List<Call> outside = new ArrayList<>();
+    private final List<ScheduledCall> outside = new ArrayList<>();
 
     private Optional<Burst> burst = Optional.empty();
     private long pause;
@@ -44,7 +44,7 @@ final class Schedule {
     }
 
     /** Adds a call, or tells that it has changed its block or begun to wait. */
-    void update(Call call) {
+    void update(ScheduledCall call) {
         burst.filter(running -> !running.serves(call)).ifPresent(running -> running.remove(call));
         if (burst.filter(running -> running.calls().contains(call)).isEmpty()) {
             call.owesBurst |= call.needsCode;
@@ -55,7 +55,7 @@ final class Schedule {
     }
 
     /** Ends a call. A new one gets its burst all the same. */
-    void close(Call call) {
+    void close(ScheduledCall call) {
         call.waits = false;
         burst.ifPresent(running -> running.remove(call));
         call.isOpen = false;
@@ -90,15 +90,15 @@ final class Schedule {
     }
 
     private Step begin(long now) {
-        Optional<Call> first =
-                outside.stream().filter(Call::wantsBurst).min(Comparator.comparingLong(call -> call.since));
+        Optional<ScheduledCall> first =
+                outside.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
         long start =
                 first.map(call -> Math.max(call.since + GATHERING, pausedUntil)).orElse(Long.MAX_VALUE);
         if (now < start) {
             return new Step.Wait(start);
         }
         BlockInfo block = first.orElseThrow().block;
-        List<Call> calls = at(block);
+        List<ScheduledCall> calls = at(block);
         Burst begun = new Burst(block, Burst.Shape.of(areMany(calls), areNew(calls)), roundPause);
         take(begun, calls);
         burst = Optional.of(begun);
@@ -107,29 +107,29 @@ final class Schedule {
 
     /** Later calls join a burst if all fit its shape. Else they wait for the next, and none overtakes them. */
     private void admit(Burst running) {
-        List<Call> calls = at(running.block());
-        List<Call> wanting = outside.stream().filter(Call::wantsBurst).toList();
+        List<ScheduledCall> calls = at(running.block());
+        List<ScheduledCall> wanting = outside.stream().filter(ScheduledCall::wantsBurst).toList();
         if (!wanting.isEmpty() && calls.containsAll(wanting) && running.hasRoom(areMany(calls), areNew(calls))) {
             take(running, calls);
         }
     }
 
-    private void take(Burst into, List<Call> calls) {
+    private void take(Burst into, List<ScheduledCall> calls) {
         into.add(calls.stream().filter(call -> call.isOpen).toList(), areNew(calls));
         calls.forEach(call -> call.owesBurst = false);
         outside.removeAll(calls);
     }
 
-    private List<Call> at(BlockInfo block) {
+    private List<ScheduledCall> at(BlockInfo block) {
         return outside.stream().filter(call -> call.block.equals(block)).toList();
     }
 
-    private static boolean areMany(List<Call> calls) {
-        return calls.size() > MOST_SMALL_CALLS
-                || calls.stream().mapToLong(call -> call.dataBytes).sum() > MOST_SMALL_BYTES;
+    private static boolean areMany(List<ScheduledCall> calls) {
+        return calls.size() > MAX_SMALL_CALLS
+                || calls.stream().mapToLong(call -> call.dataBytes).sum() > MAX_SMALL_BYTES;
     }
 
-    private static boolean areNew(List<Call> calls) {
+    private static boolean areNew(List<ScheduledCall> calls) {
         return calls.stream().anyMatch(call -> call.owesBurst);
     }
 

@@ -27,25 +27,25 @@ import org.morphogen.trie.AccountWrites;
  */
 final class StateCache {
     /** The parties' usual window, and some blocks that reorgs have replaced. */
-    private static final int MOST_BLOCKS = 72;
+    private static final int MAX_BLOCKS = 72;
 
-    private static final int MOST_VALUES_OF_A_BLOCK = 16_384;
-    private static final int MOST_ENTRIES = 1 << 18;
-    private static final int MOST_PROOFS = 4096;
+    private static final int MAX_VALUES_OF_A_BLOCK = 16_384;
+    private static final int MAX_ENTRIES = 1 << 18;
+    private static final int MAX_PROOFS = 4096;
     /** In place of a storage root that a block has changed: a list has none. */
     private static final Bytes32 UNKNOWN_ROOT = Keccak256.of(new byte[1]);
 
     private final CodeStore codes;
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
-    private final Map<Place, Value> proofs = new RecentEntries<>(MOST_PROOFS);
+    private final Map<Place, Value> proofs = new RecentEntries<>(MAX_PROOFS);
     /** Asking again at that block would tell a party that lies that its guess was right. */
-    private final Map<Place, MorphogenException> failures = new RecentEntries<>(MOST_PROOFS);
+    private final Map<Place, MorphogenException> failures = new RecentEntries<>(MAX_PROOFS);
 
     private record Place(BlockInfo block, Leaf leaf) {}
 
     private static final class Block {
         final BlockInfo info;
-        final Map<Leaf, Value> values = new RecentEntries<>(MOST_VALUES_OF_A_BLOCK);
+        final Map<Leaf, Value> values = new RecentEntries<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Block> parent = Optional.empty();
         /** What has changed since the parent. */
         Map<Address, AccountWrites> writes = Map.of();
@@ -99,7 +99,7 @@ final class StateCache {
         if (known != null && known.info.equals(info)) {
             return known;
         }
-        while (blocks.size() >= MOST_BLOCKS || (blocks.size() > 1 && entries() > MOST_ENTRIES)) {
+        while (blocks.size() >= MAX_BLOCKS || (blocks.size() > 1 && entries() > MAX_ENTRIES)) {
             forget(blocks.pollFirstEntry().getValue());
         }
         Block added = new Block(info);

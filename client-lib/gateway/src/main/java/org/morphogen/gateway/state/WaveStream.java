@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
 /** Sends the waves that the schedule calls for, in a thread of its own, and wakes the calls that they serve. Secret; thread-safe. */
 final class WaveStream implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WaveStream.class);
-    private static final int MOST_CALLS = 2000;
-    private static final long MOST_SILENCE = 60_000;
-    private static final long MOST_WAIT = 600_000;
+    private static final int MAX_CALLS = 2000;
+    private static final long MAX_SILENCE = 60_000;
+    private static final long MAX_WAIT = 600_000;
     /** Calls wait through a pause up to this length. */
-    private static final long MOST_PAUSE = 8_000;
+    private static final long MAX_PAUSE = 8_000;
 
     private static final long SHOWN_FOR = 60_000;
-    private static final int MOST_RIDERS = 512;
+    private static final int MAX_PREFETCHED = 512;
     private static final Set<FailureReason> GONE =
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
     private static final String DAMAGED = "An answer had a wrong seal: one of the parties is damaged, or lies.";
@@ -39,7 +39,7 @@ final class WaveStream implements AutoCloseable {
     private final StateCache cache;
     private final RememberedReads history;
     private final Schedule schedule;
-    private final Map<Call, Entry> entries = new HashMap<>();
+    private final Map<ScheduledCall, Entry> entries = new HashMap<>();
     private final Thread thread = Thread.ofPlatform().daemon().name("waves").unstarted(this::run);
     private final long start = System.nanoTime();
     private int replica = new SecureRandom().nextInt();
@@ -52,14 +52,14 @@ final class WaveStream implements AutoCloseable {
 
     /** A call with what it lacks. Guarded by the stream. */
     static final class Entry {
-        private final Call call;
+        private final ScheduledCall call;
         private List<Leaf> needs = List.of();
         private List<Leaf> guesses = List.of();
         private boolean withProofs;
         private Map<Leaf, Value> found = new HashMap<>();
         private Optional<RuntimeException> failure = Optional.empty();
 
-        private Entry(Call call) {
+        private Entry(ScheduledCall call) {
             this.call = call;
         }
     }
@@ -79,13 +79,13 @@ final class WaveStream implements AutoCloseable {
     }
 
     synchronized Entry open(BlockInfo block, boolean isNew, int dataBytes) {
-        if (schedule.size() >= MOST_CALLS) {
+        if (schedule.size() >= MAX_CALLS) {
             throw RpcError.failed("Too many reads wait already.");
         }
         if (isNew && isPausedLong()) {
             throw paused();
         }
-        Entry entry = new Entry(new Call(block, isNew, dataBytes, now()));
+        Entry entry = new Entry(new ScheduledCall(block, isNew, dataBytes, now()));
         entries.put(entry.call, entry);
         schedule.update(entry.call);
         notifyAll();
@@ -114,7 +114,7 @@ final class WaveStream implements AutoCloseable {
             serve(entry);
             notifyAll();
             while (entry.call.waits) {
-                long left = Math.min(Math.max(begin, answeredAt) + MOST_SILENCE, begin + MOST_WAIT) - now();
+                long left = Math.min(Math.max(begin, answeredAt) + MAX_SILENCE, begin + MAX_WAIT) - now();
                 if (isClosed || left <= 0) {
                     throw RpcError.failed(
                             isClosed ? "The gateway is closing." : "The parties have not answered in time.");
@@ -171,7 +171,7 @@ final class WaveStream implements AutoCloseable {
         while (!isClosed) {
             long now = now();
             switch (schedule.next(now)) {
-                case Schedule.Step.Wait(long until) -> wait(Math.clamp(until - now, 1, MOST_SILENCE));
+                case Schedule.Step.Wait(long until) -> wait(Math.clamp(until - now, 1, MAX_SILENCE));
                 case Schedule.Step.Send(Burst burst) -> {
                     // Within a burst, a change would tell a liar after each wave whether its guess was right.
                     replica += changesReplica && !last.equals(Optional.of(burst)) ? 1 : 0;
@@ -193,7 +193,7 @@ final class WaveStream implements AutoCloseable {
         served.forEach(one -> filler.offer(one.guesses, false));
         // Behind a new call, how many get a ride would tell how much that has read.
         if (!burst.shape().hasCode()) {
-            filler.offer(history.newest(MOST_RIDERS), false);
+            filler.offer(history.newest(MAX_PREFETCHED), false);
         }
         return filler.wave(replica);
     }
@@ -281,7 +281,7 @@ final class WaveStream implements AutoCloseable {
     }
 
     private boolean isPausedLong() {
-        return now() + MOST_PAUSE < schedule.pausedUntil();
+        return now() + MAX_PAUSE < schedule.pausedUntil();
     }
 
     private RpcError paused() {

@@ -20,8 +20,8 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
  * balance could be. The Ethereum node that is asked learns which token it is.
  */
 public final class BalanceSearch {
-    private static final int MOST_SLOTS = 300;
-    private static final int MOST_HOLDERS = 3;
+    private static final int MAX_SLOTS = 300;
+    private static final int MAX_HOLDERS = 3;
     /** A gateway searches no more. */
     private static final int BLOCKS = 99;
 
@@ -47,13 +47,13 @@ public final class BalanceSearch {
     public Optional<BalanceMapping> find(List<String> holders) {
         List<String> checked = (holders.isEmpty() ? receivers() : holders.stream())
                 .filter(holder -> !isZero(balance(holder)))
-                .limit(MOST_HOLDERS)
+                .limit(MAX_HOLDERS)
                 .toList();
         if (checked.isEmpty()) {
             throw FailureReason.REQUEST_INVALID.because(
                     "Nobody is known who has such tokens. Name somebody with --holder.");
         }
-        return LongStream.range(0, MOST_SLOTS)
+        return LongStream.range(0, MAX_SLOTS)
                 .boxed()
                 .flatMap(slot -> Arrays.stream(Language.values()).map(language -> new BalanceMapping(slot, language)))
                 .filter(mapping -> checked.stream().allMatch(holder -> holds(mapping, holder)))

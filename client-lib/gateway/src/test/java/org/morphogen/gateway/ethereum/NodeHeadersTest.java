@@ -97,9 +97,9 @@ class NodeHeadersTest {
         }
     }
 
-    private NodeHeaders headers(String user, Duration patience) {
+    private NodeHeaders headers(String user, Duration timeout) {
         int port = node.getAddress().getPort();
-        return new NodeHeaders(URI.create("http://" + user + "127.0.0.1:" + port), patience);
+        return new NodeHeaders(URI.create("http://" + user + "127.0.0.1:" + port), timeout);
     }
 
     private void answer(HttpExchange exchange) throws IOException {

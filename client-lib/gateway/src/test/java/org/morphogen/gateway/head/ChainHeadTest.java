@@ -69,12 +69,12 @@ class ChainHeadTest {
 
     private void start(Optional<FakeChain> source, Optional<FakeChain> blocks, Duration refresh)
             throws InterruptedException {
-        Vouching vouching = new Vouching(
+        HeaderTrust trust = new HeaderTrust(
                 source.stream().<TrustedSource>map(TrustedNode::new).toList());
         Optional<Upstream> upstream = blocks.map(one -> new Upstream(one, Duration.ZERO));
-        HeaderChain chain = new HeaderChain(upstream, vouching);
-        head = new ChainHead(parties, vouching, chain, new HeadSettings(refresh, MAX_AGE, Duration.ZERO), () -> now);
-        names = new NamedBlocks(head, vouching, chain, upstream);
+        HeaderChain chain = new HeaderChain(upstream, trust);
+        head = new ChainHead(parties, trust, chain, new HeadSettings(refresh, MAX_AGE, Duration.ZERO), () -> now);
+        names = new NamedBlocks(head, trust, chain, upstream);
         head.poll();
     }
 

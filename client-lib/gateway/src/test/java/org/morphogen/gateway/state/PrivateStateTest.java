@@ -62,7 +62,7 @@ class PrivateStateTest {
     }
 
     private Map<Leaf, Value> read(BlockInfo block, Leaf... leaves) throws InterruptedException {
-        try (Reading reading = state.open(Request.of(List.of(leaves)))) {
+        try (Reading reading = state.open(CallProfile.of(List.of(leaves)))) {
             reading.at(block);
             Map<Leaf, Value> found = reading.read(List.of(leaves), List.of());
             reading.done(List.of(leaves));
@@ -106,7 +106,7 @@ class PrivateStateTest {
 
         read(next, Leaf.account(BOB));
         assertThat(parties.waves).hasSize(2);
-        try (Reading reading = state.open(Request.of(List.of(SLOT)))) {
+        try (Reading reading = state.open(CallProfile.of(List.of(SLOT)))) {
             reading.at(next);
             assertThat(requireNonNull(reading.prove(List.of(SLOT)).get(SLOT))
                             .provenSlot()
@@ -249,11 +249,11 @@ class PrivateStateTest {
         RememberedReads history =
                 new RememberedReads(Optional.of(Files.writeString(folder.resolve("reads.json"), content)));
 
-        assertThat(history.isNew(Request.of(List.of(Leaf.code(ALICE))))).isTrue();
+        assertThat(history.isNew(CallProfile.of(List.of(Leaf.code(ALICE))))).isTrue();
     }
 
-    private static Request call(String to, String data) {
-        return Request.ofCall(
+    private static CallProfile call(String to, String data) {
+        return CallProfile.ofCall(
                 JsonNodeFactory.instance.objectNode().put("to", to).put("data", data));
     }
 

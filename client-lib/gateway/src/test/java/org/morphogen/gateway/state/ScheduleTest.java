@@ -60,7 +60,7 @@ class ScheduleTest {
             if (i == 16) {
                 schedule.resume();
             }
-            Call call = new Call(block(1), false, 0, now);
+            ScheduledCall call = new ScheduledCall(block(1), false, 0, now);
             call.setWaiting(true, false, now);
             schedule.update(call);
             ((Schedule.Step.Send) schedule.next(now + 20)).burst().returned(Burst.Outcome.WRONG_SEAL, now + 20);
@@ -84,7 +84,7 @@ class ScheduleTest {
         final int waves;
 
         @SuppressWarnings("NullAway.Init") // Null until it opens.
-        Call call;
+        ScheduledCall call;
 
         int served;
         long runsUntil;
@@ -154,7 +154,7 @@ class ScheduleTest {
             if (plan.has("after")
                     ? before >= 0 && now == before + 5
                     : now == plan.path("at").asLong()) {
-                caller.call = new Call(
+                caller.call = new ScheduledCall(
                         block(plan.path("block").asInt(1)),
                         plan.path("new").asBoolean(),
                         plan.path("bytes").asInt(),

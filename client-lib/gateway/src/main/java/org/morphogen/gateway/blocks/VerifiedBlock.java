@@ -1,0 +1,114 @@
+package org.morphogen.gateway.blocks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.RlpShape.ListOf;
+import org.morphogen.gateway.blocks.RlpShape.Scalar;
+import org.morphogen.gateway.blocks.RlpShape.Struct;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+import org.morphogen.rlp.Rlp;
+import org.morphogen.rlp.RlpReader;
+
+/** A block whose transactions and withdrawals are those that its header commits to. Immutable. */
+public final class VerifiedBlock {
+    private static final Struct WITHDRAWAL =
+            Struct.of("index validatorIndex address amount", Map.of("address", Scalar.BYTES));
+
+    private final BlockHeader header;
+    private final List<Transaction> transactions;
+    private final Optional<byte[]> withdrawals;
+
+    /** Verifies what a node has sent; fails with IllegalArgumentException unless it is this header's block. */
+    VerifiedBlock(BlockHeader header, JsonNode sent) {
+        ObjectNode fields = HeaderJson.of(header);
+        this.header = header;
+        this.transactions =
+                sent.path("transactions").valueStream().map(Transaction::of).toList();
+        requireRoot(
+                fields,
+                "transactions",
+                transactions.stream().map(Transaction::raw).toList());
+        List<byte[]> paid =
+                sent.path("withdrawals").valueStream().map(WITHDRAWAL::encode).toList();
+        this.withdrawals =
+                Optional.of(Rlp.list(paid.toArray(byte[][]::new))).filter(_ -> fields.has("withdrawalsRoot"));
+        withdrawals.ifPresent(_ -> requireRoot(fields, "withdrawals", paid));
+        if (!Hex.hash(fields.path("sha3Uncles")).equals(Keccak256.of(Rlp.list()))) {
+            throw new IllegalArgumentException("blocks with uncles are not read");
+        }
+    }
+
+    static void requireRoot(JsonNode header, String list, List<byte[]> values) {
+        if (!ListTrie.root(values).equals(Hex.hash(header.path(list + "Root")))) {
+            throw new IllegalArgumentException("its " + list + " do not have the root that the header states");
+        }
+    }
+
+    public BlockHeader header() {
+        return header;
+    }
+
+    public long number() {
+        return header.block().number();
+    }
+
+    public Bytes32 hash() {
+        return header.block().hash();
+    }
+
+    public List<Transaction> transactions() {
+        return transactions;
+    }
+
+    /** Returns the block as nodes do, with whole transactions or their hashes. */
+    public ObjectNode json(boolean whole) {
+        ObjectNode json = HeaderJson.of(header).put("size", Hex.of(size()));
+        ArrayNode listed = json.putArray("transactions");
+        for (int i = 0; i < transactions.size(); i++) {
+            listed.add(
+                    whole
+                            ? transaction(i)
+                            : TextNode.valueOf(transactions.get(i).hash().toString()));
+        }
+        json.putArray("uncles");
+        withdrawals.ifPresent(rlp -> json.set("withdrawals", new ListOf(WITHDRAWAL).decode(new RlpReader(rlp))));
+        return json;
+    }
+
+    private int size() {
+        int listed = transactions.stream().mapToInt(one -> one.inBlock().length).sum();
+        return Rlp.listBytes(header.rlp().length
+                + Rlp.listBytes(listed)
+                + Rlp.listBytes(0)
+                + withdrawals.map(rlp -> rlp.length).orElse(0));
+    }
+
+    /** Returns a transaction as nodes do, with the price that it has paid. */
+    public ObjectNode transaction(int index) {
+        ObjectNode json = located(transactions.get(index).json(), index);
+        if (json.has("maxFeePerGas")) {
+            BigInteger offered = HeaderJson.number(header, "baseFeePerGas")
+                    .orElse(BigInteger.ZERO)
+                    .add(Hex.number(json.path("maxPriorityFeePerGas")));
+            json.put("gasPrice", Hex.of(offered.min(Hex.number(json.path("maxFeePerGas")))));
+        }
+        return json;
+    }
+
+    /** Adds where a transaction, or a log of it, stands. */
+    ObjectNode located(ObjectNode json, int index) {
+        return json.put("blockHash", hash().toString())
+                .put("blockNumber", Hex.of(number()))
+                .put("blockTimestamp", Hex.of(header.time().getEpochSecond()))
+                .put("transactionIndex", Hex.of(index));
+    }
+}

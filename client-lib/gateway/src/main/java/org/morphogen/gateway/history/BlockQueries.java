@@ -1,0 +1,154 @@
+package org.morphogen.gateway.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.blocks.BlockStore;
+import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.blocks.VerifiedBlock;
+import org.morphogen.gateway.head.NamedBlocks;
+import org.morphogen.gateway.rpc.BlockName;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/** The blocks and logs that callers name, up to the latest block. Thread-safe. */
+public record BlockQueries(NamedBlocks names, BlockStore store, Upstream upstream, HistoryLimits limits) {
+    private static final int MAX_LOGS = 10_000;
+
+    /** A block of the chain. It has a header if it may be fetched without its range. */
+    private record Place(BlockInfo latest, long number, Optional<BlockHeader> alone) {}
+
+    /** Tells the numbers of the blocks with the user's transactions. Asking for one by its hash would point at it. */
+    interface OwnBlocks {
+        OptionalLong numberOf(Bytes32 hash);
+    }
+
+    Optional<VerifiedBlock> block(BlockName name, OwnBlocks own) throws InterruptedException {
+        Optional<Place> found = find(name, own);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Place place = found.get();
+        return Optional.of(
+                place.alone().isPresent()
+                        ? store.single(place.alone().get())
+                        : store.block(place.latest(), place.number()));
+    }
+
+    Optional<BlockReceipts> receipts(BlockName name, OwnBlocks own) throws InterruptedException {
+        Optional<Place> found = find(name, own);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Place place = found.get();
+        return Optional.of(
+                place.alone().isPresent()
+                        ? store.singleWithReceipts(place.alone().get())
+                        : store.withReceipts(place.latest(), new BlockRange(place.number(), place.number()))
+                                .getFirst());
+    }
+
+    private Optional<Place> find(BlockName name, OwnBlocks own) throws InterruptedException {
+        BlockInfo latest = name instanceof BlockName.Tag ? names.head().latest() : newest();
+        return switch (name) {
+            case BlockName.Tag tag -> {
+                long number = names.number(tag, latest);
+                BlockHeader header = number == latest.number() ? names.header(latest) : header(latest, number);
+                yield Optional.of(new Place(latest, number, Optional.of(header)));
+            }
+            case BlockName.OfNumber(long number) -> {
+                if (number > latest.number()) {
+                    // Whether there is such a block, only a latest block that is not too old can tell.
+                    var _ = names.head().latest();
+                    yield Optional.empty();
+                }
+                requireReach(latest, number);
+                yield Optional.of(new Place(latest, number, Optional.empty()));
+            }
+            case BlockName.OfHash(Bytes32 hash) -> find(latest, hash, own.numberOf(hash));
+        };
+    }
+
+    private Optional<Place> find(BlockInfo latest, Bytes32 hash, OptionalLong own) throws InterruptedException {
+        HeaderChain chain = names.chain();
+        if (own.orElse(Long.MAX_VALUE) <= latest.number()
+                && chain.header(latest, own.getAsLong()).block().hash().equals(hash)) {
+            return Optional.of(new Place(latest, own.getAsLong(), Optional.empty()));
+        }
+        Optional<BlockHeader> known = chain.known(hash);
+        Optional<BlockHeader> header = known.isPresent() ? known : upstream.header(hash);
+        if (header.isEmpty() || header.get().block().number() > latest.number()) {
+            return Optional.empty();
+        }
+        long number = header.get().block().number();
+        requireReach(latest, number);
+        // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was
+        // asked.
+        return chain.header(latest, number).equals(header.get())
+                ? Optional.of(new Place(latest, number, header.filter(_ -> known.isEmpty())))
+                : Optional.empty();
+    }
+
+    /** Old blocks stay what they are, however old the latest one is. */
+    private BlockInfo newest() throws InterruptedException {
+        Optional<BlockInfo> last = names.head().last();
+        return last.isPresent() ? last.get() : names.head().latest();
+    }
+
+    private BlockHeader header(BlockInfo latest, long number) throws InterruptedException {
+        requireReach(latest, number);
+        return names.chain().header(latest, number);
+    }
+
+    /** Fails unless a block's header can be verified. */
+    public void requireReach(BlockInfo latest, long number) throws InterruptedException {
+        if (!names.chain().reaches(latest, number, limits.historyBlocks())) {
+            throw RpcError.failed("Block " + number + " is more than " + limits.historyBlocks()
+                    + " blocks old, so it cannot be verified. Raise --history-blocks, or add --headers URL.");
+        }
+    }
+
+    /** Returns the number of a block that is named by a number or a tag. */
+    public long number(BlockName name, BlockInfo latest) throws InterruptedException {
+        return switch (name) {
+            case BlockName.Tag tag -> names.number(tag, latest);
+            case BlockName.OfNumber(long number) -> number;
+            case BlockName.OfHash _ -> throw RpcError.parameters("This block must be named by a number or a tag.");
+        };
+    }
+
+    /** Returns the logs in a range of blocks. */
+    List<JsonNode> logs(LogFilter filter) throws InterruptedException {
+        BlockInfo latest = filter.to() instanceof BlockName.Tag ? names.head().latest() : newest();
+        BlockRange range = new BlockRange(number(filter.from(), latest), number(filter.to(), latest));
+        if (range.size() < 1) {
+            throw RpcError.parameters("invalid block range params");
+        }
+        if (range.last() > latest.number()) {
+            throw RpcError.parameters("block range extends beyond current head block");
+        }
+        if (range.size() > limits.searchBlocks()) {
+            throw RpcError.parameters("block range is too large: logs are searched in at most " + limits.searchBlocks()
+                    + " blocks at a time (--search-blocks). Ask for several ranges.");
+        }
+        requireReach(latest, range.first());
+        List<JsonNode> logs = new ArrayList<>();
+        // All blocks are fetched, however many logs there are.
+        for (BlockRange piece : range.pieces()) {
+            for (BlockReceipts block : store.withReceipts(latest, piece)) {
+                logs.addAll(logs.size() > MAX_LOGS ? List.of() : filter.select(block));
+            }
+        }
+        if (logs.size() > MAX_LOGS) {
+            throw RpcError.failed("query returned more than " + MAX_LOGS + " results. Ask for fewer blocks.");
+        }
+        return logs;
+    }
+}

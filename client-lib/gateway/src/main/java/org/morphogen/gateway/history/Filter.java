@@ -1,0 +1,88 @@
+package org.morphogen.gateway.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.snapshot.BlockInfo;
+
+/** What is new on the chain since a filter or a subscription was last told. Secret; thread-safe. */
+public final class Filter {
+    /** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
+    private static final int MAX_BLOCKS = 2 * BlockRange.ALIGNED;
+
+    /** A poll ends with the block at which it has so many items. */
+    private static final int MAX_ITEMS = 10_000;
+
+    private final HeaderChain chain;
+    private final Content content;
+    private final ReentrantLock polling = new ReentrantLock();
+    private List<Told> told;
+
+    /** What a feed tells of new blocks. */
+    interface Content {
+        /** Returns the items of each of these blocks, which lie in one aligned range. */
+        List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
+    }
+
+    /** Makes a block's items anew, so that feeds share the block and keep no copies of its logs. */
+    interface Items {
+        List<JsonNode> make();
+    }
+
+    private record Told(BlockInfo block, Items items) {}
+
+    Filter(HeaderChain chain, BlockInfo start, Content content) {
+        this.chain = chain;
+        this.content = content;
+        this.told = List.of(new Told(start, List::of));
+    }
+
+    /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
+    public List<JsonNode> changes(ChainHead head) throws InterruptedException {
+        polling.lockInterruptibly();
+        try {
+            return changes(head.latest());
+        } finally {
+            polling.unlock();
+        }
+    }
+
+    List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
+        List<Told> kept = new ArrayList<>(told);
+        List<JsonNode> changes = new ArrayList<>();
+        while (!kept.isEmpty() && !isOnChain(kept.getLast().block(), latest)) {
+            changes.addAll(
+                    0,
+                    kept.removeLast().items().make().stream()
+                            .filter(item -> item.has("removed"))
+                            .map(log -> log.<ObjectNode>deepCopy().put("removed", true))
+                            .toList());
+        }
+        long first = kept.isEmpty()
+                ? Math.min(told.getFirst().block().number(), latest.number())
+                : kept.getLast().block().number() + 1;
+        int most = changes.size() + MAX_ITEMS;
+        for (BlockRange piece : new BlockRange(first, Math.min(latest.number(), first + MAX_BLOCKS - 1)).pieces()) {
+            List<BlockHeader> headers = chain.headers(latest, piece);
+            List<Items> items = content.of(latest, headers);
+            for (int i = 0; i < headers.size() && changes.size() < most; i++) {
+                boolean hasAny = changes.addAll(items.get(i).make());
+                kept.add(new Told(headers.get(i).block(), hasAny ? items.get(i) : List::of));
+            }
+        }
+        told = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
+        return changes;
+    }
+
+    private boolean isOnChain(BlockInfo block, BlockInfo latest) throws InterruptedException {
+        return block.equals(latest)
+                || (block.number() < latest.number()
+                        && chain.header(latest, block.number() + 1).parentHash().equals(block.hash()));
+    }
+}

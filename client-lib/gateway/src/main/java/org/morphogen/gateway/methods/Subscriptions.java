@@ -1,0 +1,109 @@
+package org.morphogen.gateway.methods;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.history.Filters;
+import org.morphogen.gateway.rpc.Parameters;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.rpc.RpcMethods;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The subscriptions of one WebSocket. All other methods are passed on. Thread-safe. */
+public final class Subscriptions implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final int MAX_SUBSCRIPTIONS = 64;
+
+    private final Source source;
+    private final Consumer<JsonNode> send;
+    private final Map<String, Thread> running = new HashMap<>();
+    private boolean isClosed;
+
+    /** Where notifications come from. */
+    public interface Source {
+        /** Opens the feed that eth_subscribe names. */
+        Changes open(Parameters parameters) throws InterruptedException;
+    }
+
+    public interface Changes {
+        /** Waits a while for a new block, and returns what is new. */
+        List<JsonNode> next() throws InterruptedException;
+    }
+
+    public Subscriptions(Source source, Consumer<JsonNode> send) {
+        this.source = source;
+        this.send = send;
+    }
+
+    /**
+     * Returns the methods for one message.
+     *
+     * @param answered ends when the message's answer is sent: a caller must know a subscription's id before it hears of it
+     */
+    public RpcMethods around(RpcMethods others, CountDownLatch answered) {
+        return (method, parameters) -> switch (method) {
+            case "eth_subscribe" -> JSON.textNode(subscribe(source.open(parameters), answered));
+            case "eth_unsubscribe" ->
+                JSON.booleanNode(unsubscribe(parameters.values().path(0).asText()));
+            default -> others.answer(method, parameters);
+        };
+    }
+
+    private synchronized String subscribe(Changes changes, CountDownLatch answered) {
+        if (isClosed || running.size() == MAX_SUBSCRIPTIONS) {
+            throw RpcError.failed("A connection has at most " + MAX_SUBSCRIPTIONS + " subscriptions.");
+        }
+        String id = Filters.newId();
+        running.put(id, Thread.ofVirtual().name("subscription").start(() -> notify(id, changes, answered)));
+        return id;
+    }
+
+    private synchronized boolean unsubscribe(String id) {
+        Optional<Thread> thread = Optional.ofNullable(running.remove(id));
+        thread.ifPresent(Thread::interrupt);
+        return thread.isPresent();
+    }
+
+    private synchronized boolean isRunning(String id) {
+        return running.containsKey(id);
+    }
+
+    private void notify(String id, Changes changes, CountDownLatch answered) {
+        try {
+            answered.await();
+            while (isRunning(id)) {
+                for (JsonNode change : next(changes)) {
+                    ObjectNode message = JSON.objectNode().put("jsonrpc", "2.0").put("method", "eth_subscription");
+                    message.putObject("params").put("subscription", id).set("result", change);
+                    send.accept(message);
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("A subscription has ended.");
+        }
+    }
+
+    /** A feed loses nothing by a failure. */
+    private static List<JsonNode> next(Changes changes) throws InterruptedException {
+        try {
+            return changes.next();
+        } catch (RpcError | MorphogenException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        List.copyOf(running.keySet()).forEach(this::unsubscribe);
+    }
+}

@@ -1,0 +1,27 @@
+package org.morphogen.gateway.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** Counts calls by what came of them. Neither their methods nor what they ask for are counted. Thread-safe. */
+public record RpcCounts(RpcMethods methods, MeterRegistry registry) implements RpcMethods {
+    private static final String NAME = "morphogen.gateway.calls";
+    private static final String TAG = "outcome";
+
+    @Override
+    public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
+        boolean answered = false;
+        try {
+            JsonNode result = methods.answer(method, parameters);
+            answered = true;
+            return result;
+        } finally {
+            Counter.builder(NAME)
+                    .description("Calls of wallets, by what came of them.")
+                    .tag(TAG, answered ? "answered" : "failed")
+                    .register(registry)
+                    .increment();
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package org.morphogen.gateway.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.morphogen.gateway.blocks.FakeChain;
+import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.Upstream;
+
+class FilterTest {
+    private final FakeChain node = new FakeChain(12);
+    private final HeaderChain chain =
+            new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO)), _ -> Optional.empty());
+
+    /** Returns a feed from block 9 on, in which each block has so many logs. */
+    private Filter feed(int logs) {
+        return new Filter(
+                chain,
+                node.header(9).block(),
+                (_, blocks) -> blocks.stream()
+                        .<Filter.Items>map(header -> () -> Collections.nCopies(
+                                logs,
+                                JsonNodeFactory.instance
+                                        .objectNode()
+                                        .put("block", header.block().number())
+                                        .put("removed", false)))
+                        .toList());
+    }
+
+    private List<String> told(Filter feed, long latest) throws InterruptedException {
+        return feed.changes(node.header(latest).block()).stream()
+                .map(log -> (log.path("removed").asBoolean() ? "-" : "+") + log.path("block"))
+                .toList();
+    }
+
+    @Test
+    void aStepBackTellsNoBlockTwice() throws InterruptedException {
+        Filter feed = feed(1);
+
+        assertThat(told(feed, 11)).containsExactly("+10", "+11");
+        assertThat(told(feed, 10)).containsExactly("-11");
+        assertThat(told(feed, 12)).containsExactly("+11", "+12");
+    }
+
+    @Test
+    void manyLogsComeInSeveralPolls() throws InterruptedException {
+        Filter feed = feed(6000);
+
+        assertThat(told(feed, 12)).hasSize(12_000).containsOnly("+10", "+11");
+        assertThat(told(feed, 12)).hasSize(6000).containsOnly("+12");
+    }
+}

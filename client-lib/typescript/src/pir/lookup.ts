@@ -1,0 +1,203 @@
+import { type Target, targetOf } from './addressing.js';
+import { type BlockChoice, epochOf } from '../view/agreement.js';
+import { shuffled } from '../read/batch.js';
+import type { CommonView, CommonViews } from '../view/common.js';
+import { misbehaves, MorphogenError } from '../failure.js';
+import { type Found, KeyBatch } from './key-batch.js';
+import { type Lanes, lanesFor } from './lanes.js';
+import type { Manifest } from '../view/manifest.js';
+import type { WayRows } from '../transport/messages.js';
+import type { Nodes } from '../transport/nodes.js';
+import { contentsWithoutRow, type OverflowEntry } from './overflow.js';
+import type { Overflows } from './overflows.js';
+import { DEADLINE_MILLIS, planOf, queryTo, type ShardPlan, type TablePlan } from './plan.js';
+import { Turns } from '../turns.js';
+import type { Epoch } from '../view/view.js';
+
+/** Messages of lookups that are on their way at once. Nodes refuse more than 64 on a connection. */
+const MOST_MESSAGES = 32;
+const MOST_MESSAGES_OF_ONE_CALL = 4;
+/** The most that parties can make a client fetch for one code (EIP-7954). */
+const MOST_STATED_CODE_BYTES = 65_536;
+
+/** Keys to look up in one table. Secret. */
+export interface TableKeys {
+  readonly table: string;
+  readonly keys: readonly Uint8Array[];
+}
+
+/** Lookups that are ready to be sent, once. */
+export type Prepared = () => Promise<TableAnswers[]>;
+
+export interface TableAnswers {
+  /** When the last answer of the call arrived, as `performance.now()` tells it. */
+  readonly answeredAt: number;
+  /** In the order of the keys. */
+  readonly found: readonly Found[];
+  /**
+   * Returns what stands under a key that no row may hold. It needs no lookup, since the whole list of such keys is
+   * there.
+   */
+  withoutRow(key: Uint8Array): Uint8Array[];
+}
+
+/**
+ * Looks keys up. What is sent, to whom and in which order depends only on the tables, the number of keys and the
+ * parties' views, never on the keys (docs/protocol.md, "A lookup").
+ */
+export class Lookups {
+  private readonly turns = new Turns(MOST_MESSAGES);
+
+  constructor(
+    private readonly views: Pick<CommonViews, 'current'>,
+    private readonly nodes: readonly [Nodes, Nodes],
+    private readonly overflows: Overflows,
+    private readonly chooseLanes = lanesFor,
+  ) {}
+
+  /**
+   * Begins lookups in the state after one block, all with the same views.
+   *
+   * @param waveReplica for the lookups of a wave, which replica of each shard to ask first
+   */
+  async at(block: BlockChoice, waveReplica?: number): Promise<EpochLookups> {
+    const view = await this.views.current();
+    return new EpochLookups(this, view, epochOf(view.agreement, block), waveReplica);
+  }
+
+  /** Prepares lookups in several tables at once. Their answers are read when all of them are there. */
+  prepare(view: CommonView, epoch: Epoch, tables: readonly TableKeys[], waveReplica?: number): Prepared {
+    const isWave = waveReplica !== undefined;
+    const asked = tables.map(({ table, keys }) => {
+      const plan = planOf(view, epoch, table);
+      const { seeds, rowsPerWay } = plan.table;
+      // Keys are in random order: a party that lies about one row would have to guess its place in the message too.
+      const order = shuffled([...keys.keys()]);
+      const targets = order.map((place) => targetOf(seeds, rowsPerWay, keys[place]));
+      // Only a wave can leave a misfit for the next one.
+      const lanes = isWave ? this.lanesOf(plan, keys.length) : undefined;
+      const messages = (lanes ? [targets] : dividedBy(plan.keysPerMessage, targets)).map((some) => {
+        const made = isWave ? new KeyBatch(plan.table, some, lanes) : undefined;
+        return () => made ?? new KeyBatch(plan.table, some);
+      });
+      return { plan, order, messages };
+    });
+    return async () => {
+      const turns = new Turns(MOST_MESSAGES_OF_ONE_CALL);
+      const unplaced = this.overflows.of(view, epoch);
+      const sent = asked.map(({ plan, messages }) =>
+        Promise.all(
+          messages.map((keys) => turns.run(() => this.turns.run(() => this.send(plan, keys(), waveReplica)))),
+        ),
+      );
+      try {
+        const [overflow, ...sums] = await Promise.all([unplaced, ...sent]);
+        const answeredAt = performance.now();
+        return asked.map(({ plan, order }, i) => ({ answeredAt, ...answersOf(plan, order, sums[i], overflow) }));
+      } catch (error) {
+        turns.dropWaiting();
+        throw error;
+      }
+    };
+  }
+
+  /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
+  private lanesOf({ table, shards, keysPerMessage }: TablePlan, lookups: number): Lanes | undefined {
+    const lanes = this.chooseLanes(lookups, table.rowsPerWay, table.schema.rowBytes);
+    // With three ways, a message has room for a quarter more keys than it may have without lanes.
+    const fit =
+      lanes !== undefined && table.seeds.ways.length <= 3 && lanes.lanes * lanes.keysPerLane <= 1.25 * keysPerMessage;
+    return fit && shards.every(({ replicas }) => replicas.every(({ hasLanes }) => hasLanes)) ? lanes : undefined;
+  }
+
+  /** Sends keys to all shards of both parties, and returns the sum of their answers. */
+  private async send({ table, shards }: TablePlan, batch: KeyBatch, waveReplica?: number): Promise<Sum> {
+    const { pairs, lanes } = batch;
+    const sums = pairs.map((keys) => new Uint32Array((keys.length * table.schema.rowBytes) / 4));
+    await Promise.all(
+      shards.map(async (shard) => {
+        const nodes = this.nodes[shard.party];
+        const attempts = nodes.attempts(shard.replicas, waveReplica);
+        if (attempts.length === 0) {
+          throw new MorphogenError('UNAVAILABLE', `Party ${shard.party} has a shard without a node for browsers.`);
+        }
+        const query = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), lanes);
+        const answer = await nodes.ask(attempts, query, DEADLINE_MILLIS, lanes);
+        requireAsked(shard, sums[0].byteLength, answer);
+        answer.forEach(({ way, rows }) => add(rows, sums[way]));
+      }),
+    );
+    return { batch, rows: sums.map((sum) => new Uint8Array(sum.buffer)) };
+  }
+}
+
+/** Adds rows to a sum. Takes four bytes at once, for which the rows have to lie at the beginning of their memory. */
+function add(rows: Uint8Array, sum: Uint32Array): void {
+  const words = new Uint32Array(rows.slice().buffer);
+  for (let i = 0; i < sum.length; i++) {
+    sum[i] ^= words[i];
+  }
+}
+
+/** Lookups that all read the state after one block. */
+export class EpochLookups {
+  constructor(
+    private readonly lookups: Lookups,
+    private readonly view: CommonView,
+    readonly epoch: Epoch,
+    private readonly waveReplica: number | undefined,
+  ) {}
+
+  get manifest(): Manifest {
+    return this.view.manifest;
+  }
+
+  /** The length of the longest code if both parties state the same, else 0. */
+  get maxCodeBytes(): number {
+    const [zero, one] = this.view.views.map(({ maxCodeBytes }) => maxCodeBytes);
+    return zero === one && zero <= MOST_STATED_CODE_BYTES ? zero : 0;
+  }
+
+  /** A wave's rows are matched to lanes now, which takes a time that depends on them: pause before sending. */
+  prepare(tables: readonly TableKeys[]): Prepared {
+    return this.lookups.prepare(this.view, this.epoch, tables, this.waveReplica);
+  }
+}
+
+function dividedBy<T>(size: number, items: readonly T[]): T[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
+}
+
+function requireAsked({ party, ways }: ShardPlan, rowBytes: number, answer: readonly WayRows[]): void {
+  const isAsked = answer.length === ways.length && answer.every(({ way }, i) => way === ways[i].way);
+  if (!isAsked || answer.some(({ rows }) => rows.length !== rowBytes)) {
+    throw misbehaves(
+      party,
+      'a node has answered for other ways than it was asked for, or with too many or too few rows',
+    );
+  }
+}
+
+interface Sum {
+  readonly batch: KeyBatch;
+  /** By way. */
+  readonly rows: readonly Uint8Array[];
+}
+
+/** @param order for each key in the order of the messages, its place in the caller's list */
+function answersOf(
+  { table }: TablePlan,
+  order: readonly number[],
+  sums: readonly Sum[],
+  overflow: readonly OverflowEntry[],
+): Omit<TableAnswers, 'answeredAt'> {
+  const { schema, seeds, rowsPerWay, name } = table;
+  const unplaced = overflow.filter((entry) => entry.table === name);
+  const without = ({ rows, tag }: Target) => contentsWithoutRow(schema, unplaced, rows[0], tag);
+  const found: Found[] = [];
+  const targets = sums.flatMap(({ batch }) => batch.targets);
+  sums
+    .flatMap(({ batch, rows }) => batch.read(rows))
+    .forEach((one, i) => (found[order[i]] = { ...one, contents: [...one.contents, ...without(targets[i])] }));
+  return { found, withoutRow: (key) => without(targetOf(seeds, rowsPerWay, key)) };
+}

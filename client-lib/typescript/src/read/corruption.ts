@@ -1,0 +1,61 @@
+import { MorphogenError } from '../failure.js';
+
+/** Where a client notes when it got answers that prove nothing. The `localStorage` of a page is one. */
+export interface Notes {
+  getItem(key: string): string | null;
+  setItem(key: string, value: string): void;
+}
+
+const KEY = 'morphogen-corrupted';
+const MOST = 3;
+const PERIOD_MILLIS = 24 * 60 * 60 * 1000;
+
+/**
+ * Silences a client that has received three corrupted answers within a day. A party that lies can make a proof fail
+ * only for a key that it has guessed; the client's reaction may then confirm the guess. So there are no more than these
+ * few reactions until the user decides. They are noted where they outlive a page, since people load a page anew when it
+ * shows an error.
+ */
+export class CorruptionLimit {
+  constructor(private readonly notes: Notes) {}
+
+  count(): void {
+    this.notes.setItem(KEY, JSON.stringify([...this.times(), Date.now()].slice(-MOST)));
+  }
+
+  /** Fails with PARTY_MISBEHAVES if the client must not send anything. */
+  check(): void {
+    const times = this.times();
+    if (times.length === MOST && times[0] + PERIOD_MILLIS > Date.now()) {
+      throw new MorphogenError(
+        'PARTY_MISBEHAVES',
+        `${MOST} answers within a day were corrupted. One of the parties is malicious, or its memory is damaged.` +
+          ' This client sends nothing more until its user decides so. Inform both operators, without naming what was' +
+          ' looked up.',
+      );
+    }
+  }
+
+  /** Lets the client go on, because its user has decided so. */
+  reset(): void {
+    this.notes.setItem(KEY, '[]');
+  }
+
+  private times(): number[] {
+    return JSON.parse(this.notes.getItem(KEY) ?? '[]');
+  }
+}
+
+/** Returns the page's own notes, or, where there are none, some that last as long as the client. */
+export function usualNotes(): Notes {
+  try {
+    // Reading the field throws in pages that may not store anything.
+    if (globalThis.localStorage) {
+      return globalThis.localStorage;
+    }
+  } catch {
+    // The notes below do.
+  }
+  const notes = new Map<string, string>();
+  return { getItem: (key) => notes.get(key) ?? null, setItem: (key, value) => notes.set(key, value) };
+}

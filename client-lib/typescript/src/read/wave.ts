@@ -1,0 +1,192 @@
+import type { Account, Block } from './account.js';
+import { CodePages } from './code-pages.js';
+import { MorphogenError } from '../failure.js';
+import type { Vouching } from '../view/headers.js';
+import type { Hex } from '../hex.js';
+import type { EpochLookups } from '../pir/lookup.js';
+import { pauseAfter } from './pause.js';
+import { accountLeaf, orNothing, proveAccount, proveSlot, slotLeaf, type Wanted } from './question.js';
+import { askForPieces, type FoundPieces, type LeafKey } from './rounds.js';
+import { NO_CODE } from '../trie/account.js';
+import { invalidProof } from '../trie/verifier.js';
+
+/** How many places a wave has. It is all that the parties see of it; dummy keys fill the places that are free. */
+export interface WaveShape {
+  /** 1 to 128. */
+  readonly accounts: number;
+  /** 0 to 256. */
+  readonly slots: number;
+  /** 0 to 16; with any, the wave has a third round trip. */
+  readonly codes: number;
+}
+
+/** One read of accounts, slots and codes in a shape that the caller states. Secret. */
+export interface Wave {
+  readonly shape: WaveShape;
+  /** The accounts, each once, with the slots that are wanted. */
+  readonly leaves: readonly { readonly address: Hex; readonly slots?: readonly (Hex | bigint)[] }[];
+  /**
+   * Those of these accounts whose code is wanted. There may be more than places: the first distinct codes that are not at
+   * hand are fetched.
+   */
+  readonly codes?: readonly Hex[];
+  /** Accounts that were proven at the same block. They take no place. */
+  readonly known?: readonly Account[];
+  /** Tells the code hashes that are at hand. */
+  readonly hasCode?: (hash: Hex) => boolean;
+  /** Which replica of each shard is asked first, counted round. After a wrong seal, add 1 once the burst is over. */
+  readonly replica?: number;
+  /**
+   * When the caller began to choose the content, as `performance.now()` tells it. The first pause counts from then, and so
+   * hides how long that took.
+   */
+  readonly begin?: number;
+}
+
+/**
+ * What a wave has proved. What is neither here nor failed has to wait for the next wave: a code without a place, or,
+ * rarely, a leaf whose rows did not fit into the lanes or whose tag another has too. Addresses are in lower case. Secret.
+ */
+export interface ProvenWave {
+  readonly block: Block;
+  /**
+   * False if a row had a wrong seal, a dummy's included: a party lies or is damaged, and nothing else is given. Send the
+   * rest of the burst all the same; stopping would tell a liar that its guess was wrong.
+   */
+  readonly isIntact: boolean;
+  /** Each with those of its wanted slots that were proved. */
+  readonly accounts: ReadonlyMap<Hex, Account>;
+  /** By their hashes. */
+  readonly codes: ReadonlyMap<Hex, Hex>;
+  /** Why an account, one of its slots or its code was not proved under right seals. */
+  readonly failures: ReadonlyMap<Hex, MorphogenError>;
+}
+
+/** The round trips of one wave. What they send, and when, depends on its shape alone. Secret; used once. */
+export class WaveRead {
+  private readonly known: ReadonlyMap<string, Account>;
+  private readonly withCode: readonly Hex[];
+  private readonly accounts = new Map<Hex, Account>();
+  private readonly codes = new Map<Hex, Hex>();
+  private readonly failures = new Map<Hex, MorphogenError>();
+  /** Made in any case, since that takes time. */
+  private readonly invalid = invalidProof();
+
+  /** @param wanted the wave's leaves */
+  constructor(
+    private readonly at: EpochLookups,
+    private readonly headers: Vouching,
+    private readonly wave: Wave,
+    private readonly wanted: readonly Wanted[],
+  ) {
+    this.known = new Map(wave.known?.map((account) => [account.address.slice(2), account]));
+    this.withCode = (wave.codes ?? []).map((address) => address.toLowerCase() as Hex);
+    this.requireValid();
+  }
+
+  async ask(maxCodeBytes: number): Promise<ProvenWave> {
+    const begin = this.wave.begin ?? performance.now();
+    const { at, known, wanted } = this;
+    const { shape } = this.wave;
+    const accounts = wanted.filter(({ address }) => !known.has(address)).map(({ address }) => accountLeaf(at, address));
+    const slots = wanted.flatMap((one) =>
+      one.slots.map((slot) => slotLeaf(one.address, slot, known.get(one.address)?.storageHash.slice(2))),
+    );
+    const [found] = await Promise.all([
+      askForPieces(at, accounts, slots, shape, () => pauseAfter(begin)),
+      this.headers.require(at.epoch.block),
+    ]);
+    wanted.forEach((one) => this.prove(one, found));
+    if (shape.codes === 0) {
+      return this.after(found.answeredAt, found.leaves, found.isIntact);
+    }
+    const lacking = this.lackingCodes();
+    const pages = new CodePages(at, lacking, shape.codes, maxCodeBytes);
+    await pauseAfter(found.answeredAt, found.leaves);
+    const arePagesIntact = await pages.ask();
+    lacking.forEach((hash) => this.join(hash, pages));
+    // Hashing a long code takes as long as checking some eight proofs.
+    return this.after(pages.answeredAt, 8 * shape.codes, found.isIntact && arePagesIntact);
+  }
+
+  private async after(answeredAt: number, leaves: number, isIntact: boolean): Promise<ProvenWave> {
+    const { accounts, codes, failures } = this;
+    const { number, hash, stateRoot } = this.at.epoch.block;
+    if (!isIntact) {
+      [accounts, codes, failures].forEach((map) => map.clear());
+    }
+    await pauseAfter(answeredAt, leaves);
+    return { block: { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` }, isIntact, accounts, codes, failures };
+  }
+
+  private prove({ address, slots }: Wanted, found: FoundPieces): void {
+    const attempt = <T>(proof: () => T, leaf: () => LeafKey): T | undefined => {
+      const proven = orNothing(proof);
+      if (proven === undefined && !found.isExcused(leaf())) {
+        this.failures.set(`0x${address}`, this.invalid);
+      }
+      return proven;
+    };
+    const { at, headers } = this;
+    const account =
+      this.known.get(address) ??
+      attempt(
+        () => proveAccount(at, headers, address, found),
+        () => accountLeaf(at, address),
+      );
+    if (account !== undefined) {
+      const root = account.storageHash.slice(2);
+      const storageProof = slots.flatMap(
+        (slot) =>
+          attempt(
+            () => proveSlot(account, slot, found),
+            () => slotLeaf(address, slot, root),
+          ) ?? [],
+      );
+      this.accounts.set(account.address, { ...account, storageProof });
+    }
+  }
+
+  private lackingCodes(): string[] {
+    const hashes = new Set(this.withCode.flatMap((address) => this.accounts.get(address)?.codeHash ?? []));
+    const lacking = [...hashes].filter((hash) => hash !== `0x${NO_CODE}` && !this.wave.hasCode?.(hash));
+    return lacking.slice(0, this.wave.shape.codes).map((hash) => hash.slice(2));
+  }
+
+  private join(hash: string, pages: CodePages): void {
+    const code = pages.code(hash);
+    if (code !== undefined) {
+      this.codes.set(`0x${hash}`, `0x${code}`);
+    } else if (!pages.hasMisfit(hash)) {
+      this.withCode
+        .filter((address) => this.accounts.get(address)?.codeHash === `0x${hash}` && !this.failures.has(address))
+        .forEach((address) => this.failures.set(address, pages.isCutOff(hash) ? pages.tooLong : this.invalid));
+    }
+  }
+
+  private requireValid(): void {
+    const require = (condition: boolean, otherwise: string): void => {
+      if (!condition) {
+        throw new MorphogenError('REQUEST_INVALID', otherwise);
+      }
+    };
+    const within = (count: number, least: number, most: number) =>
+      Number.isInteger(count) && count >= least && count <= most;
+    const { shape, replica = 0 } = this.wave;
+    const { hash, stateRoot } = this.at.epoch.block;
+    const addresses = new Set(this.wanted.map(({ address }) => address));
+    require(within(shape.accounts, 1, 128) &&
+      within(shape.slots, 0, 256) &&
+      within(shape.codes, 0, 16), 'shape: must have 1 to 128 accounts, at most 256 slots and at most 16 codes.');
+    require(within(replica, 0, Number.MAX_SAFE_INTEGER), 'replica: must be a whole number from 0.');
+    require(addresses.size === this.wanted.length &&
+      this.withCode.every((address) =>
+        addresses.has(address.slice(2)),
+      ), 'leaves: must have each account once, those of the codes included.');
+    require([...addresses].filter((address) => !this.known.has(address)).length <= shape.accounts &&
+      this.wanted.flatMap(({ slots }) => slots).length <= shape.slots, 'leaves: are more than the shape has places.');
+    require([...this.known.values()].every(
+      ({ block }) => block.hash === `0x${hash}` && block.stateRoot === `0x${stateRoot}`,
+    ), 'known: has an account that was proven at another block.');
+  }
+}

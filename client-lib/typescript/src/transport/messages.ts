@@ -1,0 +1,112 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { concatBytes, hexToBytes } from '@noble/hashes/utils.js';
+import { type MorphogenError, reported } from '../failure.js';
+import {
+  OverflowRequestSchema,
+  OverflowResponseSchema,
+  QueryAnswerSchema,
+  QueryRequestSchema,
+} from '../generated/morphogen/v1/query_pb.js';
+import { FetchRequestSchema, FilePieceSchema } from '../generated/morphogen/v1/snapshot_pb.js';
+
+/** Chunks `first` to `first + count - 1` of a way. */
+export interface Span {
+  readonly first: number;
+  readonly count: number;
+}
+
+/** Names an epoch of one party's generation in a request. */
+export interface EpochName {
+  readonly generation: number;
+  readonly epoch: number;
+  /** The epoch's digest, in hex. */
+  readonly digest: string;
+}
+
+export interface WayKeys {
+  readonly way: number;
+  readonly chunks: readonly Span[];
+  readonly keys: readonly Uint8Array[];
+  readonly lanes?: number;
+}
+
+export interface WayRows {
+  readonly way: number;
+  readonly rows: Uint8Array;
+  readonly lanes: number;
+}
+
+/** Returns a QueryRequest without its id. */
+export function query(at: EpochName, table: string, ways: readonly WayKeys[], deadlineMillis: number): Uint8Array {
+  const request = create(QueryRequestSchema, {
+    generation: BigInt(at.generation),
+    epoch: BigInt(at.epoch),
+    table,
+    ways: ways.map(({ way, chunks, keys, lanes = 0 }) => ({ way, chunks: [...chunks], keys: [...keys], lanes })),
+    deadlineMillis,
+    epochMark: markOf(at),
+  });
+  return toBinary(QueryRequestSchema, request);
+}
+
+/** Returns a query with its id. Messages may be joined, so the same bytes can go to another node under another id. */
+export function withId(id: number, queryWithoutId: Uint8Array): Uint8Array {
+  return concatBytes(toBinary(QueryRequestSchema, create(QueryRequestSchema, { queryId: BigInt(id) })), queryWithoutId);
+}
+
+export interface QueryAnswer {
+  readonly id: number;
+  readonly outcome: readonly WayRows[] | MorphogenError;
+}
+
+/** @param by the node's name for messages */
+export function readAnswer(by: string, encoded: Uint8Array): QueryAnswer {
+  const { queryId, outcome } = fromBinary(QueryAnswerSchema, encoded);
+  const id = safeNumber(queryId);
+  switch (outcome.case) {
+    case 'rows':
+      return { id, outcome: outcome.value.ways.map(({ way, rows, lanes }) => ({ way, rows, lanes })) };
+    case 'failure':
+      return { id, outcome: reported(by, outcome.value.reason, outcome.value.message, outcome.value.facts) };
+    default:
+      throw new RangeError('an answer has neither rows nor a failure');
+  }
+}
+
+export function overflowRequest(at: EpochName): Uint8Array {
+  const request = { generation: BigInt(at.generation), epoch: BigInt(at.epoch), epochMark: markOf(at) };
+  return toBinary(OverflowRequestSchema, create(OverflowRequestSchema, request));
+}
+
+export function readOverflowEntries(response: Uint8Array): Uint8Array {
+  return fromBinary(OverflowResponseSchema, response).entries;
+}
+
+/** @param snapshot the snapshot's digest, in hex */
+export function fetchRequest(snapshot: string, file: string, offset: number): Uint8Array {
+  const request = { snapshotDigest: hexToBytes(snapshot), file, offset: BigInt(offset) };
+  return toBinary(FetchRequestSchema, create(FetchRequestSchema, request));
+}
+
+export interface FilePiece {
+  readonly offset: number;
+  readonly data: Uint8Array;
+  readonly totalBytes: number;
+}
+
+export function readPiece(encoded: Uint8Array): FilePiece {
+  const piece = fromBinary(FilePieceSchema, encoded);
+  return { offset: safeNumber(piece.offset), data: piece.data, totalBytes: safeNumber(piece.totalBytes) };
+}
+
+/** Returns an unsigned 64-bit field as a number; throws if that would round it. */
+export function safeNumber(field: bigint): number {
+  if (field > Number.MAX_SAFE_INTEGER) {
+    throw new RangeError('a number is too large');
+  }
+  return Number(field);
+}
+
+function markOf(at: EpochName): Uint8Array {
+  return hexToBytes(at.digest.slice(0, 32));
+}

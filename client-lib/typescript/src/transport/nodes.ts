@@ -1,0 +1,174 @@
+import { ask, Call, type Door, type Listener } from './call.js';
+import { misbehaves, MorphogenError } from '../failure.js';
+import { type EpochName, overflowRequest, readAnswer, readOverflowEntries, type WayRows, withId } from './messages.js';
+import type { Replica } from '../view/view.js';
+import { shuffled } from '../read/batch.js';
+
+const IDLE_MILLIS = 60_000;
+const FAILED_RECENTLY_MILLIS = 10_000;
+const MOST_ATTEMPTS = 3;
+
+/** The nodes of one party, with a connection to each that was asked within the last minute. */
+export class Nodes {
+  private readonly streams = new Map<string, NodeStream>();
+  private readonly failedAt = new Map<string, number>();
+  private isClosed = false;
+
+  /** @param scheme `wss` or `ws`, as the party's coordinators have it */
+  constructor(
+    private readonly door: Door,
+    private readonly scheme: string,
+  ) {}
+
+  /**
+   * Returns the replicas to ask, one after another: in random order, but those with a connection first, and those that
+   * failed recently last. If the view calls none ready, all of them, because it may be older than what they hold.
+   *
+   * @param first for a wave: which replica to begin with, counted round
+   */
+  attempts(replicas: readonly Replica[], first?: number): string[] {
+    const reachable = replicas.filter(({ web }) => web !== '');
+    const ready = reachable.filter(({ isReady }) => isReady);
+    const hasFailed = (web: string) => Date.now() - (this.failedAt.get(web) ?? 0) < FAILED_RECENTLY_MILLIS;
+    const rank = (web: string) => (hasFailed(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1);
+    const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))].sort();
+    return (first === undefined ? shuffled(all) : all.map((_, i) => all[(first + i) % all.length]))
+      .sort((one, other) => rank(one) - rank(other))
+      .slice(0, MOST_ATTEMPTS);
+  }
+
+  /** Connects to one of these replicas, since a browser takes some milliseconds for that. */
+  prepare(replicas: readonly Replica[]): void {
+    this.attempts(replicas)
+      .slice(0, 1)
+      .forEach((node) => this.stream(node));
+  }
+
+  /**
+   * Sends a query to one of these nodes, and the same bytes to the next if that fails or stays silent. Each gets an
+   * equal part of the remaining time.
+   */
+  async ask(nodes: readonly string[], query: Uint8Array, millis: number, lanes = 0): Promise<readonly WayRows[]> {
+    const end = Date.now() + millis;
+    for (let attempt = 0; ; attempt++) {
+      const share = Math.max(0, end - Date.now()) / (nodes.length - attempt);
+      try {
+        const answer = await this.stream(nodes[attempt]).ask(query, share);
+        // A node of an earlier release scans as if there were no lanes.
+        if (answer.some((way) => way.lanes !== lanes)) {
+          throw new MorphogenError('UNAVAILABLE', `${nodes[attempt]}: answers with other lanes than it was asked for.`);
+        }
+        return answer;
+      } catch (error) {
+        if (!(error instanceof MorphogenError && error.isForAnotherReplica)) {
+          throw error;
+        }
+        this.failedAt.set(nodes[attempt], Date.now());
+        if (attempt + 1 === nodes.length || Date.now() >= end) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  /** Returns the list of an epoch's keys without a row, which is public, from one node. */
+  overflow(node: string, at: EpochName, millis: number): Promise<Uint8Array> {
+    const method = 'morphogen.v1.QueryService/Overflow';
+    return ask(this.door, this.urlOf(node), method, overflowRequest(at), millis, readOverflowEntries);
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.streams.forEach((stream) => stream.end(clientClosed()));
+  }
+
+  private urlOf(node: string): string {
+    return `${this.scheme}://${node}`;
+  }
+
+  private stream(node: string): NodeStream {
+    if (this.isClosed) {
+      throw clientClosed();
+    }
+    const known = this.streams.get(node);
+    if (known !== undefined) {
+      return known;
+    }
+    const opened = new NodeStream(this.door, this.urlOf(node), () => this.streams.delete(node));
+    this.streams.set(node, opened);
+    return opened;
+  }
+}
+
+function clientClosed(): MorphogenError {
+  return new MorphogenError('UNAVAILABLE', 'The client is closed.');
+}
+
+/**
+ * A connection with queries to one node. It ends after a minute without queries, and as soon as one is not answered in
+ * time: a browser does not tell that a connection is dead, as it is after the computer has slept.
+ */
+class NodeStream implements Listener {
+  private readonly call: Call;
+  private readonly waiting = new Map<number, (outcome: readonly WayRows[] | MorphogenError) => void>();
+  private lastId = 0;
+  private idle: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly door: Door,
+    private readonly url: string,
+    private readonly onEnd: () => void,
+  ) {
+    this.call = new Call(door, url, 'morphogen.v1.QueryService/Query', this);
+    this.waitForQueries();
+  }
+
+  ask(query: Uint8Array, millis: number): Promise<readonly WayRows[]> {
+    const id = ++this.lastId;
+    clearTimeout(this.idle);
+    const late = () => new MorphogenError('DEADLINE_PASSED', `${this.call.name}: no answer in time.`);
+    const timer = setTimeout(() => this.end(late()), millis);
+    const answer = new Promise<readonly WayRows[]>((resolve, reject) => {
+      this.waiting.set(id, (outcome) => {
+        clearTimeout(timer);
+        outcome instanceof MorphogenError ? reject(outcome) : resolve(outcome);
+      });
+    });
+    this.call.send(withId(id, query));
+    return answer;
+  }
+
+  received(message: Uint8Array): void {
+    const { id, outcome } = readAnswer(this.call.name, message);
+    if (id < 1 || id > this.lastId) {
+      throw misbehaves(this.door.party, `${this.url} has answered what was never asked`);
+    }
+    this.settle(id, outcome);
+  }
+
+  ended(failure?: MorphogenError): void {
+    this.onEnd();
+    const why = failure ?? new MorphogenError('UNAVAILABLE', `${this.call.name}: has ended the connection.`);
+    [...this.waiting.keys()].forEach((id) => this.settle(id, why));
+    clearTimeout(this.idle);
+  }
+
+  end(why: MorphogenError): void {
+    this.call.close();
+    this.ended(why);
+  }
+
+  private settle(id: number, outcome: readonly WayRows[] | MorphogenError): void {
+    const settle = this.waiting.get(id);
+    this.waiting.delete(id);
+    settle?.(outcome);
+    if (this.waiting.size === 0) {
+      this.waitForQueries();
+    }
+  }
+
+  private waitForQueries(): void {
+    clearTimeout(this.idle);
+    this.idle = setTimeout(() => this.end(new MorphogenError('UNAVAILABLE', 'idle')), IDLE_MILLIS);
+  }
+}

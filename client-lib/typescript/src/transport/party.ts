@@ -1,0 +1,258 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { keccak_256 } from '@noble/hashes/sha3.js';
+import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
+import type { Block } from '../read/account.js';
+import { type BlockHeader, readHeader } from '../view/block-header.js';
+import { ask, Call, type Door } from './call.js';
+import { asFailure, misbehaves, MorphogenError } from '../failure.js';
+import {
+  BlockHeadersSchema,
+  GetAccessListRequestSchema,
+  GetHeadersRequestSchema,
+  PackedAccessListSchema,
+} from '../generated/morphogen/v1/cluster_view_pb.js';
+import { fetchRequest, readPiece } from './messages.js';
+import { type PartyView, readView } from '../view/view.js';
+
+const GET = 'morphogen.v1.ClusterViewService/Get';
+const WATCH = 'morphogen.v1.ClusterViewService/Watch';
+const FETCH = 'morphogen.v1.SnapshotService/Fetch';
+const HEADERS = 'morphogen.v1.ClusterViewService/GetHeaders';
+const ACCESS_LIST = 'morphogen.v1.ClusterViewService/GetAccessList';
+const HEADERS_MILLIS = 3_000;
+/** Twice what a block of 200 million gas can list. */
+const MOST_LIST_BYTES = 32 << 20;
+const MOST_HEADERS = 100;
+const EMPTY_REQUEST = new Uint8Array(0);
+const PATIENCE_MILLIS = 10_000;
+const MANIFEST_MILLIS = 30_000;
+const MOST_MANIFEST_BYTES = 64 << 20;
+/** A party sends a view with each block. After this time without one, another coordinator may know more. */
+const SILENCE_MILLIS = 60_000;
+/** How long a view counts as new if no coordinator sends further ones. */
+const ALONE_MILLIS = 6_000;
+/** The time in which a new view reaches all coordinators. */
+const LAG_MILLIS = 10_000;
+
+async function unpacked(gzip: Uint8Array): Promise<Uint8Array> {
+  const reader = new Blob([gzip.slice()]).stream().pipeThrough<Uint8Array>(new DecompressionStream('gzip')).getReader();
+  const pieces: Uint8Array[] = [];
+  for (let length = 0; length <= MOST_LIST_BYTES;) {
+    const { value } = await reader.read();
+    if (value === undefined) {
+      return concatBytes(...pieces);
+    }
+    pieces.push(value);
+    length += value.length;
+  }
+  await reader.cancel();
+  throw new RangeError('a list is too long');
+}
+
+/**
+ * Follows the cluster view of one party at one of its coordinators. It asks another one only when a lookup needs the
+ * view and the last one is old, so nothing goes on in the background but the watch itself.
+ */
+export class Party {
+  private newest: PartyView | undefined;
+  private heardAt = 0;
+  private watch: Call | undefined;
+  private isClosed = false;
+  /** Since when all coordinators have sent older views than the newest, and how many have. */
+  private older = { since: 0, count: 0 };
+
+  /** @param coordinators where they are, e.g. `wss://party.example:7200` */
+  constructor(
+    private readonly door: Door,
+    private readonly coordinators: readonly string[],
+  ) {}
+
+  /**
+   * Returns the party's newest view. If no coordinator can be reached, that is the last one, since nodes answer its
+   * epochs without coordinators.
+   */
+  async view(): Promise<PartyView> {
+    if (this.isClosed) {
+      throw new MorphogenError('UNAVAILABLE', 'The client is closed.');
+    }
+    const age = Date.now() - this.heardAt;
+    if (this.newest !== undefined && age < (this.watch === undefined ? ALONE_MILLIS : SILENCE_MILLIS)) {
+      return this.newest;
+    }
+    let last = new MorphogenError('UNAVAILABLE', `Party ${this.door.party} has no coordinator.`);
+    for (const url of this.coordinators) {
+      try {
+        if (this.accept(await this.follow(url))) {
+          return this.newest!;
+        }
+      } catch (error) {
+        last = asFailure(error);
+        if (!last.isForAnotherCoordinator) {
+          throw last;
+        }
+      }
+    }
+    if (this.newest === undefined) {
+      throw last;
+    }
+    return this.newest;
+  }
+
+  /** Returns the views of all coordinators that answer. */
+  async allViews(): Promise<PartyView[]> {
+    const asked = await Promise.allSettled(this.coordinators.map((url) => this.get(url)));
+    return asked.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+  }
+
+  /** Goes on with this view, since the other party agrees with it and not with the newest one. */
+  prefer(view: PartyView): void {
+    this.newest = view;
+  }
+
+  /** Returns the text of a snapshot's manifest, whose SHA-256 names the snapshot. */
+  async manifest(snapshot: string): Promise<string> {
+    let last: MorphogenError | undefined;
+    for (const url of this.coordinators) {
+      try {
+        const bytes = await this.fetch(url, snapshot);
+        if (bytesToHex(sha256(bytes)) !== snapshot) {
+          throw misbehaves(this.door.party, 'its manifest does not have the SHA-256 that names it');
+        }
+        return new TextDecoder().decode(bytes);
+      } catch (error) {
+        last = asFailure(error);
+      }
+    }
+    throw last;
+  }
+
+  /** Returns the headers of these blocks, as far as the party's coordinators have them. Earlier releases have none. */
+  async headers(blocks: readonly Block[]): Promise<BlockHeader[]> {
+    const lacking = new Map(blocks.map(({ hash, number }) => [hash, BigInt(number)]));
+    const found: BlockHeader[] = [];
+    for (const url of this.coordinators) {
+      for (const asked = [...lacking.values()]; asked.length > 0 && !this.isClosed;) {
+        const blockNumbers = asked.splice(0, MOST_HEADERS);
+        const request = toBinary(GetHeadersRequestSchema, create(GetHeadersRequestSchema, { blockNumbers }));
+        const read = (message: Uint8Array) =>
+          fromBinary(BlockHeadersSchema, message).headers.slice(0, 2 * MOST_HEADERS);
+        const sent = await ask(this.door, url, HEADERS, request, HEADERS_MILLIS, read).catch(() => []);
+        const headers = sent.flatMap((rlp) => readHeader(`0x${bytesToHex(rlp)}`) ?? []);
+        found.push(...headers.filter(({ hash }) => lacking.delete(hash)));
+      }
+    }
+    return found;
+  }
+
+  /** Returns the RLP of a block's access list, if a coordinator sends one with the hash in the header. */
+  async accessList({ hash, fields }: BlockHeader): Promise<Uint8Array | undefined> {
+    const blockHash = hexToBytes(hash.slice(2));
+    const request = toBinary(GetAccessListRequestSchema, create(GetAccessListRequestSchema, { blockHash }));
+    const read = (message: Uint8Array) => fromBinary(PackedAccessListSchema, message).gzip;
+    for (const url of this.isClosed ? [] : this.coordinators) {
+      const list = await ask(this.door, url, ACCESS_LIST, request, HEADERS_MILLIS, read)
+        .then(unpacked)
+        .catch(() => undefined);
+      if (list !== undefined && `0x${bytesToHex(keccak_256(list))}` === fields.blockAccessListHash) {
+        return list;
+      }
+    }
+    return undefined;
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.watch?.close();
+  }
+
+  private get(url: string): Promise<PartyView> {
+    return ask(this.door, url, GET, EMPTY_REQUEST, PATIENCE_MILLIS, (view) => readView(this.door.party, view));
+  }
+
+  private fetch(url: string, snapshot: string): Promise<Uint8Array> {
+    const pieces: Uint8Array[] = [];
+    let length = 0;
+    return ask(this.door, url, FETCH, fetchRequest(snapshot, 'manifest.json', 0), MANIFEST_MILLIS, (message) => {
+      const { offset, data, totalBytes } = readPiece(message);
+      if (offset !== length || totalBytes > MOST_MANIFEST_BYTES) {
+        throw misbehaves(this.door.party, 'it sends its manifest out of order, or too long a one');
+      }
+      pieces.push(data);
+      length += data.length;
+      return length >= totalBytes ? concatBytes(...pieces) : undefined;
+    });
+  }
+
+  /** Watches a coordinator, in place of the one before, and returns its first view. */
+  private async follow(url: string): Promise<PartyView> {
+    this.watch?.close();
+    this.watch = undefined;
+    try {
+      return await this.firstOf(url);
+    } catch (error) {
+      // A coordinator with too many watchers still answers once.
+      if (asFailure(error).reason !== 'BUSY') {
+        throw error;
+      }
+      return this.get(url);
+    }
+  }
+
+  private firstOf(url: string): Promise<PartyView> {
+    return new Promise((resolve, reject) => {
+      let isFirst = true;
+      const ended = (failure?: MorphogenError) => {
+        clearTimeout(timer);
+        if (this.watch === call) {
+          this.watch = undefined;
+        }
+        reject(failure ?? new MorphogenError('UNAVAILABLE', `${call.name}: sends no views.`));
+      };
+      const received = (message: Uint8Array) => {
+        const view = readView(this.door.party, message);
+        clearTimeout(timer);
+        if (isFirst) {
+          isFirst = false;
+          resolve(view);
+        } else {
+          this.accept(view);
+        }
+      };
+      const call = new Call(this.door, url, WATCH, { received, ended });
+      const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no view within ${PATIENCE_MILLIS} ms.`);
+      const timer = setTimeout(() => {
+        call.close();
+        ended(late());
+      }, PATIENCE_MILLIS);
+      this.watch = call;
+      call.send(EMPTY_REQUEST);
+    });
+  }
+
+  /** Takes a view on if it is the newest; returns false if other coordinators should be asked first. */
+  private accept(view: PartyView): boolean {
+    const isOlder =
+      this.newest !== undefined && (view.cluster !== this.newest.cluster || view.version < this.newest.version);
+    // A party that serves nothing after a restart: its nodes still answer for what it served before.
+    const isEmpty = isOlder && view.generations.length === 0;
+    if (isOlder && !isEmpty && !this.hasRestarted()) {
+      return false;
+    }
+    this.heardAt = Date.now();
+    if (!isEmpty) {
+      this.newest = view;
+      this.older = { since: 0, count: 0 };
+    }
+    return true;
+  }
+
+  /**
+   * Returns whether the party counts its views from the start again: all coordinators had time to get the newest, and
+   * none did.
+   */
+  private hasRestarted(): boolean {
+    this.older = { since: this.older.since || Date.now(), count: this.older.count + 1 };
+    return this.older.count > this.coordinators.length && Date.now() - this.older.since >= LAG_MILLIS;
+  }
+}

@@ -1,0 +1,39 @@
+import { MorphogenError } from '../failure.js';
+import type { PartyView } from '../view/view.js';
+
+/**
+ * Fails with PARTY_MISBEHAVES if both parties name the same process, in whatever spelling: it would get both keys of a
+ * pair. A browser cannot resolve names, so this finds mistakes only. Every process must also state its party before it
+ * gets a key.
+ *
+ * @param coordinators the URLs of party 0's coordinators, and of party 1's
+ */
+export function requireSeparate(coordinators: readonly [string[], string[]], views: readonly PartyView[] = []): void {
+  const [zero, one] = coordinators.map((urls, party) => {
+    const replicas = (views[party]?.generations ?? []).flatMap(({ shards }) => shards.flatMap((of) => of.replicas));
+    const named = replicas.flatMap(({ endpoint, web }) => [endpoint, web]).filter((name) => name !== '');
+    return new Set([...urls, ...named.map((name) => `http://${name}`)].map(placeOf));
+  });
+  const both = [...one].find((place) => zero.has(place));
+  if (both !== undefined) {
+    throw new MorphogenError(
+      'PARTY_MISBEHAVES',
+      `Both parties name ${both} as theirs. It would learn what is looked up, so the client sends nothing.`,
+    );
+  }
+}
+
+/** Returns whether others on the network could read what is sent to this URL. */
+export function isExposed(address: string): boolean {
+  const { protocol, hostname } = new URL(address);
+  return !/^(https|wss):$/.test(protocol) && !/^(localhost\.?|127(\.\d+){3}|\[::1\])$/.test(hostname);
+}
+
+/** Returns host and port as all spellings of them have it. */
+function placeOf(address: string): string {
+  const url = new URL(address);
+  const host = url.hostname.replace(/\.$/, '');
+  const isLoopback = /^(localhost|127\..*|0\.0\.0\.0|\[::1?\])$/.test(host);
+  const port = url.port || (/^(https|wss):$/.test(url.protocol) ? '443' : '80');
+  return `${isLoopback ? '127.0.0.1' : host}:${port}`;
+}

@@ -1,0 +1,95 @@
+import type { InterpreterStep } from '@ethereumjs/evm';
+import {
+  bigIntToBytes,
+  bytesToHex,
+  eoaCode7702AuthorizationListJSONItemToBytes,
+  eoaCode7702RecoverAuthority,
+  generateAddress,
+  hexToBytes,
+} from '@ethereumjs/util';
+import type { Hex } from '../../hex.js';
+import { failed } from '../rpc/rpc-error.js';
+import { quantity, word } from '../rpc/parameters.js';
+import { gasOf } from './call.js';
+import type { Machine } from './machine.js';
+import { EnoughGuesses } from './reads.js';
+import type { AccessList, Authorization, Message } from './request.js';
+import { InvalidMessage } from './validation.js';
+
+/** How far below the top of the stack an instruction has the address that it accesses. */
+const ADDRESS_DEPTHS: Readonly<Record<string, number>> = {
+  BALANCE: 1,
+  EXTCODESIZE: 1,
+  EXTCODECOPY: 1,
+  EXTCODEHASH: 1,
+  SELFDESTRUCT: 1,
+  CALL: 2,
+  CALLCODE: 2,
+  DELEGATECALL: 2,
+  STATICCALL: 2,
+};
+
+/** Answers eth_createAccessList. A list changes the gas, and so maybe the path: it runs until the list stays as it is. */
+export async function createAccessList(
+  machine: Machine,
+  message: Message,
+  chainId: number,
+): Promise<{ accessList: AccessList; gasUsed: Hex; error?: string }> {
+  const warm = alwaysWarm(machine, message, chainId);
+  const accessed = new Map<Hex, Set<Hex>>();
+  const slotsOf = (address: Hex): Set<Hex> => accessed.get(address) ?? accessed.set(address, new Set()).get(address)!;
+  for (const { address, storageKeys } of message.accessList.filter((entry) => !warm.has(entry.address))) {
+    accessed.set(address, new Set([...slotsOf(address), ...storageKeys]));
+  }
+  const step = ({ opcode: { name }, stack, address }: InterpreterStep): void => {
+    const isSlot = name === 'SLOAD' || name === 'SSTORE';
+    const operand = stack.at(-(isSlot ? 1 : (ADDRESS_DEPTHS[name] ?? Infinity)));
+    if (operand === undefined) {
+      return;
+    }
+    const target: Hex = `0x${word(operand).slice(-40)}`;
+    if (isSlot) {
+      slotsOf(address.toString()).add(word(operand));
+    } else if (!warm.has(target)) {
+      slotsOf(target);
+    }
+  };
+  for (let accessList = listOf(accessed); ; accessList = listOf(accessed)) {
+    const { halt, gasUsed } = await machine
+      .run({ ...message, accessList }, gasOf(message), {
+        observe(evm) {
+          evm.precompiles.forEach((_, address) => warm.add(`0x${address}`));
+          evm.events.on('step', step);
+        },
+      })
+      .catch((error: unknown) => {
+        throw error instanceof InvalidMessage ? failed(`failed to apply transaction: ${error.message}`) : error;
+      });
+    if (!machine.reads.isProven) {
+      throw new EnoughGuesses();
+    }
+    if (JSON.stringify(accessList) === JSON.stringify(listOf(accessed))) {
+      return { accessList, ...(halt !== undefined && { error: halt }), gasUsed: quantity(gasUsed) };
+    }
+  }
+}
+
+function listOf(accessed: ReadonlyMap<Hex, Set<Hex>>): AccessList {
+  return [...accessed.keys()].sort().map((address) => ({ address, storageKeys: [...accessed.get(address)!].sort() }));
+}
+
+/** Returns the accounts that need no entry. */
+function alwaysWarm(machine: Machine, { from, to, nonce, authorizations = [] }: Message, chainId: number): Set<Hex> {
+  const created = (): Hex =>
+    bytesToHex(generateAddress(hexToBytes(from), bigIntToBytes(nonce ?? machine.state().held(from)?.nonce ?? 0n)));
+  const ofThisChain = authorizations.filter((one) => [0, chainId].includes(Number(one.chainId)));
+  return new Set([from, to ?? created(), ...ofThisChain.flatMap(authorityOf)]);
+}
+
+function authorityOf(authorization: Authorization): Hex[] {
+  try {
+    return [eoaCode7702RecoverAuthority(eoaCode7702AuthorizationListJSONItemToBytes(authorization)).toString()];
+  } catch {
+    return [];
+  }
+}

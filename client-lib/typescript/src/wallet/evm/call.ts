@@ -1,0 +1,23 @@
+import { bytesToHex } from '@ethereumjs/util';
+import type { Hex } from '../../hex.js';
+import { failed } from '../rpc/rpc-error.js';
+import { errorOf } from './failures.js';
+import { GAS_CAP, type Machine } from './machine.js';
+import type { Message } from './request.js';
+import { InvalidMessage } from './validation.js';
+
+export function gasOf({ gas }: Message): bigint {
+  return gas !== undefined && gas < GAS_CAP ? gas : GAS_CAP;
+}
+
+/** Answers eth_call. */
+export async function call(machine: Machine, message: Message): Promise<Hex> {
+  const gas = gasOf(message);
+  const { halt, returned } = await machine.run(message, gas, { isCall: true }).catch((error: unknown) => {
+    throw error instanceof InvalidMessage ? failed(`err: ${error.message} (supplied gas ${gas})`) : error;
+  });
+  if (halt !== undefined) {
+    throw errorOf(halt, returned);
+  }
+  return bytesToHex(returned);
+}

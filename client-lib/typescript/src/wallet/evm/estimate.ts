@@ -1,0 +1,95 @@
+import { KECCAK256_NULL_S } from '@ethereumjs/util';
+import type { Hex } from '../../hex.js';
+import { failed } from '../rpc/rpc-error.js';
+import { quantity } from '../rpc/parameters.js';
+import { errorOf, OUT_OF_GAS } from './failures.js';
+import { GAS_CAP, type Machine, type Outcome } from './machine.js';
+import { EnoughGuesses } from './reads.js';
+import type { Message } from './request.js';
+import { BLOB_GAS, InvalidMessage, MAX_TRANSACTION_GAS } from './validation.js';
+
+const TRANSFER_GAS = 21_000n;
+const CALL_STIPEND = 2300n;
+/** The search ends when the limit that succeeds is within this many thousandths of one that fails. */
+const TOLERANCE = 15n;
+
+const least = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
+
+/**
+ * Answers eth_estimateGas with a limit at which the transaction was seen to succeed. The gas used is not enough: refunds
+ * come only at the end, and every call holds back 1/64.
+ */
+export async function estimate(machine: Machine, message: Message): Promise<Hex> {
+  let enough = mostGas(machine, message);
+  if (isTransfer(machine, message)) {
+    const plain = await machine.run(message, TRANSFER_GAS).catch(unlessInvalid);
+    if (plain !== undefined && plain.halt === undefined) {
+      return quantity(plain.gasUsed);
+    }
+  }
+  const ample = await tried(machine, message, enough);
+  if (ample === undefined || ample.halt === OUT_OF_GAS) {
+    throw failed(`gas required exceeds allowance (${enough})`);
+  }
+  if (ample.halt !== undefined) {
+    throw errorOf(ample.halt, ample.returned);
+  }
+  let tooLittle = ample.gasUsed - 1n;
+  const probe = async (gas: bigint): Promise<void> => {
+    const outcome = await tried(machine, message, gas);
+    [tooLittle, enough] = outcome !== undefined && outcome.halt === undefined ? [tooLittle, gas] : [gas, enough];
+  };
+  const likely = ((ample.peakGas + CALL_STIPEND) * 64n) / 63n;
+  if (likely < enough) {
+    await probe(likely);
+  }
+  while (tooLittle + 1n < enough && (enough - tooLittle) * 1000n >= enough * TOLERANCE) {
+    // Most transactions need far less than the middle.
+    await probe(least((tooLittle + enough) / 2n, tooLittle * 2n));
+  }
+  return quantity(enough);
+}
+
+function isTransfer(machine: Machine, { to, data }: Message): boolean {
+  const codeHash = to && data === '0x' && (machine.state().held(to)?.codeHash ?? KECCAK256_NULL_S);
+  return codeHash === KECCAK256_NULL_S;
+}
+
+function unlessInvalid(error: unknown): undefined {
+  if (error instanceof InvalidMessage) {
+    return undefined;
+  }
+  throw error;
+}
+
+/** Returns the most that the caller, the block, the fork and the sender's funds allow. */
+function mostGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, blobFeeCap = 0n }: Message): bigint {
+  const { environment } = machine;
+  const limits = [GAS_CAP, gas >= TRANSFER_GAS ? gas : environment.gasLimit];
+  if (environment.has('osaka') && !environment.has('amsterdam')) {
+    limits.push(MAX_TRANSACTION_GAS);
+  }
+  if (feeCap > 0n) {
+    const funds = (machine.state().held(from)?.balance ?? 0n) - value;
+    const forBlobs = BigInt(blobHashes?.length ?? 0) * BLOB_GAS * blobFeeCap;
+    if (funds <= forBlobs) {
+      throw failed(funds <= 0n ? 'insufficient funds for transfer' : 'insufficient funds for gas * price + value');
+    }
+    limits.push((funds - forBlobs) / feeCap);
+  }
+  return least(...limits);
+}
+
+/** Returns nothing if the gas does not even pay for the transaction as such. */
+async function tried(machine: Machine, message: Message, gas: bigint): Promise<Outcome | undefined> {
+  const outcome = await machine.run(message, gas).catch((error: unknown) => {
+    if (error instanceof InvalidMessage && !error.lacksGas) {
+      throw failed(`failed with ${gas} gas: ${error.message}`);
+    }
+    return unlessInvalid(error);
+  });
+  if (!machine.reads.isProven) {
+    throw new EnoughGuesses();
+  }
+  return outcome;
+}

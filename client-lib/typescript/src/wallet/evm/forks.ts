@@ -1,0 +1,79 @@
+import type { BlockHeader } from '../../view/block-header.js';
+import { failed } from '../rpc/rpc-error.js';
+
+/** The forks whose rules the EVM knows, oldest first, with the number of fields in their headers. */
+const FIELD_COUNTS = {
+  london: 16,
+  paris: 16,
+  shanghai: 17,
+  cancun: 20,
+  prague: 21,
+  osaka: 21,
+  bpo1: 21,
+  bpo2: 21,
+  amsterdam: 23,
+} as const;
+
+export type Fork = keyof typeof FIELD_COUNTS;
+
+export const FORKS = Object.keys(FIELD_COUNTS) as readonly Fork[];
+
+/** When forks came on mainnet, Sepolia and Hoodi, by chain id. The header tells those that are not listed. */
+const SCHEDULES: Readonly<Record<number, Partial<Record<Fork, number>>>> = {
+  1: { osaka: 1764798551, bpo1: 1765290071, bpo2: 1767747671 },
+  11155111: { osaka: 1760427360, bpo1: 1761017184, bpo2: 1761607008, amsterdam: 1791294816 },
+  560048: { osaka: 1761677592, bpo1: 1762365720, bpo2: 1762955544 },
+};
+
+/** How slowly the price of blobs follows their excess, from each fork on that has changed it (EIP-4844, EIP-7892). */
+export const BLOB_FRACTIONS = { cancun: 3338477n, prague: 5007716n, bpo1: 8346193n, bpo2: 11684671n } as const;
+
+/**
+ * Returns the fork by whose rules calls run at a block: the one that the user has set, else the newest that fits the
+ * header's fields and has come by the block's time.
+ */
+export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: number, set?: Fork): Fork {
+  const fitting = FORKS.filter((fork) => FIELD_COUNTS[fork] === fieldCount);
+  if (fitting.length === 0) {
+    throw failed(
+      `The block's header has ${fieldCount} fields, as that of no fork from London to Amsterdam has, so the rules ` +
+        'for calls are unknown. If the chain has had a fork, upgrade Morphogen.',
+    );
+  }
+  if (set !== undefined) {
+    if (!fitting.includes(set)) {
+      throw failed(`The fork is set to ${set}, but the block's header is one of ${fitting.join(' or ')}. Change it.`);
+    }
+    return set;
+  }
+  const schedule = SCHEDULES[chainId] ?? {};
+  const hasCome = (fork: Fork): boolean =>
+    fork === 'paris' ? fields.difficulty === '0x0' : (schedule[fork] ?? 0) <= timestamp;
+  const fork = fitting.filter(hasCome).at(-1);
+  const missed = FORKS.some((later) => later in schedule && hasCome(later) && FIELD_COUNTS[later] > fieldCount);
+  // Development chains take mainnet's id with older rules.
+  if (fork === undefined || (missed && chainId !== 1)) {
+    throw failed(`The block's header does not fit the forks of chain ${chainId}. Check the chain id, or set the fork.`);
+  }
+  return fork;
+}
+
+export function isAtLeast(fork: Fork, least: Fork): boolean {
+  return FORKS.indexOf(fork) >= FORKS.indexOf(least);
+}
+
+/** Returns the price of blob gas: e to the power of a quotient, approximated as EIP-4844 prescribes. */
+export function blobPrice(excess: bigint, fraction: bigint): bigint {
+  // Far above what anybody could pay for; bounds the series.
+  const exponent = excess < 1n << 33n ? excess : 1n << 33n;
+  let sum = 0n;
+  for (let [i, term] = [1n, fraction]; term > 0n; term = (term * exponent) / (fraction * i++)) {
+    sum += term;
+  }
+  return sum / fraction;
+}
+
+export function blobFraction(fork: Fork): bigint {
+  const changes = Object.entries(BLOB_FRACTIONS).filter(([since]) => isAtLeast(fork, since as Fork));
+  return changes.at(-1)?.[1] ?? BLOB_FRACTIONS.cancun;
+}

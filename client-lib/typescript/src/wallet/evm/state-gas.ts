@@ -1,0 +1,45 @@
+// Two rules of Amsterdam's state gas (EIP-8037) that geth 1.17.10 has and @ethereumjs/evm 10.1.3 lacks. Without the
+// first, the estimate of a swap is 40% too high. The wallet cases "random-calls" and "random-programs" show both.
+import type { EVM, EVMOpts } from '@ethereumjs/evm';
+
+type Custom = Extract<NonNullable<EVMOpts['customOpcodes']>[number], { logicFunction: unknown }>;
+type Handlers = { opHandler: Custom['logicFunction']; gasHandler: NonNullable<Custom['gasFunction']> };
+
+const CREATES = [0xf0, 0xf5];
+const CALLS = [0xf1, 0xf2, 0xf4, 0xfa];
+const MAX_DEPTH = 1024;
+const PLENTY = 1n << 32n;
+
+export function mendStateGas(evm: EVM): void {
+  const opcodes = evm['_opcodeMap'] as Handlers[];
+  for (const opcode of [...CALLS, ...CREATES]) {
+    const { opHandler } = opcodes[opcode];
+    // State gas that a frame has paid from its own gas comes back there when a frame below frees the state.
+    opcodes[opcode].opHandler = async (frame, common) => {
+      await opHandler(frame, common);
+      const repaid = evm.stateGasReservoir < frame.stateGasSpilled ? evm.stateGasReservoir : frame.stateGasSpilled;
+      evm.stateGasReservoir -= repaid;
+      frame.stateGasSpilled -= repaid;
+      frame.gasLeft += repaid;
+    };
+  }
+  for (const opcode of CREATES) {
+    const { gasHandler } = opcodes[opcode];
+    // A creation that cannot begin is not charged for its account, so it cannot run out of gas on that.
+    opcodes[opcode].gasHandler = async (frame, gas, common) => {
+      const [value] = frame.stack.peek();
+      const balance = (await frame.stateManager.getAccount(frame.env.address))?.balance ?? 0n;
+      if (value <= balance && frame.env.depth < MAX_DEPTH) {
+        return gasHandler(frame, gas, common);
+      }
+      const { stateGasReservoir, executionStateGasUsed } = evm;
+      evm.stateGasReservoir += PLENTY;
+      try {
+        return await gasHandler(frame, gas, common);
+      } finally {
+        Object.assign(evm, { stateGasReservoir, executionStateGasUsed });
+        frame.lastCreateNewAccountStateGas = 0n;
+      }
+    };
+  }
+}

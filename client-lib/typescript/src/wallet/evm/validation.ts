@@ -1,0 +1,67 @@
+// What a node checks before it runs a call. Its words are geth's, without the sender's address and balance.
+import { getCalldataFloorGas, type TypedTransaction } from '@ethereumjs/tx';
+import type { Environment } from './environment.js';
+import type { Message } from './request.js';
+
+export const BLOB_GAS = 131_072n;
+/** The most that a transaction may spend on execution (EIP-7825). */
+export const MAX_TRANSACTION_GAS = 1n << 24n;
+
+const MAX_BLOBS = 6;
+
+/** A message that no block could include. */
+export class InvalidMessage extends Error {
+  constructor(
+    message: string,
+    readonly lacksGas = false,
+  ) {
+    super(message);
+  }
+}
+
+function require(condition: boolean, otherwise: string): void {
+  if (!condition) {
+    throw new InvalidMessage(otherwise);
+  }
+}
+
+export function requireValid(message: Message, gas: bigint, balance: bigint, environment: Environment): void {
+  const { feeCap, tip, blobHashes, blobFeeCap = 0n, authorizations } = message;
+  require(tip <= feeCap, 'max priority fee per gas higher than max fee per gas');
+  require(feeCap === 0n ||
+    feeCap >=
+      environment.baseFee, `max fee per gas less than block base fee: maxFeePerGas: ${feeCap}, baseFee: ${environment.baseFee}`);
+  if (blobHashes !== undefined) {
+    requireValidBlobs(blobHashes, blobFeeCap, environment);
+  }
+  if (authorizations !== undefined) {
+    require(environment.has('prague') && blobHashes === undefined, 'transaction type not supported');
+    require(authorizations.length > 0, 'EIP-7702 transaction with empty auth list');
+  }
+  const [size, limit] = [message.data.length / 2 - 1, environment.has('amsterdam') ? 131_072 : 49_152];
+  require(message.to !== undefined ||
+    size <= limit ||
+    !environment.has('shanghai'), `max initcode size exceeded: code size ${size} limit ${limit}`);
+  const cost = gas * feeCap + message.value + BigInt(blobHashes?.length ?? 0) * BLOB_GAS * blobFeeCap;
+  require(cost <= balance, 'insufficient funds for gas * price + value');
+}
+
+function requireValidBlobs(hashes: readonly string[], feeCap: bigint, environment: Environment): void {
+  require(environment.has('cancun'), 'transaction type not supported');
+  require(hashes.length > 0, 'blob transaction missing blob hashes');
+  require(hashes.length <= MAX_BLOBS, 'blob transaction has too many blobs');
+  hashes.forEach((hash, i) => require(hash.startsWith('0x01'), `blob ${i} has invalid hash version`));
+  require(feeCap === 0n || feeCap >= environment.blobBaseFee, 'max fee per blob gas less than block blob gas fee');
+}
+
+/** Returns the least that the transaction costs. */
+export function requireEnoughGas(transaction: TypedTransaction): { intrinsic: bigint; floor: bigint } {
+  const have = transaction.gasLimit;
+  const intrinsic = transaction.getIntrinsicGas();
+  if (have < intrinsic) {
+    throw new InvalidMessage(`intrinsic gas too low: have ${have}, want ${intrinsic}`, true);
+  }
+  const floor = getCalldataFloorGas(transaction);
+  require(have >= floor, `insufficient gas for floor data gas cost: have ${have}, want ${floor}`);
+  return { intrinsic, floor };
+}

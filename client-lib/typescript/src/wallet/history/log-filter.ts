@@ -1,0 +1,52 @@
+import type { BlockReceipts } from '../blocks/block-receipts.js';
+import type { Json } from '../blocks/rlp-shape.js';
+import type { Hex } from '../../hex.js';
+import { type BlockName, blockNameOf } from '../rpc/block-name.js';
+import { invalid } from '../rpc/rpc-error.js';
+import { addressOf, fieldsOf, hashOf, isAbsent, listOf, optional } from '../rpc/parameters.js';
+
+const MAX_TOPICS = 4;
+
+/** Which logs a wallet wants. Secret. */
+export class LogFilter {
+  readonly from: BlockName;
+  readonly to: BlockName;
+  /** The one block, if it is named by its hash. */
+  readonly block: Hex | undefined;
+  private readonly addresses: ReadonlySet<Hex>;
+  private readonly topics: readonly ReadonlySet<Hex>[];
+
+  constructor(given: unknown) {
+    const { address, topics, fromBlock, toBlock, blockHash } = fieldsOf('filter', given);
+    this.block = optional('blockHash', blockHash, hashOf);
+    if (this.block !== undefined && !isAbsent(fromBlock ?? toBlock)) {
+      throw invalid('cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other');
+    }
+    [this.from, this.to] = [fromBlock, toBlock].map(blockNameOf);
+    this.addresses = anyOf('address', address, addressOf);
+    this.topics = listOf('topics', topics ?? []).map((some) => anyOf('topic', some, hashOf));
+    if (this.topics.length > MAX_TOPICS) {
+      throw invalid(`topics: must be at most ${MAX_TOPICS}.`);
+    }
+  }
+
+  /** Returns the wanted logs of a block. */
+  select(block: BlockReceipts): Json[] {
+    const isOneOf = (wanted: ReadonlySet<Hex>, text: Hex): boolean => wanted.size === 0 || wanted.has(text);
+    return block
+      .logs()
+      .filter(({ address, topics }) => isOneOf(this.addresses, address) && topics.length >= this.topics.length)
+      .filter(({ topics }) => this.topics.every((wanted, i) => isOneOf(wanted, topics[i])));
+  }
+
+  /** Returns whether a new block is within the filter's numbers. */
+  covers(number: number): boolean {
+    return !(typeof this.from === 'number' && number < this.from) && !(typeof this.to === 'number' && number > this.to);
+  }
+}
+
+/** Reads a value or a list of them. A null, also in the list, stands for any. */
+function anyOf(what: string, some: unknown, read: (what: string, value: unknown) => Hex): Set<Hex> {
+  const all: unknown[] = Array.isArray(some) ? some : [some];
+  return new Set(all.some(isAbsent) ? [] : all.map((one) => read(what, one)));
+}

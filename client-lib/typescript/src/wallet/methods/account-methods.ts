@@ -1,0 +1,73 @@
+import type { Account } from '../../read/account.js';
+import type { Hex } from '../../hex.js';
+import { invalid } from '../rpc/rpc-error.js';
+import { addressOf, fieldsOf, listOf, quantity, word } from '../rpc/parameters.js';
+
+export type Method = (parameters: readonly unknown[]) => Promise<unknown>;
+
+export interface Slots {
+  readonly address: Hex;
+  readonly slots: readonly Hex[];
+}
+
+/** Reads the state after the block that a parameter names. */
+export interface StateReader {
+  account(block: unknown, address: Hex): Promise<{ readonly balance: bigint; readonly nonce: bigint | number }>;
+  /** Returns the words of each account's slots. */
+  words(block: unknown, wanted: readonly Slots[]): Promise<Hex[][]>;
+  code(block: unknown, address: Hex): Promise<Hex>;
+  proof(block: unknown, wanted: Slots): Promise<Account>;
+}
+
+/** Returns the methods that read accounts, code and storage. */
+export function stateMethods(state: StateReader): Record<string, Method> {
+  return {
+    eth_getBalance: async ([address, block]) =>
+      quantity((await state.account(block, addressOf('address', address))).balance),
+    eth_getTransactionCount: async ([address, block]) =>
+      quantity((await state.account(block, addressOf('address', address))).nonce),
+    eth_getStorageAt: async ([address, slot, block]) => (await state.words(block, [slotsOf(address, [slot])]))[0][0],
+    eth_getCode: async ([address, block]) => state.code(block, addressOf('address', address)),
+    eth_getProof: async ([address, slots = [], block]) =>
+      proofOf(await state.proof(block, slotsOf(address, slots)), slots as Hex[]),
+    async eth_getStorageValues([given, block]) {
+      const wanted = Object.entries(fieldsOf('slots by address', given)).map(([address, slots]) =>
+        slotsOf(address, slots),
+      );
+      if (wanted.every(({ slots }) => slots.length === 0)) {
+        throw invalid('slots by address: must list a slot.');
+      }
+      const found = await state.words(block, wanted);
+      return Object.fromEntries(wanted.map(({ address }, i) => [address, found[i]]));
+    },
+  };
+}
+
+function slotsOf(address: unknown, slots: unknown): Slots {
+  return { address: addressOf('address', address), slots: listOf('slots', slots).map(slotOf) };
+}
+
+function slotOf(slot: unknown): Hex {
+  if (typeof slot !== 'string' || !/^0x[0-9a-f]{1,64}$/i.test(slot)) {
+    throw invalid('slot: must be 0x and up to 64 hex digits.');
+  }
+  return word(BigInt(slot));
+}
+
+function proofOf(account: Account, keys: readonly Hex[]): unknown {
+  const { address, balance, nonce, codeHash, storageHash, accountProof, storageProof } = account;
+  return {
+    address,
+    balance: quantity(balance),
+    nonce: quantity(nonce),
+    codeHash,
+    storageHash,
+    accountProof: [...accountProof],
+    // As nodes do: a key that was given as a number comes back as one.
+    storageProof: storageProof.map(({ key, value, proof }, i) => ({
+      key: keys[i].length <= 64 ? quantity(BigInt(key)) : key,
+      value: quantity(value),
+      proof: [...proof],
+    })),
+  };
+}

@@ -1,0 +1,75 @@
+// Reads and writes the values of JSON-RPC. No error repeats a value, which may be what is looked up.
+import type { Hex } from '../../hex.js';
+import { invalid } from './rpc-error.js';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export function quantity(value: number | bigint): Hex {
+  return `0x${value.toString(16)}`;
+}
+
+export function word(value: bigint): Hex {
+  return `0x${value.toString(16).padStart(64, '0')}`;
+}
+
+export function isAbsent(value: unknown): value is null | undefined {
+  return value === undefined || value === null;
+}
+
+/** Reads a value that may be left out. */
+export function optional<T>(what: string, value: unknown, read: (what: string, value: unknown) => T): T | undefined {
+  return isAbsent(value) ? undefined : read(what, value);
+}
+
+export function numberOf(what: string, value: unknown): bigint {
+  const isText = typeof value === 'string' && /^0x[0-9a-f]{1,64}$/i.test(value);
+  if (!isText && !(Number.isSafeInteger(value) && (value as number) >= 0)) {
+    throw invalid(`${what}: must be a hex number with 0x, of at most 32 bytes.`);
+  }
+  return BigInt(value as string | number);
+}
+
+export function uint64Of(what: string, value: unknown): bigint {
+  const number = numberOf(what, value);
+  if (number >= 1n << 64n) {
+    throw invalid(`${what}: must be below 2^64.`);
+  }
+  return number;
+}
+
+/** Returns bytes in lower case. */
+export function bytesOf(what: string, value: unknown): Hex {
+  if (typeof value !== 'string' || value.length % 2 !== 0 || !/^(0x[0-9a-f]*)?$/i.test(value)) {
+    throw invalid(`${what}: must be 0x and two hex digits for each byte.`);
+  }
+  return `0x${value.slice(2).toLowerCase()}`;
+}
+
+function sized(what: string, value: unknown, bytes: number): Hex {
+  if (typeof value !== 'string' || value.length !== 2 + 2 * bytes || !/^0x[0-9a-f]*$/i.test(value)) {
+    throw invalid(`${what}: must be 0x and ${2 * bytes} hex digits.`);
+  }
+  return value.toLowerCase() as Hex;
+}
+
+export function addressOf(what: string, value: unknown): Hex {
+  return sized(what, value, 20);
+}
+
+export function hashOf(what: string, value: unknown): Hex {
+  return sized(what, value, 32);
+}
+
+export function fieldsOf(what: string, value: unknown): Fields {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw invalid(`${what}: must be an object.`);
+  }
+  return value as Fields;
+}
+
+export function listOf(what: string, value: unknown): readonly unknown[] {
+  if (!Array.isArray(value)) {
+    throw invalid(`${what}: must be a list.`);
+  }
+  return value;
+}
