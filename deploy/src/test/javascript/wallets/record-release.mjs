@@ -1,0 +1,66 @@
+// Records what this version's gateway keeps in its folder and its provider in `notes`, and what both answer from that.
+// Every later version replays the record. WalletsIT starts this; CONTRIBUTING.md says when.
+//
+//   node record-release.mjs STACK.json FILE
+import './lib/loopback.mjs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { startConsensus } from '../consensus.mjs';
+import { payment } from './cases/history.mjs';
+import { Chain } from './lib/chain.mjs';
+import { context } from './lib/context.mjs';
+import { ENDPOINTS } from './lib/endpoints.mjs';
+import { accountOf, rpc, sleep } from './lib/util.mjs';
+import { fill, TOKENS } from './lib/world.mjs';
+
+/** After so many blocks a transaction's outcome is settled. */
+const SETTLING_BLOCKS = 65;
+
+const [stackFile, file] = process.argv.slice(2);
+const stack = JSON.parse(readFileSync(stackFile, 'utf8'));
+stack.chain = new Chain(stack.node, stack.fork);
+stack.world ??= await fill(stack.chain);
+
+/** Reads code, makes a call, and sends one transaction that is mined and one that stays pending. */
+async function use(kind, endpoint) {
+  const c = context(stack, kind, endpoint);
+  const user = await c.user();
+  const call = c.tokenCall('balanceOf', accountOf(0).address);
+  await c.settled();
+  const code = await rpc(c.url, 'eth_getCode', TOKENS[0], 'latest');
+  await rpc(c.url, 'eth_call', call, 'latest');
+  const { transactionHash } = await c.mineWith(await rpc(c.url, 'eth_sendRawTransaction', await payment(c, user)));
+  for (let i = 0; i < SETTLING_BLOCKS; i++) await c.mine();
+  const receipt = await rpc(c.url, 'eth_getTransactionReceipt', transactionHash);
+  const hash = await rpc(c.url, 'eth_sendRawTransaction', await payment(c, user, 1));
+  const pending = await rpc(c.url, 'eth_getTransactionByHash', hash);
+  const head = await stack.chain.head();
+  await sleep(2000);
+  await endpoint.stop();
+  await stack.chain.mineWith(hash);
+  return { head, call, code, receipt, pending };
+}
+
+function filesIn(folder) {
+  const isKept = (name) => /^(private|code|helios\/checkpoint)/.test(name) && statSync(join(folder, name)).isFile();
+  const names = readdirSync(folder, { recursive: true }).filter(isKept);
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'latin1')]));
+}
+
+const notes = new Map();
+const provider = await use('provider', await ENDPOINTS.provider(stack, {}, notes));
+
+const first = await ENDPOINTS.gateway(stack, { flags: ['--secret-url'] });
+const gateway = await use('gateway', first);
+const consensus = await startConsensus(stack.node);
+const again = await first.again({ flags: [`--consensus=${consensus.url}`, `--checkpoint=${consensus.checkpoint}`] });
+await rpc(again.url, 'eth_blockNumber');
+await again.stop();
+
+const record = {
+  about: 'Made by record-release.mjs. Each character of a file is one byte.',
+  gateway: { ...gateway, url: first.url, files: filesIn(first.folder) },
+  provider: { ...provider, notes: Object.fromEntries(notes) },
+};
+writeFileSync(file, `${JSON.stringify(record, null, 1)}\n`);
+process.exit(0);
