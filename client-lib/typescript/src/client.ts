@@ -11,6 +11,7 @@ import { type EpochLookups, Lookups } from './pir/lookup.js';
 import { Nodes } from './transport/nodes.js';
 import { Overflows } from './pir/overflows.js';
 import { Party } from './transport/party.js';
+import { PAUSE_MILLIS } from './read/pause.js';
 import { askForAccounts, askForCode, type Wanted } from './read/question.js';
 import { rehearse } from './read/rehearsal.js';
 import { isExposed, requireSeparate } from './transport/separation.js';
@@ -32,6 +33,11 @@ export interface Settings {
   readonly notes?: Notes | undefined;
   /** Length of the longest code that the chain allows; 24576 unless you, or both parties, state a higher one. */
   readonly maxCodeBytes?: number | undefined;
+  /**
+   * Milliseconds from the last answer of a round trip to the next, up to 1000; 50 unless you say otherwise. It hides how
+   * long proofs took to check, so raise it on slow devices. The gaps between a provider's waves are multiples of it.
+   */
+  readonly roundPause?: number | undefined;
 }
 
 /** An account and those of its slots that are wanted. */
@@ -71,7 +77,8 @@ export class Client implements Reader {
   private readonly nodes: readonly [Nodes, Nodes];
   private readonly views: CommonViews;
   private readonly lookups: Lookups;
-  private readonly vouching: Vouching;
+  /** @internal */
+  readonly vouching: Vouching;
   private readonly corruption: CorruptionLimit;
   private readonly maxCodeBytes: number;
   private readonly latest = this.atBlock('latest');
@@ -95,6 +102,10 @@ export class Client implements Reader {
     if (!Number.isInteger(this.maxCodeBytes) || this.maxCodeBytes < 1 || this.maxCodeBytes > 131_072) {
       throw new MorphogenError('REQUEST_INVALID', 'maxCodeBytes: must be 1 to 131072.');
     }
+    const { roundPause = PAUSE_MILLIS } = settings;
+    if (typeof roundPause !== 'number' || !(roundPause >= 1 && roundPause <= 1000)) {
+      throw new MorphogenError('REQUEST_INVALID', 'roundPause: must be 1 to 1000 milliseconds.');
+    }
     const webSocket = settings.webSocket ?? globalThis.WebSocket;
     if (webSocket === undefined) {
       throw new MorphogenError(
@@ -110,7 +121,7 @@ export class Client implements Reader {
     this.parties = [new Party(doors[0], coordinators[0]), new Party(doors[1], coordinators[1])];
     this.nodes = [new Nodes(doors[0], schemeOf(coordinators[0])), new Nodes(doors[1], schemeOf(coordinators[1]))];
     this.views = new CommonViews(this.parties, coordinators);
-    this.lookups = new Lookups(this.views, this.nodes, new Overflows(this.nodes));
+    this.lookups = new Lookups(this.views, this.nodes, new Overflows(this.nodes), undefined, roundPause);
     this.corruption = new CorruptionLimit(settings.notes ?? usualNotes());
   }
 
@@ -141,6 +152,29 @@ export class Client implements Reader {
       blocks: blocks.slice(0, blocks.indexOf(newest) + 1).map(blockOf),
       headSince: Math.min(...generations.map(({ headSince }) => headSince)),
     };
+  }
+
+  /**
+   * Like `window`, on the parties' word alone.
+   *
+   * @internal
+   */
+  async statedWindow(): ReturnType<Client['window']> {
+    const { epochs, generations } = (await this.views.current()).agreement;
+    return {
+      blocks: epochs.map(({ block }) => blockOf(block)),
+      headSince: Math.min(...generations.map(({ headSince }) => headSince)),
+    };
+  }
+
+  /**
+   * Fetches the header that another one names as its parent, from either party: its block need not be in the window.
+   * Returns nothing if neither has it. Both parties may see which block.
+   */
+  async parentOf({ number, parentHash }: BlockHeader): Promise<BlockHeader | undefined> {
+    const from = async (party: Party): Promise<BlockHeader | undefined> =>
+      (await party.headers([{ number: number - 1, hash: parentHash, stateRoot: '0x' }])).at(0);
+    return number > 0 ? ((await from(this.parties[0])) ?? from(this.parties[1])) : undefined;
   }
 
   /**

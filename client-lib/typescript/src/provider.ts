@@ -1,12 +1,19 @@
 import type { Client, Reader } from './client.js';
+import { asFailure } from './failure.js';
 import type { Requests } from './view/headers.js';
-import { Latest } from './wallet/head/chain-head.js';
+import { HeaderChain } from './wallet/blocks/header-chain.js';
+import { SYSTEM_CLOCK } from './wallet/clock.js';
+import { ChainHead } from './wallet/head/chain-head.js';
+import { HeaderTrust } from './wallet/head/header-trust.js';
+import { partiesOf } from './wallet/head/party-connection.js';
 import { blockNameOf } from './wallet/rpc/block-name.js';
 import { asProviderError, CODE, failed, invalid, ProviderError } from './wallet/rpc/rpc-error.js';
 import { isHarmless } from './wallet/methods/forwarding.js';
-import { type Method, stateMethods } from './wallet/methods/account-methods.js';
-import { quantity, word } from './wallet/rpc/parameters.js';
+import { accountMethods } from './wallet/methods/account-methods.js';
+import { type Method, quantity, word } from './wallet/rpc/parameters.js';
 import { warnOnce } from './warning.js';
+
+const MAX_ATTEMPTS = 3;
 
 export interface ProviderSettings {
   /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */
@@ -47,28 +54,42 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
           throw ofContracts(error);
         });
     };
-  const latest = new Latest(client, settings.maxAgeSeconds);
-  const at = async (given: unknown): Promise<Reader> => {
+  const trust = new HeaderTrust(client.vouching.source);
+  const limits = { maxAgeSeconds: settings.maxAgeSeconds, timeoutMillis: 0 };
+  const head = new ChainHead(partiesOf(client), trust, new HeaderChain(undefined, trust), limits, SYSTEM_CLOCK);
+  const at = async <T>(given: unknown, read: (reader: Reader) => Promise<T>): Promise<T> => {
     const block = blockNameOf(given);
     if (block === 'safe' || block === 'finalized') {
       throw invalid("block: must be 'latest', or the number or hash of one of the newest blocks.");
     }
-    // A light client may know a block a few seconds before the parties do.
-    await (block === 'latest' ? latest.block() : client.reached(block));
-    return client.atBlock(block);
+    if (block !== 'latest') {
+      // A light client may know a block a few seconds before the parties do.
+      await client.reached(block);
+      return read(client.atBlock(block));
+    }
+    // By its hash, or the parties could put another block in the place of the one whose age was checked.
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await read(client.atBlock((await head.latest()).hash));
+      } catch (error) {
+        if (!/^EPOCH_(OUTSIDE_WINDOW|REPLACED)$/.test(asFailure(error).reason) || attempt === MAX_ATTEMPTS) {
+          throw error;
+        }
+      }
+    }
   };
   const methods: Record<string, Method> = {
-    ...stateMethods({
-      account: async (block, address) => (await at(block)).account(address),
+    ...accountMethods({
+      account: (block, address) => at(block, (reader) => reader.account(address)),
       words: async (block, wanted) =>
-        (await (await at(block)).accounts(wanted)).map(({ storageProof }) =>
+        (await at(block, (reader) => reader.accounts(wanted))).map(({ storageProof }) =>
           storageProof.map(({ value }) => word(value)),
         ),
-      code: async (block, address) => (await (await at(block)).code(address)).code,
-      proof: async (block, { address, slots }) => (await at(block)).storage(address, slots),
+      code: async (block, address) => (await at(block, (reader) => reader.code(address))).code,
+      proof: (block, { address, slots }) => at(block, (reader) => reader.storage(address, slots)),
     }),
     eth_chainId: async () => quantity(chainId),
-    eth_blockNumber: async () => quantity((await latest.block()).number),
+    eth_blockNumber: async () => quantity((await head.latest()).number),
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
     // Helios asks for this before it runs a contract. It then reads one by one what is not in the list.
@@ -78,7 +99,7 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     async request({ method, params = [] }) {
       if (Object.hasOwn(methods, method)) {
         return methods[method](params).catch((error) => {
-          throw asProviderError(error, CODE.disconnected);
+          throw asProviderError(error, { REQUEST_INVALID: CODE.invalidParameters, UNAVAILABLE: CODE.disconnected });
         });
       }
       if (fallback === undefined) {

@@ -51,8 +51,8 @@ function evmWith(settings: Partial<EvmSettings> = {}): Evm {
   return new Evm({ chainId: 1, now: () => 0, ...settings });
 }
 
-async function call(evm: Evm, state: State, root = 1n, moreFields = 0): Promise<bigint> {
-  const header = readHeader(`0x${headerOf('00'.repeat(32), word(root).slice(2), 5, 1_800_000_000, moreFields)}`)!;
+async function call(evm: Evm, state: State, root = 1n, moreFields = 0, number = 5): Promise<bigint> {
+  const header = readHeader(`0x${headerOf('00'.repeat(32), word(root).slice(2), number, 1_800_000_000, moreFields)}`)!;
   return BigInt((await evm.answer('eth_call', [{ to: CONTRACT }], { header, ancestors: [] }, state)) as Hex);
 }
 
@@ -74,6 +74,12 @@ test('a wrong guess gives no result, and the values of an earlier block make bet
   assert.equal(await call(evm, state, 2n), 43n);
   assert.deepEqual(state.slotsAsked(), [[1, 7]]);
   assert.deepEqual(state.lastRead.flatMap((name) => slotOf(name) ?? []).map(Number), [1, 7]);
+});
+
+test('what was read at one block is not proven at another that states the same root', async () => {
+  const evm = evmWith();
+  assert.equal(await call(evm, new State(SUM, { 1: 666n }), 1n, 0, 2), 666n);
+  assert.equal(await call(evm, new State(SUM, { 1: 5n }), 1n, 0, 3), 5n);
 });
 
 test('a run guesses at most 40 slots of a contract', async () => {

@@ -2,15 +2,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Block } from '../src/index.js';
-import { type Burst, Call, type Outcome } from '../src/wallet/state/burst.js';
+import type { Burst, Outcome } from '../src/wallet/state/burst.js';
 import { Schedule } from '../src/wallet/state/schedule.js';
+import { ScheduledCall } from '../src/wallet/state/scheduled-call.js';
 import { vectors } from './vectors.js';
 
 const WAVE_MILLIS = 100;
 const block = (number: number): Block => ({ number, hash: '0x', stateRoot: '0x' });
 
 function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
-  const schedule = new Schedule(20);
+  const schedule = new Schedule(20, {});
   const callers: any[] = calls.flatMap((plan: any) =>
     Array.from({ length: plan.count ?? 1 }, () => ({ ...plan, served: 0 })),
   );
@@ -19,7 +20,13 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
 
   const act = (caller: any, now: number) => {
     if (now === (caller.after === undefined ? (caller.at ?? 0) : callers[caller.after].endedAt + 5)) {
-      caller.call = new Call(block(caller.block ?? 1), caller.new ?? false, caller.bytes ?? 0, now);
+      caller.call = new ScheduledCall(
+        block(caller.block ?? 1),
+        !caller.block,
+        caller.new ?? false,
+        caller.bytes ?? 0,
+        now,
+      );
       schedule.update(caller.call);
     }
     if (!caller.call?.isOpen || caller.call.waits || now < caller.runsUntil) {
@@ -35,7 +42,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
   };
   const returned = (burst: Burst, outcome: Outcome | 'gone', now: number) => {
     if (outcome === 'gone') {
-      assert.ok(burst.moveTo(block(2), now));
+      burst.moveTo(block(2), now);
     } else {
       burst.returned(outcome, now);
     }
@@ -62,7 +69,13 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
     }
   }
   return [...departures].map(
-    ([{ shape, block: at }, times]) =>
+    ([
+      {
+        shape: { places: shape },
+        block: at,
+      },
+      times,
+    ]) =>
       `${times.length} x ${shape.accounts},${shape.slots},${shape.codes} at block ${at.number}, ${times[0]} to ${times.at(-1)}`,
   );
 }

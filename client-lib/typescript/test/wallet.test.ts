@@ -1,8 +1,7 @@
 // What connectProvider keeps to itself. That it answers as geth does is shown by deploy/src/test/javascript/wallets.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { provider } from '../src/index.js';
-import { Latest } from '../src/wallet/head/chain-head.js';
+import { type Hex, provider } from '../src/index.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState, headerOf } from './party/state.js';
@@ -59,14 +58,17 @@ test("a header that is not the block's is ignored, and one party's right one is 
   assert.match(await (await both.provider()).request(CALL), /^0x[0-9a-f]{64}$/);
 });
 
-test('a flipped bit costs a pause that outlives the page, not a day', async (t) => {
+test('a flipped bit costs a back-off that outlives the page, not a day', async (t) => {
   t.mock.method(console, 'warn', () => {});
   const kept = new Map<string, string>();
   const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
   const balance = { method: 'eth_getBalance', params: [contract] };
   const ethereum = await both.provider({ notes });
+  const problems: Error[] = [];
+  ethereum.on('problem', (problem) => problems.push(problem));
   both.parties[0].behaviour.lie = (_table, _way, rows) => (rows[0] ^= 1);
   await assert.rejects(ethereum.request(balance), /wrong seal/);
+  assert.match(problems[0].message, /wrong seal/);
   both.parties[0].behaviour = {};
   while (!kept.has('morphogen-pause')) {
     await new Promise((go) => setTimeout(go, 10));
@@ -109,11 +111,61 @@ test('a page that is opened again reads a known code', async () => {
   assert.equal(await (await both.provider({ notes })).request(request), code);
 });
 
-test('the latest block is refused once it is two minutes old', async () => {
-  let seconds = 4_102_444_836 + 120;
-  const latest = new Latest(await both.connect(), undefined, () => 1000 * seconds);
+test('a source that tells no time lets no block count whose header the parties withhold', async () => {
+  const headers = () => `0x${STATE.block.stateRoot}` as const;
+  const balance = { method: 'eth_getBalance', params: [contract] };
+  assert.equal(await (await both.provider({ headers })).request(balance), '0x0');
+  both.parties.forEach((party) => (party.behaviour.headers = []));
+  await assert.rejects((await both.provider({ headers })).request(balance), /age of block 20000003 is unknown/);
+  await assert.rejects(provider(await both.connect({ headers })).request(balance), /age of block 20000003 is unknown/);
+  assert.equal(await (await both.provider({ headers, maxAgeSeconds: 0 })).request(balance), '0x0');
+});
 
-  assert.equal((await latest.block()).number, 20_000_003);
-  seconds++;
-  await assert.rejects(latest.block(), /more than 120 s ago/);
+/** Returns a node that has the parties' newest block, and says that its own is so far ahead. */
+async function sourceAhead(blocks: number, asked: string[] = []) {
+  const block = await (await both.connect()).newest();
+  return {
+    async request({ method, params: [name] }: { method: string; params?: any }) {
+      asked.push(method);
+      const isHead = name === 'latest' && blocks > 0;
+      return isHead ? { ...block, number: block.number + blocks, hash: `0x${'11'.repeat(32)}` as Hex } : block;
+    },
+  };
+}
+
+test('the provider without an EVM refuses a latest block that is far behind the source too', async () => {
+  const balance = { method: 'eth_getBalance', params: [contract] };
+  assert.equal(await provider(await both.connect({ headers: await sourceAhead(8) })).request(balance), '0x0');
+  await assert.rejects(
+    provider(await both.connect({ headers: await sourceAhead(9) })).request(balance),
+    /9 blocks behind/,
+  );
+});
+
+test('a wave makes no request at the source of headers', async () => {
+  const asked: string[] = [];
+  const ethereum = await both.provider({ headers: await sourceAhead(0, asked) });
+  await ethereum.request({ method: 'eth_getBalance', params: [contract] });
+  assert.deepEqual(new Set(asked), new Set(['eth_getBlockByNumber']));
+});
+
+test('roundPause sets the pauses of a wave and the gaps between waves', async () => {
+  await assert.rejects(both.provider({ roundPause: 1001 }), /roundPause: must be 1 to 1000/);
+  const ethereum = await both.provider({ roundPause: 200 });
+  const begin = performance.now();
+  await ethereum.request({
+    method: 'eth_getStorageValues',
+    params: [{ [contract]: [...'123456789'].map((i) => `0x${i}`) }],
+  });
+  // Two waves of three pauses, and a gap of two. Timers may end a millisecond early; a busy machine only adds to the time.
+  assert.ok(performance.now() - begin > 7.5 * 200);
+});
+
+test("either party has the header of a block's parent", async () => {
+  const client = await both.connect();
+  const [child] = await client.headers([await client.newest()]);
+  both.parties[0].behaviour.headers = [];
+  assert.equal((await client.parentOf(child))?.hash, child.parentHash);
+  both.parties[1].behaviour.headers = [STATE.headers[0]];
+  assert.equal(await client.parentOf(child), undefined);
 });

@@ -53,6 +53,7 @@ export class Lookups {
     private readonly nodes: readonly [Nodes, Nodes],
     private readonly overflows: Overflows,
     private readonly chooseLanes = lanesFor,
+    readonly roundPause?: number,
   ) {}
 
   /**
@@ -147,6 +148,10 @@ export class EpochLookups {
     readonly epoch: Epoch,
     private readonly waveReplica: number | undefined,
   ) {}
+
+  get roundPause(): number | undefined {
+    return this.lookups.roundPause;
+  }
 
   get manifest(): Manifest {
     return this.view.manifest;

@@ -10,8 +10,8 @@ const LEAVES_PER_PAUSE = 16;
  * @param answeredAt when the last answer arrived, as `performance.now()` tells it
  * @param leaves the question's accounts and slots, with the random ones that fill its batches up
  */
-export function pauseAfter(answeredAt: number, leaves = 1): Promise<void> {
-  const pause = PAUSE_MILLIS * Math.max(1, Math.ceil(leaves / LEAVES_PER_PAUSE));
+export function pauseAfter(answeredAt: number, leaves = 1, roundPause = PAUSE_MILLIS): Promise<void> {
+  const pause = roundPause * Math.max(1, Math.ceil(leaves / LEAVES_PER_PAUSE));
   const passed = performance.now() - answeredAt;
   const pauses = Math.floor(passed / pause) + 1;
   return new Promise((resolve) => setTimeout(resolve, pauses * pause - passed));

@@ -49,7 +49,7 @@ export async function askForAccounts(
       return { ...account, storageProof: one.slots.map((slot) => proveSlot(account, slot, found)) };
     });
   });
-  await pauseAfter(found.answeredAt, found.leaves);
+  await pauseAfter(found.answeredAt, found.leaves, at.roundPause);
   return proven;
 }
 
@@ -65,7 +65,7 @@ export async function askForCode(at: EpochLookups, hash: string, maxCodeBytes: n
   const pages = new CodePages(at, isWanted ? [hash] : [], 1, maxCodeBytes);
   const isIntact = await pages.ask();
   const code = isWanted ? pages.code(hash) : hash === NO_CODE ? '' : undefined;
-  await pauseAfter(pages.answeredAt);
+  await pauseAfter(pages.answeredAt, 1, at.roundPause);
   if (isIntact && isWanted && code === undefined && pages.isCutOff(hash)) {
     throw pages.tooLong;
   }

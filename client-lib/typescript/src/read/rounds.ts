@@ -80,7 +80,7 @@ export async function askForPieces(
       keys: groupKeys[i].map((key) => (key === undefined ? randomKey() : hexToBytes(key))),
     })),
   );
-  await pauseAfter(first[0].answeredAt, leaves);
+  await pauseAfter(first[0].answeredAt, leaves, at.roundPause);
   const second = await sendSecond();
   const all = [...first, ...second].flatMap(({ found }) => found);
   return {

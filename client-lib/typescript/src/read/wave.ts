@@ -93,7 +93,7 @@ export class WaveRead {
       one.slots.map((slot) => slotLeaf(one.address, slot, known.get(one.address)?.storageHash.slice(2))),
     );
     const [found] = await Promise.all([
-      askForPieces(at, accounts, slots, shape, () => pauseAfter(begin)),
+      askForPieces(at, accounts, slots, shape, () => pauseAfter(begin, 1, at.roundPause)),
       this.headers.require(at.epoch.block),
     ]);
     wanted.forEach((one) => this.prove(one, found));
@@ -102,7 +102,7 @@ export class WaveRead {
     }
     const lacking = this.lackingCodes();
     const pages = new CodePages(at, lacking, shape.codes, maxCodeBytes);
-    await pauseAfter(found.answeredAt, found.leaves);
+    await pauseAfter(found.answeredAt, found.leaves, at.roundPause);
     const arePagesIntact = await pages.ask();
     lacking.forEach((hash) => this.join(hash, pages));
     // Hashing a long code takes as long as checking some eight proofs.
@@ -115,7 +115,7 @@ export class WaveRead {
     if (!isIntact) {
       [accounts, codes, failures].forEach((map) => map.clear());
     }
-    await pauseAfter(answeredAt, leaves);
+    await pauseAfter(answeredAt, leaves, this.at.roundPause);
     return { block: { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` }, isIntact, accounts, codes, failures };
   }
 

@@ -31,16 +31,16 @@ const REMEMBERED = 1024;
 export class Vouching {
   private readonly vouched = new Recent<string, true>(REMEMBERED);
 
-  constructor(private readonly source: Headers | undefined) {}
+  constructor(readonly source: Headers | undefined) {}
 
   /** Whose word a state root is. */
   get root(): 'header' | 'both parties' {
     return this.source === undefined ? 'both parties' : 'header';
   }
 
-  /** Whether the source can be asked for blocks by number and tag. */
-  get isNode(): boolean {
-    return typeof this.source === 'object' && 'request' in this.source;
+  /** Notes a block that the source has vouched for in another way. */
+  accept({ number, hash, stateRoot }: { number: number; hash: Hex; stateRoot: Hex }): void {
+    this.vouched.set(`${number} ${hash.slice(2)} ${stateRoot.slice(2)}`, true);
   }
 
   /** Fails unless a block's header has the state root that both parties state. */

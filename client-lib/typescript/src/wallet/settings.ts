@@ -21,6 +21,8 @@ export interface WalletSettings extends Settings {
   readonly searchBlocks?: number | undefined;
   /** How far back blocks are verified by their parents' hashes: 8192 unless you say otherwise. */
   readonly historyBlocks?: number | undefined;
+  /** Whether a transaction that is not found is null, and not an error, although it may only be older: no unless you say so. */
+  readonly nullReceipts?: boolean | undefined;
   /** Whether `notes` keep code, and which leaves were read, so that a page opens fast: yes unless you say otherwise. */
   readonly remember?: boolean | undefined;
   /** Whose rules calls run by; unless you say so, the newest fork that fits a block's header and time. */

@@ -1,3 +1,5 @@
+import { failed, type ProviderError } from '../rpc/rpc-error.js';
+
 /** Older blocks are fetched only in aligned ranges of so many, so that the upstream cannot tell which is wanted. */
 export const ALIGNED = 64;
 
@@ -32,4 +34,15 @@ export function sizeOf({ first, last }: Range): number {
 
 export function contains({ first, last }: Range, number: number): boolean {
   return first <= number && number <= last;
+}
+
+/** Like Promise.all, but a failure ends nothing early. */
+export async function forAll<T, R>(blocks: readonly T[], fetch: (block: T) => Promise<R>): Promise<R[]> {
+  const all = blocks.map(fetch);
+  await Promise.allSettled(all);
+  return Promise.all(all);
+}
+
+export function lacksBlock(number: number): ProviderError {
+  return failed(`The upstream does not have block ${number} of the parties' chain. Is it in sync, and on that chain?`);
 }

@@ -4,13 +4,18 @@ import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import type { VerifiedBlock } from './verified-block.js';
 import type { HeaderChain } from './header-chain.js';
-import { ALIGNED, around, contains, only, type Range } from './block-range.js';
+import { ALIGNED, around, contains, forAll, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
-import { forAll, type Upstream } from './upstream.js';
+import type { Upstream } from './upstream.js';
 
 /** Everybody asks for so many of the newest blocks. */
 const NEWEST = 4;
 const MAX_BLOCKS = 3 * ALIGNED;
+
+interface Index {
+  readonly block: Block;
+  readonly transactions: readonly Hex[];
+}
 
 /**
  * Verified blocks and receipts. What is fetched depends on numbers of blocks alone: the newest few come one by one, all
@@ -20,7 +25,7 @@ export class BlockStore {
   private readonly bodies = new Recent<Hex, VerifiedBlock>(2 * NEWEST);
   private readonly blocks = new Map<Hex, BlockReceipts>();
   /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
-  private readonly indexes: Recent<Hex, readonly Hex[]>;
+  private readonly indexes: Recent<Hex, Index>;
   private readonly fetching = new Map<Hex, Promise<BlockReceipts>>();
   /** New blocks that could not be had. A wallet's polls must not ask again: they end when something is found. */
   private readonly failures = new Map<Hex, { readonly header: BlockHeader; readonly error: unknown }>();
@@ -41,7 +46,7 @@ export class BlockStore {
       : (await this.withReceipts(newest, only(number)))[0].block;
   }
 
-  /** Returns a block that tells nothing of the user, or that only the upstream can find. */
+  /** Returns a block that tells nothing of the user. */
   async single(header: BlockHeader): Promise<VerifiedBlock> {
     const known = (await (this.blocks.get(header.hash) ?? this.fetching.get(header.hash)))?.block;
     const block = known ?? this.bodies.get(header.hash) ?? (await this.upstream.block(header));
@@ -86,14 +91,19 @@ export class BlockStore {
     return all.filter(({ header }) => contains(wanted, header.number));
   }
 
-  /** Returns the number of the block in an aligned range that has a transaction. */
-  async find(newest: Block, range: Range, transaction: Hex): Promise<number | undefined> {
+  /** Returns the block in an aligned range that has a transaction. */
+  async find(newest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     const kept = (await this.chain.headers(newest, range)).map(({ hash }) => this.indexes.get(hash));
     const listed = kept.every((one) => one !== undefined)
       ? kept
-      : (await this.withReceipts(newest, range)).map(indexOf);
-    const found = listed.findIndex((hashes) => hashes.includes(transaction));
-    return found < 0 ? undefined : range.first + found;
+      : (await this.withReceipts(newest, range)).map(({ block }) => indexOf(block));
+    return blocksWith(transaction, listed).at(0);
+  }
+
+  /** Returns those blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
+  findAtHand(transaction: Hex): Block[] {
+    const listed = [...this.indexes].map(([, index]) => index);
+    return blocksWith(transaction, [...listed, ...[...this.bodies].map(([, block]) => indexOf(block))]);
   }
 
   private async fetch(header: BlockHeader): Promise<BlockReceipts> {
@@ -101,7 +111,7 @@ export class BlockStore {
       const receipts = await this.upstream.receipts(
         this.bodies.get(header.hash) ?? (await this.upstream.block(header)),
       );
-      this.indexes.set(header.hash, indexOf(receipts));
+      this.indexes.set(header.hash, indexOf(receipts.block));
       this.blocks.set(header.hash, receipts);
       this.evict(rangeOf(header.number));
       return receipts;
@@ -136,6 +146,10 @@ function rangeOf(number: number): number {
   return Math.floor(number / ALIGNED);
 }
 
-function indexOf({ block }: BlockReceipts): Hex[] {
-  return block.transactions.map(({ hash }) => hash);
+function indexOf({ header: { number, hash, stateRoot }, transactions }: VerifiedBlock): Index {
+  return { block: { number, hash, stateRoot }, transactions: transactions.map((one) => one.hash) };
+}
+
+function blocksWith(transaction: Hex, listed: readonly Index[]): Block[] {
+  return listed.filter(({ transactions }) => transactions.includes(transaction)).map(({ block }) => block);
 }

@@ -1,57 +1,90 @@
-import type { Block } from '../../read/account.js';
-import type { BlockHeader } from '../../view/block-header.js';
-import { contradicted, type Vouching } from '../../view/headers.js';
 import type { Hex } from '../../hex.js';
+import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
+import type { BlockHeader } from '../../view/block-header.js';
 import { failed } from '../rpc/rpc-error.js';
-import { quantity } from '../rpc/parameters.js';
-import { ALIGNED, around, contains, only, type Range, sizeOf } from './block-range.js';
-import { forAll, lacksBlock, type Upstream } from './upstream.js';
+import { ALIGNED, around, contains, forAll, lacksBlock, only, type Range, sizeOf } from './block-range.js';
+import type { Upstream } from './upstream.js';
 
+const MAX_HEADERS = 8192;
+const MAX_NUMBERS = 1 << 16;
+/** A year and a half of mainnet. */
 const MAX_SKIPS = 1 << 16;
 /** Up to here, a source of headers is not asked. */
 const SHORT_WALK = 4 * ALIGNED;
 
 type Link = Pick<Block, 'number' | 'hash'>;
 
-/** The headers of the chain that ends in a given block: each is taken only if its child names its hash. */
+/** Tells the hashes of old blocks, if the user trusts somebody who knows them. */
+export interface Anchors {
+  hashOf(number: number): Promise<Hex | undefined>;
+}
+
+/**
+ * The headers of the chain that ends in a given block: each is taken only if its child names its hash. Those that the
+ * parties do not serve come from the upstream.
+ */
 export class HeaderChain {
+  private readonly byHash = new Recent<Hex, BlockHeader>(MAX_HEADERS);
+  /** Outlasts the headers, so that the search for a hash is not repeated. */
+  private readonly numbers = new Recent<Hex, number>(MAX_NUMBERS);
   /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
   private readonly skips = new Recent<Hex, Hex>(MAX_SKIPS);
 
   constructor(
-    readonly known: Recent<Hex, BlockHeader>,
     private readonly upstream: Upstream | undefined,
-    private readonly source: Pick<Vouching, 'block'>,
+    private readonly anchors: Anchors,
   ) {}
 
+  /** Keeps a header, if there is one, and returns it. */
+  add(header: BlockHeader | undefined): BlockHeader | undefined {
+    if (header !== undefined) {
+      this.byHash.set(header.hash, header);
+      this.numbers.set(header.hash, header.number);
+    }
+    return header;
+  }
+
+  /** Returns a header that is at hand, whether its block is on the chain or not. */
+  known(hash: Hex): BlockHeader | undefined {
+    return this.byHash.get(hash);
+  }
+
   /** Returns a block's header and those before it, newest first, as far as they are at hand. Asks nobody. */
-  knownFrom(hash: Hex, most: number): BlockHeader[] {
+  knownFrom(hash: Hex, maxCount: number): BlockHeader[] {
     const headers: BlockHeader[] = [];
-    for (let at = this.known.get(hash); at !== undefined && headers.length < most; at = this.known.get(at.parentHash)) {
+    for (let at = this.known(hash); at !== undefined && headers.length < maxCount; at = this.known(at.parentHash)) {
       headers.push(at);
     }
     return headers;
   }
 
-  /** Returns the header of a block of the window, or fails with the reason why there is none. */
-  async headerOf({ number, hash, stateRoot }: Block): Promise<BlockHeader> {
-    const header = this.known.get(hash) ?? this.keep(await this.upstream?.header(hash, true));
-    if (header === undefined) {
-      throw failed(
-        `Calls and blocks need the header of block ${number}, and the parties do not serve it: they run an earlier ` +
-          `release, or have no execution client. ${this.upstream ? 'The upstream lacks it too.' : "Set 'upstream'."}`,
-      );
+  /** Returns whether the headers at hand lead from a block to an earlier one. */
+  links(later: Block, { number, hash, stateRoot }: Block): boolean {
+    const reached = this.knownFrom(later.hash, later.number - number + 1).at(-1);
+    return reached?.hash === hash && reached.number === number && reached.stateRoot === stateRoot;
+  }
+
+  /** Returns the header of a block of the window; nothing if neither the parties nor the upstream have it. */
+  async find(hash: Hex): Promise<BlockHeader | undefined> {
+    return this.known(hash) ?? this.add(await this.upstream?.header(hash, true));
+  }
+
+  /**
+   * Returns the number of the block with a hash, which may be off the chain. Fetches aligned ranges of headers, back to
+   * the one with that block or with the oldest: asking for the hash would point at the block.
+   */
+  async search(newest: Link, hash: Hex, oldest: number): Promise<number | undefined> {
+    let at = newest;
+    while (this.numbers.get(hash) === undefined && at.number >= oldest) {
+      at = await this.endOfRangeBefore(at);
     }
-    if (header.number !== number || header.stateRoot !== stateRoot) {
-      throw contradicted(number);
-    }
-    return header;
+    return this.numbers.get(hash);
   }
 
   /** Returns whether a block is within reach of a walk of this length, or of the source of headers. */
-  async reaches(newest: Link, number: number, mostBlocks: number): Promise<boolean> {
-    return newest.number - number <= mostBlocks || (await this.anchor(newest, number)) !== undefined;
+  async reaches(newest: Link, number: number, maxBlocks: number): Promise<boolean> {
+    return newest.number - number <= maxBlocks || (await this.anchor(newest, number)) !== undefined;
   }
 
   async header(newest: Link, number: number): Promise<BlockHeader> {
@@ -84,32 +117,43 @@ export class HeaderChain {
     return found;
   }
 
-  private anchor(newest: Link, number: number): Promise<Link | undefined> {
-    return this.source.block(quantity(around(number, newest.number).last));
+  private async anchor(newest: Link, number: number): Promise<Link | undefined> {
+    const { last } = around(number, newest.number);
+    const hash = await this.anchors.hashOf(last);
+    return hash && { number: last, hash };
+  }
+
+  private async endOfRangeBefore(from: Link): Promise<Link> {
+    const end = around(from.number, from.number).first - 1;
+    const skip = this.skips.get(from.hash);
+    if (skip !== undefined) {
+      return { number: end, hash: skip };
+    }
+    let at = from;
+    while (at.number > end) {
+      at = { number: at.number - 1, hash: (await this.fetch(at)).parentHash };
+    }
+    if (from.number - end === ALIGNED) {
+      this.skips.set(from.hash, at.hash);
+    }
+    return at;
   }
 
   private async fetch({ number, hash }: Link): Promise<BlockHeader> {
     const { upstream } = this;
-    let header = this.known.get(hash);
+    let header = this.known(hash);
     if (header === undefined) {
       if (upstream === undefined) {
         throw failed(`The parties do not serve the header of block ${number}. Set 'upstream'.`);
       }
       const range = around(number, number);
       const numbers = Array.from({ length: sizeOf(range) }, (_, i) => range.first + i);
-      await forAll(numbers, async (one) => this.keep(await upstream.headerAt(one)));
+      await forAll(numbers, async (one) => this.add(await upstream.headerAt(one)));
       // The upstream may be on another branch, and still have this one.
-      header = this.known.get(hash) ?? this.keep(await upstream.header(hash));
+      header = this.known(hash) ?? this.add(await upstream.header(hash));
     }
     if (header?.number !== number) {
       throw lacksBlock(number);
-    }
-    return header;
-  }
-
-  private keep(header: BlockHeader | undefined): BlockHeader | undefined {
-    if (header !== undefined) {
-      this.known.set(header.hash, header);
     }
     return header;
   }

@@ -4,6 +4,8 @@ import type { Hex } from '../../hex.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
 import { Turns } from '../../turns.js';
+import { sleep } from '../clock.js';
+import { lacksBlock } from './block-range.js';
 import { headerOf, VerifiedBlock } from './verified-block.js';
 import { BlockReceipts } from './block-receipts.js';
 
@@ -12,21 +14,6 @@ const DEADLINE_MILLIS = 30_000;
 const PAUSE_MILLIS = 250;
 /** The parties may have a block first. */
 const MAX_PAUSES = 48;
-
-export function pause(millis = PAUSE_MILLIS): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, millis));
-}
-
-/** Like Promise.all, but a failure ends nothing early. */
-export async function forAll<T, R>(blocks: readonly T[], fetch: (block: T) => Promise<R>): Promise<R[]> {
-  const all = blocks.map(fetch);
-  await Promise.allSettled(all);
-  return Promise.all(all);
-}
-
-export function lacksBlock(number: number): ProviderError {
-  return failed(`The upstream does not have block ${number} of the parties' chain. Is it in sync, and on that chain?`);
-}
 
 /** The execution client that has blocks and receipts. Nothing that it sends is believed. */
 export class Upstream {
@@ -82,7 +69,7 @@ export class Upstream {
       if (!isAbsent(sent) || left === 0) {
         return sent;
       }
-      await pause();
+      await sleep(PAUSE_MILLIS);
     }
   }
 }

@@ -66,7 +66,7 @@ export class Evm {
     const rules = this.rules.get(fork) ?? rulesOf(fork, chainId);
     this.rules.set(fork, rules);
     const environment = new Environment(fork, block, request.block);
-    const leaves = new Leaves(this.remembered, block.header.stateRoot);
+    const leaves = new Leaves(this.remembered, block.header.hash);
     const budget = new Budget(this.slices, MAX_MILLIS, now);
     leaves.add(state.first);
     for (;;) {

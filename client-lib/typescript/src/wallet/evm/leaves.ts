@@ -24,9 +24,9 @@ type Value = AccountLeaf | null | bigint;
 const REMEMBERED_LEAVES = 16_384;
 const REMEMBERED_CODE_BYTES = 16 << 20;
 
-/** What earlier calls have read: proven at the same state root, and a good guess at any other. Secret. */
+/** What earlier calls have read: proven at the same block, and a good guess at any other. Secret. */
 export class RememberedLeaves {
-  readonly values = new Recent<string, { readonly root: Hex; readonly value: Value }>(REMEMBERED_LEAVES);
+  readonly values = new Recent<string, { readonly blockHash: Hex; readonly value: Value }>(REMEMBERED_LEAVES);
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
 }
 
@@ -35,9 +35,10 @@ export class Leaves {
   private readonly values = new Map<string, Value>();
   private readonly codes = new Map<Hex, Uint8Array>();
 
+  /** @param blockHash and not the state root, which any header can state */
   constructor(
     private readonly remembered: RememberedLeaves,
-    private readonly root: Hex,
+    private readonly blockHash: Hex,
   ) {}
 
   add(found: Found): void {
@@ -50,7 +51,7 @@ export class Leaves {
       } else {
         const value = typeof held === 'string' ? BigInt(held) : held;
         this.values.set(leaf, value);
-        this.remembered.values.set(leaf, { root: this.root, value });
+        this.remembered.values.set(leaf, { blockHash: this.blockHash, value });
       }
     }
   }
@@ -73,7 +74,7 @@ export class Leaves {
 
   private find(key: string): { value: Value | undefined; isProven: boolean } {
     const before = this.remembered.values.get(key);
-    if (before?.root === this.root) {
+    if (before?.blockHash === this.blockHash) {
       this.values.set(key, before.value);
     }
     const isProven = this.values.has(key);

@@ -1,70 +1,125 @@
+import { MorphogenError } from '../../failure.js';
 import type { Block } from '../../read/account.js';
-import type { BlockHeader } from '../../view/block-header.js';
-import type { Client } from '../../client.js';
-import type { Hex } from '../../hex.js';
-import { Recent } from '../../recent.js';
-import { failed, invalid, type ProviderError } from '../rpc/rpc-error.js';
+import type { HeaderChain } from '../blocks/header-chain.js';
+import { type Clock, sleep } from '../clock.js';
+import { type ChosenBlock, requireFresh } from './chosen-block.js';
+import { Freshness, MAX_LAG } from './freshness.js';
+import type { Head } from './head.js';
+import { HeadPoller, type PollResult } from './head-poller.js';
+import type { HeaderTrust } from './header-trust.js';
+import type { Parties } from './parties.js';
 
-const USUAL_MAX_AGE_SECONDS = 120;
-const MAX_HEADERS = 8192;
-/** Parties without the newest header are asked again after this time. */
-const RETRY_MILLIS = 4000;
+const STEP_MILLIS = 250;
 
-/** The one latest block of a provider: the newest that both parties have and the source of headers vouches for. */
-export class Latest {
-  /** All headers that were seen, by hash. */
-  readonly headers = new Recent<Hex, BlockHeader>(MAX_HEADERS);
-  private newest: { readonly hash: Hex; readonly seenAt: number } | undefined;
-  private fetched = { at: 0, done: Promise.resolve() };
+export interface HeadSettings {
+  /** The age from which the latest block is refused; 0 for none. */
+  readonly maxAgeSeconds?: number | undefined;
+  /** How long a request waits for what may be there soon. */
+  readonly timeoutMillis: number;
+}
+
+/**
+ * The one latest block: the newest that both parties have and the source of headers vouches for. While a burst holds it,
+ * it stands still, and no request for it waits for anything that a party controls: else the block or the length of the
+ * next burst would tell in which wave a call has ended.
+ */
+export class ChainHead {
+  private readonly poller: HeadPoller;
+  private readonly freshness: Freshness;
+  private live: PollResult = { partiesNumber: 0 };
+  private lastGood: Head | undefined;
+  private held: Head | undefined;
+  private polling: Promise<void> | undefined;
 
   constructor(
-    private readonly client: Pick<Client, 'window' | 'headers'>,
-    private readonly maxAgeSeconds = USUAL_MAX_AGE_SECONDS,
-    private readonly now: () => number = Date.now,
+    parties: Parties,
+    trust: HeaderTrust,
+    chain: HeaderChain,
+    private readonly settings: HeadSettings,
+    private readonly clock: Clock,
   ) {
-    if (!(maxAgeSeconds >= 0)) {
-      throw invalid('maxAgeSeconds: must be a number of seconds, or 0 for no limit.');
-    }
+    this.freshness = new Freshness(trust, settings.maxAgeSeconds);
+    this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 
-  /** Returns the latest block; fails with the reason if it is too old to be called so. */
-  async block(): Promise<Block> {
-    const { blocks, stale } = await this.window();
-    if (stale !== undefined) {
-      throw stale;
-    }
-    return blocks[blocks.length - 1];
+  /** The head as it would be if nothing held it. */
+  get unheld(): Head | undefined {
+    return this.live.head;
   }
 
-  /** Returns the blocks whose state can be read, oldest first, and why the last is too old, if it is. */
-  async window(): Promise<{ readonly blocks: readonly Block[]; readonly stale: ProviderError | undefined }> {
-    const { blocks, headSince } = await this.client.window();
-    const { number, hash } = blocks[blocks.length - 1];
-    const isNew = this.newest?.hash !== hash;
-    const newest = (this.newest = isNew ? { hash, seenAt: this.now() } : this.newest!);
-    if (isNew || (this.headers.get(hash) === undefined && this.now() - this.fetched.at > RETRY_MILLIS)) {
-      this.fetched = { at: this.now(), done: this.fetch(blocks) };
-    }
-    await this.fetched.done;
-    // A party that holds the other one back can claim any time, so our own first sight of the block counts too.
-    const seconds = this.headers.get(hash)?.timestamp ?? Math.min(headSince, newest.seenAt / 1000);
-    const isStale = this.maxAgeSeconds > 0 && this.now() / 1000 - seconds > this.maxAgeSeconds;
-    const stale = (): ProviderError =>
-      failed(
-        `The newest block, ${number}, is of ${new Date(seconds * 1000).toISOString()}, more than ` +
-          `${this.maxAgeSeconds} s ago: the chain, a party or the source of headers stands still, or this machine's ` +
-          'clock is wrong. For a test chain, set maxAgeSeconds to 0.',
-      );
-    return { blocks, stale: isStale ? stale() : undefined };
+  /** The latest block as far as there is one, however old. */
+  get last(): Block | undefined {
+    return (this.held ?? this.live.head)?.latest;
   }
 
-  private async fetch(blocks: readonly Block[]): Promise<void> {
-    const lacking = blocks.filter(({ hash, number, stateRoot }) => {
-      const known = this.headers.get(hash);
-      return known?.number !== number || known.stateRoot !== stateRoot;
+  /** Looks for a new block. Call it on a clock, so that its requests tell nobody what the user does. Never fails. */
+  poll(): Promise<void> {
+    this.polling ??= this.poller.poll().then((result) => {
+      this.polling = undefined;
+      this.live = result ?? this.live;
+      this.lastGood = this.live.head ?? this.lastGood;
     });
-    for (const header of await this.client.headers(lacking)) {
-      this.headers.set(header.hash, header);
+    return this.polling;
+  }
+
+  /** Lets the latest block stand still. A party cannot get around that by hiding its view just now. */
+  hold(head: Head | undefined = this.lastGood): void {
+    this.held = head;
+  }
+
+  release(): void {
+    this.held = undefined;
+  }
+
+  /** Returns the latest block. Fails with the reason if there is none, or if it is too old to be called so. */
+  async latest(): Promise<Block> {
+    const latest = await this.latestToRead();
+    requireFresh(latest);
+    return latest.block;
+  }
+
+  /** Like `latest`, but returns a stale block while a burst holds it. */
+  async latestToRead(): Promise<ChosenBlock> {
+    const head = await this.await(() => true);
+    const why = this.staleness(head);
+    const latest = { block: head.latest, staleness: why && [why, this.live.failure?.message].join(' ').trim() };
+    if (this.held === undefined) {
+      requireFresh(latest);
     }
+    return latest;
+  }
+
+  /** Returns the head once its window satisfies a condition, or the timeout is over. Fails if there is none. */
+  async await(isWanted: (window: readonly Block[]) => boolean): Promise<Head> {
+    const held = (): Head | undefined => (this.held && isWanted(this.held.window) ? this.held : undefined);
+    for (let left = this.settings.timeoutMillis; ; left -= STEP_MILLIS) {
+      if (held() === undefined && !this.isPollingBesideFreshHead()) {
+        // A page's timers may sleep, and a provider without the EVM has none.
+        await this.poll();
+      }
+      const head = held() ?? this.live.head;
+      if (head !== undefined && (isWanted(head.window) || left <= 0)) {
+        return head;
+      }
+      // After a reorg, the parties and the source of headers need a moment to agree.
+      const { failure } = this.live;
+      const mayPass = failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE' && left > 0;
+      if (head === undefined && !mayPass) {
+        throw failure;
+      }
+      await sleep(STEP_MILLIS);
+    }
+  }
+
+  /** A poll may wait long for a peer, which need not hold up requests. */
+  private isPollingBesideFreshHead(): boolean {
+    return this.polling !== undefined && this.live.head !== undefined && this.staleness(this.live.head) === undefined;
+  }
+
+  private staleness(head: Head): string | undefined {
+    const { partiesNumber, head: { latest: vouched } = head } = this.live;
+    return this.live.head !== undefined && partiesNumber - vouched.number >= MAX_LAG
+      ? `The source of headers has fallen behind: it is at block ${vouched.number}, the parties at ${partiesNumber}.`
+      : this.freshness.staleness(head, this.clock.wallTime());
   }
 }

@@ -4,43 +4,41 @@ import type { VerifiedBlock } from '../blocks/verified-block.js';
 import { ALIGNED, only, piecesOf, sizeOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
-import { BlockStore } from '../blocks/block-store.js';
-import type { Upstream } from '../blocks/upstream.js';
+import type { BlockStore } from '../blocks/block-store.js';
 import type { Hex } from '../../hex.js';
 import { type BlockName, isHash } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import type { LogFilter } from './log-filter.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
+import type { SentStore } from './sent-store.js';
 
 const MAX_LOGS = 10_000;
 
+/** How much of the chain's past is fetched. */
 export interface HistoryLimits {
+  /** How far back a transaction of others is looked for, and how many blocks a request for logs may span. */
   readonly searchBlocks: number;
+  /** How far back blocks are verified without a source of headers. */
   readonly historyBlocks: number;
+  /** Whether a transaction that is not found is null, although it may only be older. */
+  readonly nullReceipts: boolean;
 }
 
-/** A block that exists. One that is off the chain, or that tells nothing of the user, is fetched alone. */
+/** A block of the chain. It has a header if it may be fetched without its range. */
 interface Place {
   readonly latest: Block;
   readonly number: number;
-  readonly alone?: BlockHeader | undefined;
+  readonly alone?: BlockHeader;
 }
 
 /** The blocks and logs that callers name, up to the latest block. */
-export class Blocks {
-  readonly store: BlockStore;
-  private followUntil = -1;
-  private followed = -1;
-
-  /** @param ownBlocks tells the numbers of the blocks with the user's transactions: a hash would point at one */
+export class BlockQueries {
   constructor(
     readonly names: NamedBlocks,
-    readonly upstream: Upstream,
+    readonly store: BlockStore,
+    private readonly sent: SentStore,
     readonly limits: HistoryLimits,
-    private readonly ownBlocks: (hash: Hex) => number | undefined,
-  ) {
-    this.store = new BlockStore(names.chain, upstream, limits.searchBlocks);
-  }
+  ) {}
 
   async block(name: BlockName): Promise<VerifiedBlock | undefined> {
     const place = await this.find(name);
@@ -65,8 +63,8 @@ export class Blocks {
       return filter.select(block);
     }
     const { names, limits } = this;
-    const latest = await (typeof filter.to === 'number' ? names.newest() : names.latest());
-    const range = { first: await names.numberOf(filter.from, latest), last: await names.numberOf(filter.to, latest) };
+    const latest = await (typeof filter.to === 'number' ? this.newest() : names.head.latest());
+    const range = { first: await this.number(filter.from, latest), last: await this.number(filter.to, latest) };
     if (sizeOf(range) < 1 || range.last > latest.number) {
       throw invalid(sizeOf(range) < 1 ? 'invalid block range params' : 'block range extends beyond current head block');
     }
@@ -99,59 +97,67 @@ export class Blocks {
     }
   }
 
-  /**
-   * Says that something is open. Every new block is then fetched with its receipts, on to the end of the next aligned
-   * range, so the upstream does not see in which block something was found.
-   */
-  keepFollowing({ number }: Block): void {
-    this.followUntil = Math.max(this.followUntil, Math.ceil(number / ALIGNED + 1) * ALIGNED);
+  /** Returns the number of a block that is named by a number or a tag. */
+  async number(name: BlockName, latest: Block): Promise<number> {
+    if (isHash(name)) {
+      throw invalid('This block must be named by a number or a tag.');
+    }
+    return typeof name === 'number' ? name : this.names.number(name, latest);
   }
 
-  /** Fetches the blocks that have come since the last call, if it is following. */
-  async follow(latest: Block): Promise<void> {
-    // After a reorg, the same number is another block.
-    const first = Math.max(Math.min(this.followed + 1, latest.number), latest.number - ALIGNED);
-    for (const piece of this.followed < 0 ? [] : piecesOf({ first, last: Math.min(latest.number, this.followUntil) })) {
-      await this.store.withReceipts(latest, piece);
-    }
-    this.followed = latest.number;
+  /** Old blocks stay what they are, however old the latest one is. */
+  private async newest(): Promise<Block> {
+    return (await this.names.head.await(() => true)).latest;
   }
 
   private async find(name: BlockName): Promise<Place | undefined> {
     const { names } = this;
     if (isHash(name)) {
-      return this.findByHash(await names.newest(), name);
+      return this.findByHash(await this.newest(), name);
     }
-    const latest = await (typeof name === 'number' ? names.newest() : names.latest());
-    const number = await names.numberOf(name, latest);
+    const latest = await (typeof name === 'number' ? this.newest() : names.head.latest());
+    const number = await this.number(name, latest);
     if (number > latest.number) {
       // Whether there is such a block, only a latest block that is not too old can tell.
-      await names.latest();
+      await names.head.latest();
       return undefined;
     }
     await this.requireReach(latest, number);
     if (typeof name === 'number') {
       return { latest, number };
     }
-    const alone = await (number === latest.number ? names.chain.headerOf(latest) : names.chain.header(latest, number));
+    const alone = await (number === latest.number ? names.header(latest) : names.chain.header(latest, number));
     return { latest, number, alone };
   }
 
   private async findByHash(latest: Block, hash: Hex): Promise<Place | undefined> {
-    const { chain } = this.names;
-    const own = this.ownBlocks(hash);
-    if (own !== undefined && own <= latest.number && (await chain.header(latest, own)).hash === hash) {
-      return { latest, number: own };
-    }
-    const known = chain.known.get(hash);
-    const header = known ?? (await this.upstream.header(hash));
-    if (header === undefined || header.number > latest.number) {
+    const own = this.sent.numberOfBlock(hash);
+    const number = own ?? (await this.search(latest, hash));
+    if (number === undefined || number > latest.number) {
       return undefined;
     }
-    const { number } = header;
-    await this.requireReach(latest, number);
-    // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was asked.
-    const isOnChain = (await chain.header(latest, number)).hash === hash;
-    return isOnChain ? { latest, number, alone: known === undefined ? header : undefined } : undefined;
+    // The block of the user's own transaction is found however old it is.
+    if (own === undefined) {
+      await this.requireReach(latest, number);
+    }
+    const isOnChain = (await this.names.chain.header(latest, number)).hash === hash;
+    return isOnChain ? { latest, number } : undefined;
+  }
+
+  /** Returns the number of the block with a hash; nothing if the whole chain lacks it. The upstream never gets the hash. */
+  private async search(latest: Block, hash: Hex): Promise<number | undefined> {
+    const { historyBlocks } = this.limits;
+    const oldest = Math.max(0, latest.number - historyBlocks);
+    const found = await this.names.chain.search(latest, hash, oldest);
+    if (found !== undefined || oldest < ALIGNED) {
+      return found;
+    }
+    const older = await this.names.trust.numberOf(hash);
+    if (older === undefined) {
+      throw failed(
+        `The block is not among the last ${historyBlocks} blocks (historyBlocks). It may be newer than the latest one, or older.`,
+      );
+    }
+    return older;
   }
 }

@@ -1,9 +1,9 @@
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { Hex } from '../../hex.js';
-import { type BlockName, blockNameOf } from '../rpc/block-name.js';
+import { type BlockName, blockNameOf, isHash } from '../rpc/block-name.js';
 import { invalid } from '../rpc/rpc-error.js';
-import { addressOf, fieldsOf, hashOf, isAbsent, listOf, optional } from '../rpc/parameters.js';
+import { addressOf, fieldsOf, hashOf, isAbsent, listOf, optional, requireAtMost } from '../rpc/parameters.js';
 
 const MAX_TOPICS = 4;
 
@@ -11,7 +11,7 @@ const MAX_TOPICS = 4;
 export class LogFilter {
   readonly from: BlockName;
   readonly to: BlockName;
-  /** The one block, if it is named by its hash. */
+  /** The one block, if it is named by its hash (EIP-234). */
   readonly block: Hex | undefined;
   private readonly addresses: ReadonlySet<Hex>;
   private readonly topics: readonly ReadonlySet<Hex>[];
@@ -23,11 +23,12 @@ export class LogFilter {
       throw invalid('cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other');
     }
     [this.from, this.to] = [fromBlock, toBlock].map(blockNameOf);
+    if (isHash(this.from) || isHash(this.to)) {
+      throw invalid('fromBlock and toBlock must be numbers or tags.');
+    }
     this.addresses = anyOf('address', address, addressOf);
     this.topics = listOf('topics', topics ?? []).map((some) => anyOf('topic', some, hashOf));
-    if (this.topics.length > MAX_TOPICS) {
-      throw invalid(`topics: must be at most ${MAX_TOPICS}.`);
-    }
+    requireAtMost('topics', this.topics.length, MAX_TOPICS);
   }
 
   /** Returns the wanted logs of a block. */

@@ -4,6 +4,9 @@ import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { SentStore } from './sent-store.js';
 
+/** How geth, reth, Nethermind and Besu refuse a transaction that they have already. */
+const IN_POOL = /already ?known|\bknown transaction/i;
+
 /** Sends the user's transactions, and remembers them. */
 export class Relay {
   /** @param latestNumber never waits long, and never fails */
@@ -33,7 +36,7 @@ export class Relay {
       await request();
     } catch (error) {
       const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
-      if (/already ?known/i.test(String(message))) {
+      if (IN_POOL.test(String(message))) {
         accept();
       } else if (typeof code !== 'number') {
         throw failed('The relay has not answered. The transaction may have been sent all the same.');

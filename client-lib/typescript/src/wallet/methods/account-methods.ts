@@ -1,9 +1,7 @@
 import type { Account } from '../../read/account.js';
 import type { Hex } from '../../hex.js';
 import { invalid } from '../rpc/rpc-error.js';
-import { addressOf, fieldsOf, listOf, quantity, word } from '../rpc/parameters.js';
-
-export type Method = (parameters: readonly unknown[]) => Promise<unknown>;
+import { addressOf, fieldsOf, listOf, type Method, quantity, word } from '../rpc/parameters.js';
 
 export interface Slots {
   readonly address: Hex;
@@ -19,8 +17,8 @@ export interface StateReader {
   proof(block: unknown, wanted: Slots): Promise<Account>;
 }
 
-/** Returns the methods that read accounts, code and storage. */
-export function stateMethods(state: StateReader): Record<string, Method> {
+/** Returns the methods that read accounts, code and storage (eth_getProof: EIP-1186). Both providers have them. */
+export function accountMethods(state: StateReader): Record<string, Method> {
   return {
     eth_getBalance: async ([address, block]) =>
       quantity((await state.account(block, addressOf('address', address))).balance),
@@ -28,7 +26,7 @@ export function stateMethods(state: StateReader): Record<string, Method> {
       quantity((await state.account(block, addressOf('address', address))).nonce),
     eth_getStorageAt: async ([address, slot, block]) => (await state.words(block, [slotsOf(address, [slot])]))[0][0],
     eth_getCode: async ([address, block]) => state.code(block, addressOf('address', address)),
-    eth_getProof: async ([address, slots = [], block]) =>
+    eth_getProof: async ([address, slots, block]) =>
       proofOf(await state.proof(block, slotsOf(address, slots)), slots as Hex[]),
     async eth_getStorageValues([given, block]) {
       const wanted = Object.entries(fieldsOf('slots by address', given)).map(([address, slots]) =>
@@ -44,7 +42,7 @@ export function stateMethods(state: StateReader): Record<string, Method> {
 }
 
 function slotsOf(address: unknown, slots: unknown): Slots {
-  return { address: addressOf('address', address), slots: listOf('slots', slots).map(slotOf) };
+  return { address: addressOf('address', address), slots: listOf('slots', slots ?? []).map(slotOf) };
 }
 
 function slotOf(slot: unknown): Hex {

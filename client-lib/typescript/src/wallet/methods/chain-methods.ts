@@ -1,21 +1,13 @@
 import type { VerifiedBlock } from '../blocks/verified-block.js';
 import { bounded, FEE_BOUNDS, feeHistory } from '../blocks/fees.js';
-import { blockNameOf } from '../rpc/block-name.js';
-import { failed, invalid } from '../rpc/rpc-error.js';
-import type { Method } from './account-methods.js';
-import { hashOf, listOf, numberOf, quantity } from '../rpc/parameters.js';
-import type { Blocks } from '../history/block-queries.js';
+import { type BlockName, blockNameOf } from '../rpc/block-name.js';
+import { failed } from '../rpc/rpc-error.js';
+import { countOf, flagOf, hashOf, listOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
+import { History } from '../history/history.js';
 import { LogFilter } from '../history/log-filter.js';
-import type { Transactions } from '../history/transaction-queries.js';
 
 const MAX_FEE_BLOCKS = 1024;
 const MAX_PERCENTILES = 100;
-
-/** All that needs an upstream. */
-export interface History {
-  readonly blocks: Blocks;
-  readonly transactions: Transactions;
-}
 
 type HistoryMethod = (history: History, parameters: readonly unknown[]) => Promise<unknown>;
 
@@ -33,10 +25,16 @@ function ofBlock(
   return { [name('Number')]: method(false), [name('Hash')]: method(true) };
 }
 
+async function byIndex({ blocks }: History, name: BlockName, given: unknown): Promise<unknown> {
+  const index = countOf('index', given, Infinity);
+  const block = await blocks.block(name);
+  return block !== undefined && index < block.transactions.length ? block.transaction(index) : null;
+}
+
 const METHODS: Readonly<Record<string, HistoryMethod>> = {
   ...ofBlock(
     (by) => `eth_getBlockBy${by}`,
-    (block, whole) => block.json(whole === true),
+    (block, whole) => block.json(flagOf(whole)),
   ),
   ...ofBlock(
     (by) => `eth_getBlockTransactionCountBy${by}`,
@@ -46,33 +44,32 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     (by) => `eth_getUncleCountByBlock${by}`,
     () => '0x0',
   ),
-  ...ofBlock(
-    (by) => `eth_getTransactionByBlock${by}AndIndex`,
-    (block, index) => (numberOf('index', index) < block.transactions.length ? block.transaction(Number(index)) : null),
-  ),
+  eth_getTransactionByBlockNumberAndIndex: (history, [block, index]) => byIndex(history, blockNameOf(block), index),
+  eth_getTransactionByBlockHashAndIndex: (history, [block, index]) => byIndex(history, hashOf('block', block), index),
   ...Object.fromEntries(
     Object.entries(FEE_BOUNDS).map(([method, bound]): [string, HistoryMethod] => [
       method,
-      async ({ blocks: { names, upstream } }) => {
-        const latest = await names.chain.headerOf(await names.latest());
+      async ({ blocks: { names }, upstream }) => {
+        const latest = await names.header(await names.head.latest());
         return bounded(await upstream.call(method), ...bound(latest));
       },
     ]),
   ),
-  async eth_feeHistory({ blocks }, [given, block, wanted]) {
-    const count = Math.min(Number(numberOf('blockCount', given)), MAX_FEE_BLOCKS);
+  async eth_feeHistory({ blocks, upstream }, [given, block, wanted]) {
+    const count = countOf('blockCount', given, MAX_FEE_BLOCKS);
     const percentiles = listOf('percentiles', wanted ?? []).map(Number);
-    if (count < 1 || percentiles.length > MAX_PERCENTILES) {
-      throw invalid(`eth_feeHistory takes 1 block or more, and at most ${MAX_PERCENTILES} percentiles.`);
+    requireAtMost('percentiles', percentiles.length, MAX_PERCENTILES);
+    if (count === 0) {
+      return { oldestBlock: '0x0', gasUsedRatio: null };
     }
-    const latest = await blocks.names.latest();
-    const last = await blocks.names.numberOf(blockNameOf(block), latest);
+    const latest = await blocks.names.head.latest();
+    const last = await blocks.number(blockNameOf(block), latest);
     if (last > latest.number) {
       throw failed(`request beyond head block: requested ${last}, head ${latest.number}`);
     }
     const first = Math.max(0, last - count + 1);
     await blocks.requireReach(latest, first);
-    return feeHistory(blocks.upstream, await blocks.names.chain.headers(latest, { first, last }), percentiles);
+    return feeHistory(upstream, await blocks.names.chain.headers(latest, { first, last }), percentiles);
   },
   async eth_getBlockReceipts({ blocks }, [name]) {
     const found = await blocks.receipts(blockNameOf(name));
@@ -83,16 +80,12 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
   eth_getLogs: async ({ blocks }, [filter]) => blocks.logs(new LogFilter(filter)),
 };
 
-/**
- * Returns the methods about blocks, transactions, logs and fees.
- *
- * @param history fails with the reason if there is no upstream
- */
-export function chainMethods(history: (method: string) => History): Record<string, Method> {
+/** Returns the methods about blocks, transactions, logs and fees. Without a history they are refused. */
+export function chainMethods(history: History | undefined): Record<string, Method> {
   return Object.fromEntries(
     Object.entries(METHODS).map(([name, answer]): [string, Method] => [
       name,
-      async (params) => answer(history(name), params),
+      async (params) => answer(History.require(history, name), params),
     ]),
   );
 }

@@ -1,90 +1,75 @@
-import { randomBytes } from '@noble/hashes/utils.js';
-import { bytesToBigInt } from '@ethereumjs/util';
 import { headerJson } from '../blocks/verified-block.js';
-import type { Hex } from '../../hex.js';
-import { failed, refused } from '../rpc/rpc-error.js';
-import type { Method } from './account-methods.js';
-import { quantity } from '../rpc/parameters.js';
-import type { Blocks } from '../history/block-queries.js';
-import { Feed } from '../history/filter.js';
-import { LogFilter } from '../history/log-filter.js';
+import type { Clock } from '../clock.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
+import { Filter } from '../history/filter.js';
+import { History } from '../history/history.js';
+import { LogFilter } from '../history/log-filter.js';
+import type { Method } from '../rpc/parameters.js';
+import { failed, refused } from '../rpc/rpc-error.js';
 
 const MAX_FILTERS = 256;
 /** A filter that nobody has asked for in this time is gone, as at geth. */
-const FILTER_MILLIS = 5 * 60_000;
+const IDLE_TIMEOUT_MILLIS = 5 * 60_000;
 
-/** Filters and subscriptions. */
-export class FeedMethods {
-  private readonly filters = new Map<unknown, { readonly feed: Feed; askedAt: number }>();
-  private readonly subscriptions = new Map<unknown, Feed>();
+/** The methods for filters. */
+export class FilterMethods {
+  private readonly installed = new Map<unknown, { readonly filter: Filter; askedAt: number }>();
 
-  /** @param blocks fails with the reason if there is no upstream */
   constructor(
     private readonly names: NamedBlocks,
-    private readonly blocks: (method: string) => Blocks,
+    private readonly history: History | undefined,
+    private readonly clock: Clock,
   ) {}
 
   methods(): Record<string, Method> {
-    const { names, blocks, filters, subscriptions } = this;
-    const install = (feed: Feed): Hex => {
-      this.dropUnused();
-      return added(filters, { feed, askedAt: Date.now() });
-    };
+    const { names, history } = this;
     return {
-      eth_newBlockFilter: async () => install(await Feed.ofHeaders(names, ({ hash }) => hash)),
-      eth_newFilter: async ([filter]) => install(await Feed.ofLogs(blocks('eth_newFilter'), new LogFilter(filter))),
-      eth_getFilterChanges: async ([id]) => this.filter(id).changes(),
-      eth_getFilterLogs: async ([id]) => blocks('eth_getFilterLogs').logs(this.filter(id).filter ?? notFound()),
-      eth_uninstallFilter: async ([id]) => filters.delete(id),
-      async eth_subscribe([kind, filter]) {
-        if (kind !== 'newHeads' && kind !== 'logs') {
-          throw refused('eth_subscribe', 'there are subscriptions to newHeads and logs alone.');
-        }
-        const feed =
-          kind === 'logs'
-            ? Feed.ofLogs(blocks('eth_subscribe'), new LogFilter(filter ?? {}))
-            : Feed.ofHeaders(names, headerJson);
-        return added(subscriptions, await feed);
-      },
-      eth_unsubscribe: async ([id]) => subscriptions.delete(id),
+      eth_newBlockFilter: async () => this.install(await Filter.ofHeaders(names, ({ hash }) => hash)),
+      eth_newFilter: async ([logs]) =>
+        this.install(await Filter.ofLogs(History.require(history, 'eth_newFilter'), new LogFilter(logs))),
+      eth_getFilterChanges: async ([id]) => this.find(id).changes(),
+      eth_getFilterLogs: async ([id]) =>
+        History.require(history, 'eth_getFilterLogs').blocks.logs(this.find(id).logs ?? notFound()),
+      eth_uninstallFilter: async ([id]) => this.installed.delete(id),
     };
   }
 
-  /** Tells all subscriptions what is new. One that fails loses nothing. */
-  async notify(emit: (data: { subscription: unknown; result: unknown }) => void): Promise<void> {
-    for (const [subscription, feed] of this.subscriptions) {
-      for (const result of await feed.changes().catch(() => [])) {
-        if (this.subscriptions.has(subscription)) {
-          emit({ subscription, result });
-        }
-      }
+  /** Opens the filter that eth_subscribe names. */
+  ofSubscription([kind, logs]: readonly unknown[]): Promise<Filter> {
+    switch (kind) {
+      case 'newHeads':
+        return Filter.ofHeaders(this.names, headerJson);
+      case 'logs':
+        return Filter.ofLogs(History.require(this.history, 'eth_subscribe'), new LogFilter(logs ?? {}));
+      default:
+        throw refused('eth_subscribe', 'there are subscriptions to newHeads and logs alone.');
     }
   }
 
-  private filter(id: unknown): Feed {
+  private install(filter: Filter): string {
     this.dropUnused();
-    const filter = this.filters.get(id) ?? notFound();
-    filter.askedAt = Date.now();
-    return filter.feed;
+    if (this.installed.size >= MAX_FILTERS) {
+      throw failed(`There are ${MAX_FILTERS} filters already. Uninstall some.`);
+    }
+    const id = Filter.newId();
+    this.installed.set(id, { filter, askedAt: this.clock.now() });
+    return id;
+  }
+
+  private find(id: unknown): Filter {
+    this.dropUnused();
+    const found = this.installed.get(id) ?? notFound();
+    found.askedAt = this.clock.now();
+    return found.filter;
   }
 
   private dropUnused(): void {
-    for (const [id, { askedAt }] of this.filters) {
-      if (Date.now() - askedAt > FILTER_MILLIS) {
-        this.filters.delete(id);
+    for (const [id, { askedAt }] of this.installed) {
+      if (this.clock.now() - askedAt > IDLE_TIMEOUT_MILLIS) {
+        this.installed.delete(id);
       }
     }
   }
-}
-
-function added<T>(all: Map<unknown, T>, one: T): Hex {
-  if (all.size >= MAX_FILTERS) {
-    throw failed(`There are ${MAX_FILTERS} of them already. End some.`);
-  }
-  const id = quantity(bytesToBigInt(randomBytes(16)) | (1n << 127n));
-  all.set(id, one);
-  return id;
 }
 
 /** Libraries install a filter anew after these words. */

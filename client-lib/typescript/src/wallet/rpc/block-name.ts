@@ -19,7 +19,7 @@ export function blockNameOf(block: unknown): BlockName {
   if (name === 'earliest') {
     return 0;
   }
-  if (typeof name !== 'string' || !/^0x([0-9a-f]{1,13}|[0-9a-f]{64})$/i.test(name)) {
+  if (typeof name !== 'string' || !/^0x([0-9a-f]{1,15}|[0-9a-f]{64})$/i.test(name)) {
     throw invalid("A block must be a hex number, a hash, 'latest', 'safe' or 'finalized'.");
   }
   return name.length === 66 ? (name.toLowerCase() as Hex) : Number(name);

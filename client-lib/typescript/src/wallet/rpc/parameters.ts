@@ -4,6 +4,8 @@ import { invalid } from './rpc-error.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
+export type Method = (parameters: readonly unknown[]) => Promise<unknown>;
+
 export function quantity(value: number | bigint): Hex {
   return `0x${value.toString(16)}`;
 }
@@ -53,7 +55,7 @@ function sized(what: string, value: unknown, bytes: number): Hex {
 }
 
 export function addressOf(what: string, value: unknown): Hex {
-  return sized(what, value, 20);
+  return sized(what, typeof value === 'string' && /^[0-9a-f]{40}$/i.test(value) ? `0x${value}` : value, 20);
 }
 
 export function hashOf(what: string, value: unknown): Hex {
@@ -72,4 +74,21 @@ export function listOf(what: string, value: unknown): readonly unknown[] {
     throw invalid(`${what}: must be a list.`);
   }
   return value;
+}
+
+export function requireAtMost(what: string, size: number, maxSize: number): void {
+  if (size > maxSize) {
+    throw invalid(`${what}: must be at most ${maxSize}.`);
+  }
+}
+
+/** Reads a count or an index, which callers may also write in decimal. Any above a limit counts as the limit. */
+export function countOf(what: string, value: unknown, limit: number): number {
+  const isDecimal = typeof value === 'string' && /^[0-9]{1,15}$/.test(value);
+  return Math.min(Number(isDecimal ? value : numberOf(what, value)), limit);
+}
+
+/** Returns whether something is wanted; it is not if nothing is said. */
+export function flagOf(value: unknown): boolean {
+  return value === true || value === 'true' || (Number.isInteger(value) && value !== 0);
 }

@@ -1,4 +1,4 @@
-import { asFailure } from '../../failure.js';
+import { asFailure, type Reason } from '../../failure.js';
 
 /** An error as EIP-1193 describes it. */
 export class ProviderError extends Error {
@@ -31,15 +31,17 @@ export function invalid(message: string): ProviderError {
   return new ProviderError(CODE.invalidParameters, message);
 }
 
-/** Returns what an application gets for any error. One that is none of this library's loses its text. */
-export function asProviderError(error: unknown, whileUnavailable: number = CODE.failed): unknown {
+/**
+ * Returns what an application gets for any error. One that is none of this library's loses its text.
+ *
+ * @param codes for the reasons that have one of their own. A party chooses the reason of a refusal, and so that code
+ */
+export function asProviderError(error: unknown, codes: Partial<Record<Reason, number>> = {}): unknown {
   if (typeof (error as { code?: unknown } | undefined)?.code === 'number') {
     return error;
   }
   const { reason, message, facts } = asFailure(error);
-  const code =
-    reason === 'REQUEST_INVALID' ? CODE.invalidParameters : reason === 'UNAVAILABLE' ? whileUnavailable : CODE.failed;
-  return new ProviderError(code, message, { reason, facts });
+  return new ProviderError(codes[reason] ?? CODE.failed, message, { reason, facts });
 }
 
 /** Libraries look for these words before they try another way. */

@@ -1,37 +1,7 @@
 import type { Block } from '../../read/account.js';
-import type { WaveShape } from '../../read/wave.js';
-
-/** What the schedule knows of a wallet's call. */
-export class Call {
-  isOpen = true;
-  waits = false;
-  needsCode = false;
-
-  /**
-   * @param owesBurst whether it is new or lacks code, and has not had a burst with code for that
-   * @param since since when it wants a burst
-   */
-  constructor(
-    public block: Block,
-    public owesBurst: boolean,
-    readonly dataBytes: number,
-    public since: number,
-  ) {}
-
-  get wantsBurst(): boolean {
-    return this.waits || this.owesBurst;
-  }
-
-  /** Says whether it waits for a lookup, and whether for one of code. */
-  setWaiting(forLookup: boolean, forCode: boolean, now: number): void {
-    this.since = this.wantsBurst ? this.since : now;
-    this.waits = forLookup;
-    this.needsCode = forCode;
-  }
-}
-
-/** What came of a wave; `unproven`: a proof has failed under right seals. */
-export type Outcome = 'answered' | 'unproven' | 'wrong seal' | 'refused';
+import type { ProvenWave, WaveShape } from '../../read/wave.js';
+import { isSame } from '../head/head.js';
+import type { ScheduledCall } from './scheduled-call.js';
 
 const LENGTHS = [1, 2, 4, 8, 12, 16, 24, 32, 48, 64];
 const LONGEST = 64;
@@ -40,76 +10,103 @@ const AFTER_REFUSAL = 250;
 const MAX_MOVES = 2;
 const MAX_IDLE_GAPS = 8;
 
-export function isSame(one: Block, other: Block): boolean {
-  return one.hash === other.hash && one.stateRoot === other.stateRoot && one.number === other.number;
+/** A shape that the parties can see. */
+interface Shape {
+  readonly places: WaveShape;
+  readonly leastLength: number;
+  /** Round pauses between two waves: the time in which calls run ahead. */
+  readonly gap: number;
+}
+
+const SMALL: Shape = { places: { accounts: 8, slots: 8, codes: 0 }, leastLength: 1, gap: 2 };
+const SMALL_NEW: Shape = { places: { accounts: 4, slots: 4, codes: 1 }, leastLength: 8, gap: 2 };
+const LARGE: Shape = { places: { accounts: 16, slots: 32, codes: 0 }, leastLength: 1, gap: 6 };
+const LARGE_NEW: Shape = { places: { accounts: 16, slots: 32, codes: 8 }, leastLength: 4, gap: 12 };
+
+export function shapeOf(isLarge: boolean, hasCode: boolean): Shape {
+  if (isLarge) {
+    return hasCode ? LARGE_NEW : LARGE;
+  }
+  return hasCode ? SMALL_NEW : SMALL;
+}
+
+/** What came of a wave; `unproven`: a proof has failed under right seals. */
+export type Outcome = 'answered' | 'unproven' | 'wrong seal' | 'refused';
+
+export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
+  if (!isIntact) {
+    return 'wrong seal';
+  }
+  return [...failures.values()].some(({ reason }) => reason === 'PROOF_INVALID') ? 'unproven' : 'answered';
 }
 
 /** A run of waves of one shape at one block. Nothing makes it end before the length that it has reached. */
 export class Burst {
-  readonly shape: WaveShape;
   /** Its open calls, oldest first. */
-  readonly calls = new Set<Call>();
+  readonly calls = new Set<ScheduledCall>();
   /** When the next wave leaves. */
   due = 0;
-  isDamaged = false;
-  private readonly leastLength: number;
-  /** The time between two waves, in which calls run ahead. */
   private readonly gap: number;
+  /** What has gone wrong so far. After any fault the burst does not grow: that would tell a liar whether a call still waits. */
+  private readonly faults = new Set<Outcome>();
   private length = 0;
   private reserved = 0;
   private sent = 0;
   private idleGaps = 0;
-  private refusals = 0;
+  private refusalsInARow = 0;
   private moves = 0;
-  private mayGrow = true;
 
   constructor(
     public block: Block,
-    private readonly isLarge: boolean,
-    hasCode: boolean,
+    readonly shape: Shape,
     roundPause: number,
   ) {
-    const [accounts, slots, codes] = isLarge ? [16, 32, hasCode ? 8 : 0] : hasCode ? [4, 4, 1] : [8, 8, 0];
-    this.shape = { accounts, slots, codes };
-    this.leastLength = !hasCode ? 1 : isLarge ? 4 : 8;
-    this.gap = (!isLarge ? 2 : hasCode ? 12 : 6) * roundPause;
+    this.gap = shape.gap * roundPause;
+  }
+
+  get hasCode(): boolean {
+    return this.shape.places.codes > 0;
+  }
+
+  get isDamaged(): boolean {
+    return this.faults.has('wrong seal');
   }
 
   /** Whether the parties have refused a wave so often that its calls fail. The remaining waves are tried once each. */
   get hasGivenUp(): boolean {
-    return this.refusals >= MAX_REFUSALS;
+    return this.faults.has('refused');
   }
 
   private get canGrow(): boolean {
-    return this.mayGrow && this.length < LONGEST;
+    return this.faults.size === 0 && this.length < LONGEST;
   }
 
-  serves(call: Call): boolean {
-    return !call.waits || (isSame(call.block, this.block) && (this.shape.codes > 0 || !call.needsCode));
+  serves(call: ScheduledCall): boolean {
+    return !call.waits || (isSame(call.block, this.block) && (this.hasCode || !call.needsCode));
   }
 
   hasRoom(areMany: boolean, areNew: boolean): boolean {
-    const fit = (!areMany || this.isLarge) && (!areNew || this.shape.codes > 0);
-    return this.mayGrow && fit && Math.max(this.sent + 1, this.reserved + (areNew ? this.leastLength : 1)) <= LONGEST;
+    const fitsShape = (!areMany || this.shape === LARGE || this.shape === LARGE_NEW) && (!areNew || this.hasCode);
+    const fitsLength = Math.max(this.sent + 1, this.reserved + this.wavesFor(areNew)) <= LONGEST;
+    return this.faults.size === 0 && fitsShape && fitsLength;
   }
 
   /**
    * Takes calls in. Each time adds the waves that they would get alone, so the length does not show how early the calls
    * before them were answered.
    */
-  add(more: readonly Call[], areNew: boolean): void {
+  add(more: readonly ScheduledCall[], areNew: boolean): void {
     more.forEach((call) => this.calls.add(call));
-    this.reserved += areNew ? this.leastLength : 1;
-    this.length = Math.max(
-      this.length,
-      LENGTHS.find((length) => length >= this.reserved)!,
-    );
+    this.reserved += this.wavesFor(areNew);
+    const padded = LENGTHS.find((length) => length >= this.reserved)!;
+    this.length = Math.max(this.length, padded);
   }
 
   /** Returns whether another wave follows; grows if something waits. */
   goesOn(): boolean {
     if (this.sent === this.length && this.canGrow && [...this.calls].some(({ waits }) => waits)) {
-      this.reserved = this.length = LENGTHS.find((length) => length > this.length)!;
+      this.length = LENGTHS.find((length) => length > this.length)!;
+      this.reserved = this.length;
     }
     return this.sent < this.length;
   }
@@ -117,28 +114,42 @@ export class Burst {
   /** At its end, waits for a further gap if a call still runs and may lack more. */
   lingers(): boolean {
     this.due += this.gap;
-    return this.canGrow && this.calls.size > 0 && ++this.idleGaps <= MAX_IDLE_GAPS;
+    this.idleGaps++;
+    return this.canGrow && this.calls.size > 0 && this.idleGaps <= MAX_IDLE_GAPS;
   }
 
   /** Notes what came of a wave. One that was refused is repeated, whatever it had in it. */
   returned(outcome: Outcome, now: number): void {
-    this.refusals = outcome === 'refused' || this.hasGivenUp ? this.refusals + 1 : 0;
-    const isRepeated = outcome === 'refused' && !this.hasGivenUp;
-    this.sent += isRepeated ? 0 : 1;
-    this.mayGrow &&= isRepeated || outcome === 'answered';
-    this.isDamaged ||= outcome === 'wrong seal';
     this.idleGaps = 0;
-    this.due = now + (isRepeated ? AFTER_REFUSAL : this.gap);
+    if (outcome === 'refused' && !this.hasGivenUp) {
+      this.refusalsInARow++;
+      if (this.refusalsInARow < MAX_REFUSALS) {
+        this.due = now + AFTER_REFUSAL;
+        return;
+      }
+    }
+    if (outcome !== 'answered') {
+      this.faults.add(outcome);
+    }
+    this.refusalsInARow = 0;
+    this.sent++;
+    this.due = now + this.gap;
   }
 
-  /** Begins anew at another block, because the parties have left its own; false if it has done that too often. */
-  moveTo(other: Block, now: number): boolean {
-    if (isSame(other, this.block) || ++this.moves > MAX_MOVES) {
-      return false;
-    }
+  mayMoveTo(other: Block): boolean {
+    return !isSame(other, this.block) && this.moves < MAX_MOVES;
+  }
+
+  /** Begins anew at another block, with the length that it has reached, because the parties have left its own. */
+  moveTo(other: Block, now: number): void {
+    this.moves++;
     this.block = other;
     this.sent = 0;
     this.due = now + AFTER_REFUSAL;
-    return true;
+    [...this.calls].filter(({ namesLatest }) => namesLatest).forEach((call) => (call.block = other));
+  }
+
+  private wavesFor(areNew: boolean): number {
+    return areNew ? this.shape.leastLength : 1;
   }
 }

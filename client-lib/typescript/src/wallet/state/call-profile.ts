@@ -4,7 +4,7 @@ import { CODE_OF, type Leaf } from '../evm/leaves.js';
 import { isCode, isLeaf } from './leaf.js';
 
 /** What a wallet asks, as far as it decides about traffic. Secret. */
-export interface Request {
+export interface CallProfile {
   /** Equal for requests that probably read the same leaves. */
   readonly key: string;
   /** The contracts and selectors that it calls. It is new until all were asked before. */
@@ -33,12 +33,12 @@ const keyOf = (text: string): string => hashOfBytes(utf8ToBytes(text));
 const digits = (field: unknown): string => (typeof field === 'string' ? field.toLowerCase().replace(/^0x/, '') : '');
 
 /** Returns a plain read. One of code is new for each new address. */
-export function requestOf(leaves: readonly Leaf[]): Request {
+export function profileOf(leaves: readonly Leaf[]): CallProfile {
   return { key: keyOf(leaves.join('')), targets: leaves.filter(isCode), named: [], dataBytes: 32 * leaves.length };
 }
 
 /** Returns a call, whatever its fields hold: the EVM checks them. */
-export function requestOfCall(call: unknown): Request {
+export function profileOfCall(call: unknown): CallProfile {
   const fields = (call ?? {}) as Record<string, unknown>;
   const [to, data] = [digits(fields.to).slice(0, ADDRESS), digits(fields.input ?? fields.data)];
   const selector = data.slice(0, SELECTOR);
@@ -53,18 +53,22 @@ export function requestOfCall(call: unknown): Request {
   };
 }
 
+/** Returns the calls inside a Multicall3. One that is malformed is skipped: with more targets, a call is rather new. */
 function innerTargets(all: string, layout: readonly number[] | undefined): string[] {
   if (layout === undefined) {
     return [];
   }
-  const number = (at: number): number => parseInt(all.slice(at + WORD - 6, at + WORD), 16) || 0;
-  const list = 2 * number(layout[0] * WORD) + WORD;
-  return Array.from({ length: Math.min(MAX_INNER_CALLS, Math.abs(number(list - WORD))) }, (_, i) => {
-    const call = list + 2 * number(list + i * WORD);
-    const data = call + 2 * number(call + layout[1] * WORD) + WORD;
-    return (
-      all.slice(call + WORD - ADDRESS, call + WORD) +
-      all.slice(data, data + Math.min(SELECTOR, 2 * Math.abs(number(data - WORD))))
-    );
-  });
+  // NaN if the word is not there, or too large for an offset or a length; and so is all that is computed from it.
+  const number = (at: number): number => {
+    const word = at >= 0 ? all.slice(at, at + WORD) : '';
+    return /^0{58}[0-9a-f]{6}$/.test(word) ? parseInt(word, 16) : NaN;
+  };
+  const [argument, field] = layout;
+  const list = 2 * number(argument * WORD);
+  return Array.from({ length: Math.min(MAX_INNER_CALLS, number(list) || 0) }, (_, i) => {
+    const call = list + WORD + 2 * number(list + (1 + i) * WORD);
+    const data = call + 2 * number(call + field * WORD);
+    const end = data + WORD + Math.min(SELECTOR, 2 * number(data));
+    return Number.isNaN(end) ? [] : [all.slice(call + WORD - ADDRESS, call + WORD) + all.slice(data + WORD, end)];
+  }).flat();
 }

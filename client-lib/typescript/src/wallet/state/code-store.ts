@@ -11,11 +11,9 @@ const MAX_KEPT_DIGITS = 1 << 20;
 /** Contracts' code by its hash. Secret. */
 export class CodeStore {
   private readonly codes = new Recent<Hex, Hex>(MAX_DIGITS, (code) => code.length);
-  private hasChanged = false;
 
   constructor(private readonly kept: Kept<Hex[]>) {
     kept.load((all) => all.forEach((code) => this.add(code)));
-    this.hasChanged = false;
   }
 
   find(hash: Hex): Hex | undefined {
@@ -27,23 +25,17 @@ export class CodeStore {
     const hash: Hex = `0x${keccak(code.slice(2))}`;
     if (this.find(hash) === undefined) {
       this.codes.set(hash, code);
-      this.hasChanged = true;
+      this.kept.markChanged();
     }
     return hash;
   }
 
   /** Writes the newest codes to the notes, if any was added. */
   save(): void {
-    if (this.hasChanged) {
+    this.kept.save(() => {
       let digits = 0;
-      const all = [...this.codes].map(([, code]) => code);
-      this.kept.save(() =>
-        all
-          .reverse()
-          .filter((code) => (digits += code.length) <= MAX_KEPT_DIGITS)
-          .reverse(),
-      );
-      this.hasChanged = false;
-    }
+      const newestFirst = [...this.codes].map(([, code]) => code).reverse();
+      return newestFirst.filter((code) => (digits += code.length) <= MAX_KEPT_DIGITS).reverse();
+    });
   }
 }

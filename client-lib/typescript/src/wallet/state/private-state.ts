@@ -1,105 +1,98 @@
+import type { MorphogenError } from '../../failure.js';
 import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
-import type { Leaf } from '../evm/leaves.js';
-import { MorphogenError } from '../../failure.js';
-import { type Proof, StateCache, type Value } from './state-cache.js';
+import type { HeaderChain } from '../blocks/header-chain.js';
+import type { Clock } from '../clock.js';
+import type { ChainHead } from '../head/chain-head.js';
+import type { Parties } from '../head/parties.js';
+import { BackOff } from './back-off.js';
+import type { CallProfile } from './call-profile.js';
 import { CodeStore } from './code-store.js';
 import { Kept } from './kept.js';
 import { ListFollower } from './list-follower.js';
+import { Reading } from './reading.js';
 import { RememberedReads } from './remembered-reads.js';
-import type { Request } from './call-profile.js';
-import type { StateSource } from './source.js';
-import { type Entry, WaveStream } from './wave-stream.js';
+import { StateCache } from './state-cache.js';
+import { WaveStream } from './wave-stream.js';
+
+/** Where the private state is kept. */
+export interface StateNotes {
+  readonly notes: Notes;
+  readonly chainId: number;
+  /** Whether code, and which leaves were read, outlive the page. If not, what an earlier page has kept is deleted. */
+  readonly remembers: boolean;
+}
 
 /** The chain's state as wallets ask for it. The parties see bursts of waves, and that access lists are followed. */
 export class PrivateState {
-  readonly stream: WaveStream;
-  readonly lists: ListFollower;
-  private readonly history: RememberedReads;
+  private readonly stream: WaveStream;
+  private readonly lists: ListFollower;
+  private readonly remembered: RememberedReads;
   private readonly codes: CodeStore;
+  private readonly keptBackOff: Kept<Pick<BackOff, 'millis' | 'until'>>;
 
-  /** @param remembers whether the notes also keep code, and which leaves were read */
-  constructor(source: StateSource, notes: Notes, chainId: number, remembers: boolean) {
-    const secrets = remembers ? notes : undefined;
-    this.codes = new CodeStore(new Kept(secrets, 'morphogen-code'));
-    this.history = new RememberedReads(new Kept(secrets, `morphogen-reads-${chainId}`));
+  /** @param wrongAnswer hears what the user should know of a party's answers */
+  constructor(
+    parties: Parties,
+    head: ChainHead,
+    chain: HeaderChain,
+    { notes, chainId, remembers }: StateNotes,
+    roundPause: number,
+    private readonly clock: Clock,
+    wrongAnswer: (problem: MorphogenError) => void,
+  ) {
+    const secret = <T>(key: string): Kept<T> => (remembers ? new Kept(notes, key) : Kept.forgotten(notes, key));
+    this.codes = new CodeStore(secret('morphogen-code'));
+    this.remembered = new RememberedReads(secret(`morphogen-reads-${chainId}`));
     const cache = new StateCache(this.codes);
-    this.lists = new ListFollower(source, cache);
-    this.stream = new WaveStream(source, cache, this.history, new Kept(notes, 'morphogen-pause'));
+    this.lists = new ListFollower(parties, chain, cache, clock);
+    this.stream = new WaveStream(parties, head, this.lists, cache, this.remembered, roundPause, clock, {
+      wrongAnswer,
+      backOffChanged: (backOff) => this.saveBackOff(backOff),
+    });
+    // People load a page anew when it shows errors, which must not give a liar its next guess.
+    this.keptBackOff = new Kept(notes, 'morphogen-pause');
+    this.keptBackOff.load(({ millis, until }) => {
+      const stored = new BackOff(Number(millis) || 0, Number(until) || 0);
+      this.stream.setBackOff(stored.onClock(clock.wallTime(), clock.now()));
+    });
   }
 
-  open(request: Request): Reading {
-    return new Reading(this, this.history, request);
+  /** Whether a burst is running. */
+  get isAsking(): boolean {
+    return this.stream.isRunning;
   }
 
-  /** Call it on a clock. */
+  open(profile: CallProfile): Reading {
+    return new Reading(this.stream, this.lists, this.remembered, profile);
+  }
+
+  /** Carries what is known to a new block, if the wallet is in use. */
+  follow(latest: Block): Promise<void> {
+    return this.lists.follow(latest);
+  }
+
+  /** Fails the requests that have waited too long, and writes to the notes what has changed. Call it on a clock. */
   tick(): void {
     this.stream.serveAll();
     this.codes.save();
-    this.history.save();
+    this.remembered.save();
+  }
+
+  /** Ends the back-off, because the user says so. */
+  resume(): void {
+    this.saveBackOff(BackOff.NONE);
+    this.stream.setBackOff(BackOff.NONE);
   }
 
   close(): void {
     this.stream.stop();
     this.tick();
   }
-}
 
-/** One request's reads. Secret. */
-export class Reading {
-  private entry: Entry | undefined;
-
-  constructor(
-    private readonly state: PrivateState,
-    private readonly history: RememberedReads,
-    readonly request: Request,
-  ) {}
-
-  /** What the same request read last time. */
-  get remembered(): readonly Leaf[] {
-    return this.history.of(this.request);
-  }
-
-  /** Begins at a block, or begins anew at another. */
-  async at(block: Block): Promise<void> {
-    await this.state.lists.use(block);
-    this.entry ??= this.state.stream.open(block, this.history.isNew(this.request), this.request.dataBytes);
-    Object.assign(this.entry, { block, guesses: [], failure: undefined });
-  }
-
-  /**
-   * Waits for the needed leaves, and returns them with those guesses that are known by then. The guesses get the places
-   * that are free in waves, until the next call.
-   */
-  read(needs: readonly Leaf[], guesses: readonly Leaf[] = []): Promise<Map<Leaf, Value>> {
-    return this.await(needs, guesses, false) as Promise<Map<Leaf, Value>>;
-  }
-
-  /** Waits for accounts and slots with their proofs. */
-  prove(needs: readonly Leaf[]): Promise<Map<Leaf, Proof>> {
-    return this.await(needs, [], true) as Promise<Map<Leaf, Proof>>;
-  }
-
-  /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
-  done(read: readonly Leaf[]): void {
-    this.history.add(this.request, read);
-  }
-
-  close(): void {
-    if (this.entry !== undefined) {
-      this.state.stream.close(this.entry);
-    }
-  }
-
-  private async await(needs: readonly Leaf[], guesses: readonly Leaf[], withProofs: boolean): Promise<Entry['found']> {
-    try {
-      return await this.state.stream.await(this.entry!, needs, guesses, withProofs);
-    } catch (error) {
-      // These depend on what was read: the wallet's retry must not cause another burst.
-      if (error instanceof MorphogenError && /^(PROOF|REQUEST)_INVALID$/.test(error.reason)) {
-        this.done(this.remembered);
-      }
-      throw error;
-    }
+  private saveBackOff(backOff: BackOff): void {
+    const { millis, until } = backOff.onClock(this.clock.now(), this.clock.wallTime());
+    this.keptBackOff.markChanged();
+    this.keptBackOff.save(() => ({ millis, until: Math.max(0, Math.round(until)) }));
   }
 }

@@ -1,15 +1,14 @@
-import type { Leaf } from '../evm/leaves.js';
 import { Recent } from '../../recent.js';
+import type { Leaf } from '../evm/leaves.js';
+import type { CallProfile } from './call-profile.js';
 import type { Kept } from './kept.js';
 import { isLeaf } from './leaf.js';
-import type { Request } from './call-profile.js';
 
 const MAX_TARGETS = 4096;
-const MAX_LEAVES = 8192;
-/** So at most 256 requests are remembered. */
-const LEAST_WEIGHT = 32;
+const MAX_REQUESTS = 256;
+const MAX_LEAVES = 16_384;
 
-export interface History {
+interface StoredReads {
   readonly targets: readonly string[];
   readonly reads: readonly [key: string, leaves: readonly Leaf[]][];
 }
@@ -17,47 +16,51 @@ export interface History {
 /** The user's history: which contracts and selectors were called, and which leaves the last requests read. Secret. */
 export class RememberedReads {
   private readonly targets = new Recent<string, true>(MAX_TARGETS);
-  private readonly reads = new Recent<string, readonly Leaf[]>(MAX_LEAVES, ({ length }) =>
-    Math.max(LEAST_WEIGHT, length),
-  );
-  private hasChanged = false;
+  private readonly reads = new Recent<string, readonly Leaf[]>(MAX_LEAVES, ({ length }) => length);
 
-  constructor(private readonly kept: Kept<History>) {
+  constructor(private readonly kept: Kept<StoredReads>) {
     kept.load(({ targets, reads }) => {
       targets.forEach((target) => this.targets.set(target, true));
-      reads.forEach(([key, leaves]) => this.reads.set(key, leaves.filter(isLeaf)));
+      reads.forEach(([key, leaves]) => this.keep(key, leaves.filter(isLeaf)));
     });
   }
 
-  isNew({ targets }: Request): boolean {
+  isNew({ targets }: CallProfile): boolean {
     return targets.some((target) => !this.targets.get(target));
   }
 
   /** Returns what a request read last time. */
-  of({ key }: Request): readonly Leaf[] {
+  of({ key }: CallProfile): readonly Leaf[] {
     return this.reads.get(key) ?? [];
   }
 
   /** Returns what the last requests read, newest first. */
-  newest(most: number): Leaf[] {
+  newest(maxCount: number): Leaf[] {
     return [...this.reads]
       .reverse()
       .flatMap(([, leaves]) => leaves)
-      .slice(0, most);
+      .slice(0, maxCount);
   }
 
   /** Notes a request that has come to its end. */
-  add(request: Request, leaves: readonly Leaf[]): void {
-    this.hasChanged ||= this.isNew(request) || leaves.join() !== this.of(request).join();
-    request.targets.forEach((target) => this.targets.set(target, true));
-    this.reads.set(request.key, leaves);
+  add(profile: CallProfile, leaves: readonly Leaf[]): void {
+    if (this.isNew(profile) || leaves.join() !== this.of(profile).join()) {
+      this.kept.markChanged();
+    }
+    profile.targets.forEach((target) => this.targets.set(target, true));
+    this.keep(profile.key, leaves);
   }
 
   /** Writes the notes if anything has changed. */
   save(): void {
-    if (this.hasChanged) {
-      this.kept.save(() => ({ targets: [...this.targets].map(([target]) => target), reads: [...this.reads] }));
-      this.hasChanged = false;
+    this.kept.save(() => ({ targets: [...this.targets].map(([target]) => target), reads: [...this.reads] }));
+  }
+
+  private keep(key: string, leaves: readonly Leaf[]): void {
+    this.reads.set(key, leaves);
+    if (this.reads.size > MAX_REQUESTS) {
+      const [[oldest]] = this.reads;
+      this.reads.delete(oldest);
     }
   }
 }

@@ -1,24 +1,22 @@
 import type { Block } from '../../read/account.js';
-import { Burst, type Call, isSame } from './burst.js';
+import { isSame } from '../head/head.js';
+import { BackOff } from './back-off.js';
+import { Burst, shapeOf } from './burst.js';
+import type { ScheduledCall } from './scheduled-call.js';
 
 /** Calls that come within this time wait together. */
 const GATHERING = 20;
 const MAX_SMALL_CALLS = 8;
 const MAX_SMALL_BYTES = 1024;
-const FIRST_PAUSE = 1000;
-const LONGEST_PAUSE = 3_600_000;
-const CLEAN_DAY = 86_400_000;
 
-/** The last pause after a wrong seal. */
-export interface Pause {
-  readonly millis: number;
-  readonly until: number;
+/** Hears of bursts, from within `next`. */
+export interface ScheduleListener {
+  began?(): void;
+  ended?(burst: Burst): void;
 }
 
-export const NO_PAUSE: Pause = { millis: 0, until: 0 };
-
-const areNew = (calls: readonly Call[]): boolean => calls.some(({ owesBurst }) => owesBurst);
-const areMany = (calls: readonly Call[]): boolean =>
+const areNew = (calls: readonly ScheduledCall[]): boolean => calls.some(({ owesBurst }) => owesBurst);
+const areMany = (calls: readonly ScheduledCall[]): boolean =>
   calls.length > MAX_SMALL_CALLS || calls.reduce((sum, { dataBytes }) => sum + dataBytes, 0) > MAX_SMALL_BYTES;
 
 /**
@@ -27,36 +25,53 @@ const areMany = (calls: readonly Call[]): boolean =>
  * milliseconds.
  */
 export class Schedule {
-  pause = NO_PAUSE;
+  backOff = BackOff.NONE;
   /** Calls that are in no burst, oldest first. */
-  private outside = new Set<Call>();
+  private outside = new Set<ScheduledCall>();
   private burst: Burst | undefined;
 
   /** @param roundPause the client's; the time between two waves is a multiple of it */
-  constructor(private readonly roundPause: number) {}
+  constructor(
+    private readonly roundPause: number,
+    private readonly listener: ScheduleListener,
+  ) {}
+
+  get isRunning(): boolean {
+    return this.burst !== undefined;
+  }
 
   get size(): number {
     return this.outside.size + (this.burst?.calls.size ?? 0);
   }
 
   /** Adds a call, or tells that it has changed its block or begun to wait. */
-  update(call: Call): void {
-    if (this.burst?.serves(call) === false) {
+  update(call: ScheduledCall): void {
+    if (this.burst?.calls.has(call)) {
+      if (this.burst.serves(call)) {
+        return;
+      }
       this.burst.calls.delete(call);
     }
-    if (!this.burst?.calls.has(call)) {
-      call.owesBurst ||= call.needsCode;
-      this.outside.add(call);
+    // A known call that lacks code gets the burst of a new one, or its length would tell how deep the code lay.
+    if (call.needsCode) {
+      call.owesBurst = true;
     }
+    this.outside.add(call);
   }
 
   /** Ends a call. A new one gets its burst all the same. */
-  close(call: Call): void {
-    call.waits = call.isOpen = false;
+  close(call: ScheduledCall): void {
+    call.waits = false;
+    call.isOpen = false;
     this.burst?.calls.delete(call);
     if (!call.owesBurst) {
       this.outside.delete(call);
     }
+  }
+
+  /** Moves the calls for the latest block that wait for a later burst, so that its block does not tell when they came. */
+  moveLatest(latest: Block): void {
+    [...this.outside].filter(({ namesLatest }) => namesLatest).forEach((call) => (call.block = latest));
   }
 
   /** Returns the burst whose next wave leaves now, or else until when there is nothing to do unless a call changes. */
@@ -81,13 +96,14 @@ export class Schedule {
 
   private begin(now: number): Burst | number {
     const [first] = this.wanting().sort((one, other) => one.since - other.since);
-    const start = first === undefined ? Infinity : Math.max(first.since + GATHERING, this.pause.until);
+    const start = first === undefined ? Infinity : Math.max(first.since + GATHERING, this.backOff.until);
     if (now < start) {
       return start;
     }
     const calls = this.at(first.block);
-    this.burst = new Burst(first.block, areMany(calls), areNew(calls), this.roundPause);
+    this.burst = new Burst(first.block, shapeOf(areMany(calls), areNew(calls)), this.roundPause);
     this.take(this.burst, calls);
+    this.listener.began?.();
     return this.burst;
   }
 
@@ -100,7 +116,7 @@ export class Schedule {
     }
   }
 
-  private take(into: Burst, calls: readonly Call[]): void {
+  private take(into: Burst, calls: readonly ScheduledCall[]): void {
     into.add(
       calls.filter(({ isOpen }) => isOpen),
       areNew(calls),
@@ -111,11 +127,11 @@ export class Schedule {
     }
   }
 
-  private wanting(): Call[] {
+  private wanting(): ScheduledCall[] {
     return [...this.outside].filter(({ wantsBurst }) => wantsBurst);
   }
 
-  private at(block: Block): Call[] {
+  private at(block: Block): ScheduledCall[] {
     return [...this.outside].filter((call) => isSame(call.block, block));
   }
 
@@ -124,9 +140,8 @@ export class Schedule {
     this.outside = new Set([...ended.calls, ...this.outside]);
     ended.calls.forEach((call) => this.update(call));
     if (ended.isDamaged) {
-      const isFirst = this.pause.millis === 0 || now - this.pause.until > CLEAN_DAY;
-      const millis = isFirst ? FIRST_PAUSE : Math.min(2 * this.pause.millis, LONGEST_PAUSE);
-      this.pause = { millis, until: now + millis };
+      this.backOff = this.backOff.next(now);
     }
+    this.listener.ended?.(ended);
   }
 }

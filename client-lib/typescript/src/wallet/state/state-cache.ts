@@ -7,7 +7,7 @@ import { Recent } from '../../recent.js';
 import { quantity, word } from '../rpc/parameters.js';
 import type { ProvenWave, Wave } from '../../read/wave.js';
 import type { AccountWrites } from './access-list.js';
-import { isSame } from './burst.js';
+import { isSame } from '../head/head.js';
 import type { CodeStore } from './code-store.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
 
@@ -33,8 +33,9 @@ interface Known {
 const placeOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
 
 /**
- * Values that were proven at some block, and the access lists of the blocks after it. A header commits to its list, so a
- * value stays proven at each block that lists lead to. A list never makes a leaf known that was not looked up. Secret.
+ * Values that were proven at some block, and the access lists (EIP-7928) of the blocks after it. A header commits to its
+ * list, so a value stays proven at each block that lists lead to. A list never makes
+ * a leaf known that was not looked up. Secret.
  */
 export class StateCache {
   private readonly blocks = new Map<Hex, Known>();

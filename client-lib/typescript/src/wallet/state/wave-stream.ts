@@ -1,177 +1,189 @@
-import type { Block } from '../../read/account.js';
-import type { Leaf } from '../evm/leaves.js';
 import { asFailure, MorphogenError } from '../../failure.js';
-import { contradicted } from '../../view/headers.js';
-import { PAUSE_MILLIS } from '../../read/pause.js';
-import { failed } from '../rpc/rpc-error.js';
-import { warnOnce } from '../../warning.js';
+import type { Block } from '../../read/account.js';
 import type { ProvenWave, Wave } from '../../read/wave.js';
-import { type Burst, Call, isSame } from './burst.js';
-import type { Proof, StateCache, Value } from './state-cache.js';
-import { WaveFiller } from './wave-filler.js';
-import type { Kept } from './kept.js';
-import { accountOf, isCode } from './leaf.js';
+import { contradicted } from '../../view/headers.js';
+import type { Clock } from '../clock.js';
+import type { Leaf } from '../evm/leaves.js';
+import type { ChainHead } from '../head/chain-head.js';
+import { isSame } from '../head/head.js';
+import type { Parties } from '../head/parties.js';
+import { failed } from '../rpc/rpc-error.js';
+import type { BackOff } from './back-off.js';
+import { type Burst, outcomeOf } from './burst.js';
+import type { ListFollower } from './list-follower.js';
+import { type Failure, PendingRead } from './pending-read.js';
 import type { RememberedReads } from './remembered-reads.js';
-import { NO_PAUSE, type Pause, Schedule } from './schedule.js';
-import type { StateSource } from './source.js';
+import { Schedule } from './schedule.js';
+import { ScheduledCall } from './scheduled-call.js';
+import type { StateCache } from './state-cache.js';
+import { WaveFiller } from './wave-filler.js';
+import { unproven, wrongSeal } from './wrong-answers.js';
 
-const MAX_CALLS = 2000;
+/** Some batches of 1,000. */
+const MAX_CALLS = 4096;
 const MAX_SILENCE = 60_000;
 const MAX_WAIT = 600_000;
-/** Calls wait through a pause up to this length. */
-const MAX_PAUSE = 8_000;
-const LONGEST_PAUSE = 3_600_000;
+/** Calls wait through a back-off up to this length. */
+const MAX_AWAITED_BACK_OFF = 8_000;
 const MAX_PREFETCHED = 512;
-/** The reasons for which a burst moves to the latest block, and calls at `latest` begin anew. */
-export const GONE = /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/;
-const DAMAGED = 'An answer had a wrong seal: one of the parties is damaged, or lies.';
-const ADVICE = 'If it lasts, inform both operators, without saying what you read.';
 
-/** A call with what it lacks. Secret. */
-export class Entry extends Call {
-  needs: readonly Leaf[] = [];
-  guesses: readonly Leaf[] = [];
-  withProofs = false;
-  found = new Map<Leaf, Value | Proof>();
-  failure: Error | undefined;
-  waitingSince = 0;
-  wake = (): void => {};
+/** Returns whether a failure says that the parties have left a block. Requests for the latest one begin anew then. */
+export function hasLeftBlock(error: unknown): boolean {
+  return /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/.test(asFailure(error).reason);
 }
 
-/** Sends the waves that the schedule calls for, and wakes the calls that they serve. Secret. */
+/** What a stream tells the outside. */
+export interface StreamListener {
+  wrongAnswer(problem: MorphogenError): void;
+  backOffChanged(backOff: BackOff): void;
+}
+
+/** Sends the waves that the schedule calls for, and wakes the requests that they serve. Secret. */
 export class WaveStream {
-  private readonly schedule = new Schedule(PAUSE_MILLIS);
-  private readonly entries = new Set<Entry>();
+  private readonly schedule: Schedule;
+  private readonly reads = new Map<ScheduledCall, PendingRead>();
   private replica = Math.floor(Math.random() * 2 ** 30);
-  private timer: ReturnType<typeof setTimeout> | undefined;
+  private cancelTimer = (): void => {};
   private isSending = false;
   private isClosed = false;
-  private answeredAt = 0;
+  private answeredAt = -Infinity;
 
-  /** @param pauses where a pause outlives the page, since people load a page anew when it shows an error */
   constructor(
-    private readonly source: StateSource,
+    private readonly parties: Parties,
+    private readonly head: ChainHead,
+    private readonly lists: ListFollower,
     private readonly cache: StateCache,
-    private readonly history: RememberedReads,
-    private readonly pauses: Kept<Pause>,
+    private readonly remembered: RememberedReads,
+    roundPause: number,
+    private readonly clock: Clock,
+    private readonly listener: StreamListener,
   ) {
-    pauses.load(({ millis, until }) => {
-      this.schedule.pause = {
-        millis: Number(millis) || 0,
-        until: Math.min(Number(until) || 0, Date.now() + LONGEST_PAUSE),
-      };
-    });
+    this.schedule = new Schedule(roundPause, { began: () => this.began(), ended: (burst) => this.ended(burst) });
   }
 
-  open(block: Block, isNew: boolean, dataBytes: number): Entry {
+  get isRunning(): boolean {
+    return this.schedule.isRunning;
+  }
+
+  open(block: Block, namesLatest: boolean, isNew: boolean, dataBytes: number): PendingRead {
     if (this.schedule.size >= MAX_CALLS) {
       throw failed('Too many reads wait already.');
     }
-    const obstacle = isNew ? this.obstacle() : undefined;
-    if (obstacle !== undefined) {
+    const obstacle = this.obstacle();
+    if (isNew && obstacle !== undefined) {
       throw obstacle;
     }
-    const entry = new Entry(block, isNew, dataBytes, Date.now());
-    this.entries.add(entry);
-    this.schedule.update(entry);
+    const read = new PendingRead(new ScheduledCall(block, namesLatest, isNew, dataBytes, this.clock.now()));
+    this.reads.set(read.call, read);
+    this.schedule.update(read.call);
     this.advance();
-    return entry;
+    return read;
   }
 
-  close(entry: Entry): void {
-    this.entries.delete(entry);
-    this.schedule.close(entry);
+  /** Lets a request begin anew at another block. */
+  restart(read: PendingRead, block: Block): void {
+    read.block = block;
+    read.call.block = block;
+    read.guesses = [];
+    read.failure = undefined;
   }
 
-  /** Waits for the needed leaves, and returns them with those guesses that are known by then. */
+  close(read: PendingRead): void {
+    this.reads.delete(read.call);
+    this.schedule.close(read.call);
+  }
+
+  /** Waits until the needed leaves are found, with those guesses that are known by then; else returns why not. */
   async await(
-    entry: Entry,
+    read: PendingRead,
     needs: readonly Leaf[],
     guesses: readonly Leaf[],
     withProofs: boolean,
-  ): Promise<Entry['found']> {
+  ): Promise<Failure | undefined> {
     await new Promise<void>((wake) => {
-      Object.assign(entry, { needs, guesses, withProofs, found: new Map(), waitingSince: Date.now(), wake });
-      this.serve(entry);
+      Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
+      this.serve(read);
       this.advance();
     });
-    if (entry.needs.length > 0) {
-      entry.needs = [];
-      throw entry.failure ?? failed('The burst has ended without these reads.');
+    if (read.needs.length > 0) {
+      read.needs = [];
+      return read.failure;
     }
     for (const leaf of guesses) {
-      const value = this.cache.find(entry.block, leaf);
+      const value = this.cache.find(read.block, leaf);
       if (value !== undefined) {
-        entry.found.set(leaf, value);
+        read.found.set(leaf, value);
       }
     }
-    return entry.found;
+    return undefined;
   }
 
-  /** Ends the pause after a wrong seal, because the user says so. */
-  resume(): void {
-    this.schedule.pause = NO_PAUSE;
-    this.pauses.save(() => NO_PAUSE);
+  setBackOff(backOff: BackOff): void {
+    this.schedule.backOff = backOff;
     this.advance();
   }
 
   stop(): void {
     this.isClosed = true;
-    clearTimeout(this.timer);
+    this.cancelTimer();
     this.serveAll();
   }
 
-  /** Gives the waiting calls what is known, and fails those that have waited too long. */
+  /** Gives the waiting requests what is known, and fails those that have waited too long. */
   serveAll(): void {
-    [...this.entries].filter(({ waits }) => waits).forEach((entry) => this.serve(entry));
+    [...this.reads.values()].filter(({ call }) => call.waits).forEach((read) => this.serve(read));
   }
 
-  private serve(entry: Entry): void {
-    const { cache } = this;
-    const { block, found } = entry;
-    entry.needs = entry.needs.filter((leaf) => {
-      const value = entry.withProofs ? cache.proof(block, leaf) : cache.find(block, leaf);
-      return value === undefined || !found.set(leaf, value);
-    });
-    if (entry.needs.length > 0) {
-      const since = entry.waitingSince;
-      const isLate = Date.now() > Math.min(Math.max(since, this.answeredAt) + MAX_SILENCE, since + MAX_WAIT);
-      entry.failure ??=
-        entry.needs.map((leaf) => cache.failure(block, leaf)).find(Boolean) ??
-        (isLate ? failed('The parties have not answered in time.') : this.obstacle());
+  /** Gives a request what is known of its needs, and tells the schedule whether it still waits. */
+  private serve(read: PendingRead): void {
+    const now = this.clock.now();
+    read.takeFrom(this.cache);
+    if (read.waits) {
+      const isSilent = now > Math.max(read.waitingSince, this.answeredAt) + MAX_SILENCE;
+      if (isSilent || now > read.waitingSince + MAX_WAIT) {
+        read.fail('wave', failed('The parties have not answered in time.'));
+      }
+      read.fail('wave', this.obstacle());
     }
-    const waits = entry.needs.length > 0 && entry.failure === undefined;
-    const needsCode = waits && entry.needs.some((leaf) => isCode(leaf) && cache.find(block, accountOf(leaf)));
-    entry.setWaiting(waits, needsCode, Date.now());
-    this.schedule.update(entry);
-    if (!waits) {
-      entry.wake();
+    read.call.setWaiting(read.waits, read.waits && read.needsCode(this.cache), now);
+    this.schedule.update(read.call);
+    if (!read.waits) {
+      read.wake();
     }
   }
 
-  /** Returns why no call can wait now, if that is so. */
+  /** Returns why no request can wait now, if that is so. */
   private obstacle(): Error | undefined {
-    const left = this.schedule.pause.until - Date.now();
     if (this.isClosed) {
       return new MorphogenError('UNAVAILABLE', 'The provider is closed.');
     }
-    const pause = `Lookups go on in ${Math.ceil(left / 1000)} s, at other replicas, or when the user says so.`;
-    return left > MAX_PAUSE ? new MorphogenError('PARTY_MISBEHAVES', `${DAMAGED} ${pause} ${ADVICE}`) : undefined;
+    const left = this.schedule.backOff.until - this.clock.now();
+    return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
   }
 
+  private began(): void {
+    this.head.hold();
+    // Now, or the request for a list would show when the next call comes.
+    void this.lists.follow(this.head.last);
+  }
+
+  private ended(burst: Burst): void {
+    this.head.release();
+    if (burst.isDamaged) {
+      // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
+      this.replica++;
+      this.listener.backOffChanged(this.schedule.backOff);
+      this.serveAll();
+    }
+  }
+
+  /** Sends a wave if one is due, or else sets a timer. */
   private advance(): void {
     if (this.isSending || this.isClosed) {
       return;
     }
-    clearTimeout(this.timer);
-    const { pause } = this.schedule;
-    const next = this.schedule.next(Date.now());
-    if (this.schedule.pause !== pause) {
-      // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
-      this.replica++;
-      this.pauses.save(() => this.schedule.pause);
-      this.serveAll();
-    }
+    this.cancelTimer();
+    const next = this.schedule.next(this.clock.now());
     if (typeof next !== 'number') {
       this.isSending = true;
       void this.send(next).finally(() => {
@@ -180,67 +192,88 @@ export class WaveStream {
         this.advance();
       });
     } else if (next < Infinity) {
-      this.timer = setTimeout(() => this.advance(), next - Date.now());
+      this.cancelTimer = this.clock.after(next - this.clock.now(), () => this.advance());
     }
   }
 
   private fill(burst: Burst): Wave {
-    const filler = new WaveFiller(burst.shape, burst.block, this.cache);
-    const served = entriesOf(burst).filter(({ block, failure }) => isSame(block, burst.block) && !failure);
+    const filler = new WaveFiller(burst.shape.places, burst.block, this.cache);
+    const served = this.readsOf(burst).filter(({ block, failure }) => isSame(block, burst.block) && !failure);
     served.forEach(({ needs, withProofs }) => filler.offer(needs, withProofs));
     served.forEach(({ guesses }) => filler.offer(guesses));
-    // Behind a new call, how many get a ride would tell how much that has read.
-    if (burst.shape.codes === 0) {
-      filler.offer(this.history.newest(MAX_PREFETCHED));
+    // Behind a new call, how many leaves are prefetched would tell how much that call has read.
+    if (!burst.hasCode) {
+      filler.offer(this.remembered.newest(MAX_PREFETCHED));
     }
     return filler.wave(this.replica);
+  }
+
+  private readsOf(burst: Burst): PendingRead[] {
+    return [...burst.calls].map((call) => this.reads.get(call)!);
   }
 
   private async send(burst: Burst): Promise<void> {
     try {
       const wave = this.fill(burst);
-      const proven = await this.source.wave(burst.block, wave);
-      // The parties name a block by its hash, and could state another root for it than its header has.
+      const proven = await this.parties.wave(burst.block, wave);
+      // The parties name a block by its hash, and could state another root for it than was vouched for.
       if (!isSame(proven.block, burst.block)) {
         throw contradicted(burst.block.number);
       }
       this.answered(burst, wave, proven);
     } catch (error) {
       const why = asFailure(error);
-      const latest = GONE.test(why.reason) ? await this.source.latest() : undefined;
-      const hasMoved = latest !== undefined && burst.moveTo(latest, Date.now());
-      if (!hasMoved) {
-        burst.returned('refused', Date.now());
-      }
-      if (hasMoved) {
-        fail(burst, why);
-      } else if (burst.hasGivenUp) {
-        // A reason that is retried in silence would show a party whether a call still waited.
-        fail(burst, GONE.test(why.reason) ? new MorphogenError('UNAVAILABLE', why.message) : why);
+      if (!hasLeftBlock(why) || !(await this.move(burst, why))) {
+        this.refused(burst, why);
       }
     }
   }
 
   private answered(burst: Burst, wave: Wave, proven: ProvenWave): void {
-    this.answeredAt = Date.now();
-    const isUnproven = [...proven.failures.values()].some(({ reason }) => reason === 'PROOF_INVALID');
-    if (!proven.isIntact) {
-      fail(burst, new MorphogenError('PARTY_MISBEHAVES', `${DAMAGED} ${ADVICE}`));
-    } else if (!burst.isDamaged) {
+    this.answeredAt = this.clock.now();
+    const outcome = outcomeOf(proven);
+    burst.returned(outcome, this.answeredAt);
+    if (outcome === 'wrong seal') {
+      this.fail(burst, wrongSeal());
+      this.listener.wrongAnswer(wrongSeal());
+    }
+    if (outcome === 'unproven') {
+      this.listener.wrongAnswer(unproven());
+    }
+    if (!burst.isDamaged) {
       this.cache.add(wave, proven);
     }
-    if (!proven.isIntact || isUnproven) {
-      warnOnce(`one of the parties is damaged, or lies. ${ADVICE}`);
-    }
-    burst.returned(!proven.isIntact ? 'wrong seal' : isUnproven ? 'unproven' : 'answered', this.answeredAt);
   }
-}
 
-function entriesOf(burst: Burst): Entry[] {
-  return [...burst.calls] as Entry[];
-}
+  /** Repeats a burst at the latest block, because the parties have left its own. Returns false if it may not. */
+  private async move(burst: Burst, why: MorphogenError): Promise<boolean> {
+    await this.head.poll();
+    const target = this.head.unheld;
+    if (target === undefined || !burst.mayMoveTo(target.latest)) {
+      return false;
+    }
+    // First: a party that delayed a list while the burst went on would see by its growth whether a call was still open.
+    await this.lists.follow(target.latest);
+    this.head.hold(target);
+    burst.moveTo(target.latest, this.clock.now());
+    this.schedule.moveLatest(target.latest);
+    this.fail(burst, why);
+    [...this.reads.values()]
+      .filter(({ block, call }) => !isSame(block, call.block))
+      .forEach((read) => read.fail('wave', why));
+    return true;
+  }
 
-/** Fails all calls of a burst alike, as soon as they need a lookup. */
-function fail(burst: Burst, why: Error): void {
-  entriesOf(burst).forEach((entry) => (entry.failure ??= why));
+  private refused(burst: Burst, why: MorphogenError): void {
+    burst.returned('refused', this.clock.now());
+    if (burst.hasGivenUp) {
+      // A reason that is retried in silence would show a party whether a call still waited.
+      this.fail(burst, hasLeftBlock(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
+    }
+  }
+
+  /** Fails all calls of a burst alike, as soon as they need a lookup. */
+  private fail(burst: Burst, why: Error): void {
+    this.readsOf(burst).forEach((read) => read.fail('wave', why));
+  }
 }

@@ -155,7 +155,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     url,
     sent,
     waves: () =>
-      until('the end of the burst', () => ethereum.state.stream.schedule.burst === undefined).then(() => waves),
+      until('the end of the burst', () => !ethereum.node.state.isAsking).then(() => waves),
     stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),
     again: (more = {}) => provider(stack, { ...options, ...more }, kept, new URL(url).port),
   };

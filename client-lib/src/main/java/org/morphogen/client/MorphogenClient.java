@@ -195,6 +195,14 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     /**
+     * Fetches the header that another one names as its parent, from either party: its block need not be among the
+     * {@link #blocks}. Empty if neither has it. Both parties may see which block.
+     */
+    public Optional<BlockHeader> parentOf(BlockHeader child) {
+        return blockParts.parentOf(child);
+    }
+
+    /**
      * Fetches the block access list (EIP-7928) of one of the {@link #blocks}: the RLP of all that it changed, checked against its
      * header. Empty if the block has none, or no party sends it. Both parties may see which block.
      */

@@ -80,23 +80,23 @@ public final class Gateway implements AutoCloseable {
             throws InterruptedException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Release.measure(registry);
-        WalletNode node = new WalletNode(
+        WalletService wallet = new WalletService(
                 () -> {
                     MorphogenClient client = connect.get();
                     new ClientMetrics(client).bindTo(registry);
                     return client;
                 },
                 settings);
-        Gauge.builder("morphogen.gateway.asking", node, asked -> asked.isAsking() ? 1 : 0)
+        Gauge.builder("morphogen.gateway.asking", wallet, asked -> asked.node().state().isAsking() ? 1 : 0)
                 .description("1 while a burst of reads is sent to the parties.")
                 .register(registry);
         Gateway gateway = start(
-                new Services(node.methods(), node::subscribe, node, node::close),
+                new Services(wallet.node().methods(), wallet.node()::subscribe, wallet, wallet::close),
                 registry,
                 settings.listen(),
                 settings.secret());
         try {
-            node.start();
+            wallet.start();
             return gateway;
         } catch (RuntimeException e) {
             gateway.close();

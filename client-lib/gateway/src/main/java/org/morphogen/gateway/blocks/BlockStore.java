@@ -1,15 +1,14 @@
 package org.morphogen.gateway.blocks;
 
 import com.google.common.util.concurrent.Striped;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -27,15 +26,21 @@ public final class BlockStore {
     private final HeaderChain chain;
     private final Upstream upstream;
     private final AtomicLong newestNumber = new AtomicLong();
-    private final ByHash<VerifiedBlock> bodies = new ByHash<>(2 * NEWEST);
+    private final Recent<Bytes32, VerifiedBlock> bodies = new Recent<>(2 * NEWEST);
     /** {@link #evict} keeps it below this bound. */
-    private final ByHash<BlockReceipts> blocks = new ByHash<>(2 * MAX_BLOCKS);
+    private final Recent<Bytes32, BlockReceipts> blocks = new Recent<>(2 * MAX_BLOCKS);
     /** New blocks that could not be had. A wallet's polls must not ask again: they end when something is found. */
-    private final ByHash<Failure> failures = new ByHash<>(2 * BlockRange.ALIGNED);
+    private final Recent<Bytes32, Failure> failures = new Recent<>(2 * BlockRange.ALIGNED);
     /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
-    private final ByHash<List<Bytes32>> indexes;
+    private final Recent<Bytes32, Index> indexes;
     /** So that who wants a block while it is fetched waits for it. */
     private final Striped<Lock> fetching = Striped.lazyWeakLock(1 << 16);
+
+    private record Index(BlockInfo block, List<Bytes32> transactions) {
+        static Index of(VerifiedBlock block) {
+            return new Index(block.header().block(), block.transactions().stream().map(Transaction::hash).toList());
+        }
+    }
 
     private record Failure(BlockHeader header, RpcError error) {}
 
@@ -43,7 +48,7 @@ public final class BlockStore {
     public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks) {
         this.chain = chain;
         this.upstream = upstream;
-        this.indexes = new ByHash<>(2 * searchBlocks + MAX_BLOCKS);
+        this.indexes = new Recent<>(2 * searchBlocks + MAX_BLOCKS);
     }
 
     /** Returns a block of the chain. */
@@ -55,7 +60,7 @@ public final class BlockStore {
                         .block();
     }
 
-    /** Returns a block that tells nothing of the user, or that only the upstream can find. */
+    /** Returns a block that tells nothing of the user. */
     public VerifiedBlock single(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         return once(
@@ -82,8 +87,7 @@ public final class BlockStore {
             Optional<VerifiedBlock> known = bodies.find(hash);
             VerifiedBlock block = known.isPresent() ? known.get() : upstream.block(header);
             BlockReceipts receipts = blocks.add(hash, upstream.receipts(block));
-            indexes.add(
-                    hash, block.transactions().stream().map(Transaction::hash).toList());
+            indexes.add(hash, Index.of(block));
             evict(rangeOf(block.number()));
             return receipts;
         } catch (RpcError e) {
@@ -161,25 +165,23 @@ public final class BlockStore {
                 .toList();
     }
 
-    /** Returns the number of the block in an aligned range that has a transaction. */
-    public OptionalLong find(BlockInfo newest, BlockRange range, Bytes32 transaction) throws InterruptedException {
-        List<BlockHeader> headers = chain.headers(newest, range);
-        Map<Bytes32, List<Bytes32>> listed = new HashMap<>();
-        headers.forEach(header -> indexes.find(header.block().hash())
-                .ifPresent(index -> listed.put(header.block().hash(), index)));
-        if (listed.size() < headers.size()) {
-            for (BlockReceipts one : withReceipts(newest, range)) {
-                listed.put(
-                        one.block().hash(),
-                        one.block().transactions().stream()
-                                .map(Transaction::hash)
-                                .toList());
-            }
+    /** Returns the block in an aligned range that has a transaction. */
+    public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction) throws InterruptedException {
+        List<Index> listed = chain.headers(newest, range).stream()
+                .flatMap(header -> indexes.find(header.block().hash()).stream())
+                .toList();
+        if (listed.size() < range.size()) {
+            listed = withReceipts(newest, range).stream().map(one -> Index.of(one.block())).toList();
         }
-        return headers.stream()
-                .filter(header ->
-                        listed.getOrDefault(header.block().hash(), List.of()).contains(transaction))
-                .mapToLong(header -> header.block().number())
-                .findFirst();
+        return blocksWith(transaction, listed.stream()).findFirst();
+    }
+
+    /** Returns those blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
+    public List<BlockInfo> findAtHand(Bytes32 transaction) {
+        return blocksWith(transaction, Stream.concat(indexes.all().stream(), bodies.all().stream().map(Index::of))).toList();
+    }
+
+    private static Stream<BlockInfo> blocksWith(Bytes32 transaction, Stream<Index> listed) {
+        return listed.filter(index -> index.transactions().contains(transaction)).map(Index::block);
     }
 }

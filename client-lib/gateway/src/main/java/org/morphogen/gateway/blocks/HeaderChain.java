@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -16,14 +17,18 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public final class HeaderChain {
     private static final int MAX_HEADERS = 8192;
+    private static final int MAX_NUMBERS = 1 << 16;
     /** A year and a half of mainnet. */
     private static final int MAX_SKIPS = 1 << 16;
     /** Up to here, a source of headers is not asked. */
     private static final int SHORT_WALK = 4 * BlockRange.ALIGNED;
 
-    private final ByHash<BlockHeader> headers = new ByHash<>(MAX_HEADERS);
+    private final Recent<Bytes32, BlockHeader> headers = new Recent<>(MAX_HEADERS);
     /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
-    private final ByHash<Bytes32> skips = new ByHash<>(MAX_SKIPS);
+    private final Recent<Bytes32, Bytes32> skips = new Recent<>(MAX_SKIPS);
+
+    /** Outlasts the headers, so that the search for a hash is not repeated. */
+    private final Recent<Bytes32, Long> numbers = new Recent<>(MAX_NUMBERS);
 
     private final Optional<Upstream> upstream;
     private final Anchors anchors;
@@ -42,6 +47,7 @@ public final class HeaderChain {
 
     public void add(BlockHeader header) {
         headers.add(header.block().hash(), header);
+        numbers.add(header.block().hash(), header.block().number());
     }
 
     /** Returns a header that is at hand, whether its block is on the chain or not. */
@@ -53,6 +59,41 @@ public final class HeaderChain {
     public Stream<BlockHeader> knownFrom(Bytes32 hash) {
         return Stream.iterate(known(hash), Optional::isPresent, child -> child.flatMap(one -> known(one.parentHash())))
                 .flatMap(Optional::stream);
+    }
+
+    /** Returns whether the headers at hand lead from a block to an earlier one. */
+    public boolean links(BlockInfo later, BlockInfo earlier) {
+        return knownFrom(later.hash())
+                .takeWhile(header -> header.block().number() >= earlier.number())
+                .anyMatch(header -> header.block().equals(earlier));
+    }
+
+    /**
+     * Returns the number of the block with a hash, which may be off the chain. Fetches aligned ranges of headers, back to the one
+     * with that block or with the oldest: asking for the hash would point at the block.
+     */
+    public Optional<Long> search(BlockInfo newest, Bytes32 hash, long oldest) throws InterruptedException {
+        Link at = new Link(newest.number(), newest.hash());
+        while (numbers.find(hash).isEmpty() && at.number() >= oldest) {
+            at = endOfRangeBefore(at);
+        }
+        return numbers.find(hash);
+    }
+
+    private Link endOfRangeBefore(Link from) throws InterruptedException {
+        long end = BlockRange.around(from.number(), from.number()).first() - 1;
+        Optional<Bytes32> skip = skips.find(from.hash());
+        if (skip.isPresent()) {
+            return new Link(end, skip.get());
+        }
+        Link at = from;
+        while (at.number() > end) {
+            at = new Link(at.number() - 1, fetch(at).parentHash());
+        }
+        if (from.number() - end == BlockRange.ALIGNED) {
+            skips.add(from.hash(), at.hash());
+        }
+        return at;
     }
 
     /** Returns a block's header; empty if neither the parties nor the upstream have it. */

@@ -16,8 +16,8 @@ import org.morphogen.gateway.npm.NodeScript;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 
-/** Runs calls on this machine; {@code client-lib/typescript/gateway/main.ts} has the protocol. Thread-safe. */
-public final class EvmProcess implements AutoCloseable {
+/** The provider's EVM in a child process; {@code client-lib/typescript/gateway/main.ts} has the protocol. Thread-safe. */
+public final class EvmProcess implements Evm, AutoCloseable {
     /** The forks whose rules it knows. */
     public static final List<String> FORKS =
             List.of("london", "paris", "shanghai", "cancun", "prague", "osaka", "bpo1", "bpo2", "amsterdam");
@@ -28,18 +28,6 @@ public final class EvmProcess implements AutoCloseable {
     private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 
     private final NodeScript script;
-
-    /** The state at a call's block. All is JSON as {@code src/wallet/evm/leaves.ts} declares it, and secret. */
-    public interface State {
-        /** Returns the leaves with which the call begins. */
-        ObjectNode first() throws InterruptedException;
-
-        /** Returns the first of these leaves, and any others. */
-        ObjectNode read(JsonNode lacks) throws InterruptedException;
-
-        /** Hears what the call has read in the end. */
-        void done(JsonNode read);
-    }
 
     /** Starts the EVM in the background. */
     public EvmProcess(Supplier<Path> bundle, long chainId, Optional<String> fork) {
@@ -59,11 +47,7 @@ public final class EvmProcess implements AutoCloseable {
         return script.problem();
     }
 
-    /**
-     * Answers eth_call, eth_estimateGas or eth_createAccessList.
-     *
-     * @param headers that of the call's block, then some of those before it
-     */
+    @Override
     public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
             throws InterruptedException {
         ObjectNode request = JSON.objectNode()

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * When a block counts as the latest.
  *
- * @param refresh for how long "latest" stays the same block although there are newer ones
+ * @param refresh for how long "latest" stays the same block although there are newer ones, unless it grows stale
  * @param maxAge the age from which it is refused; zero for none
  * @param timeout how long a request waits for what may be there soon
  */

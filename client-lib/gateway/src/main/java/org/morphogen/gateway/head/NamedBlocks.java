@@ -1,6 +1,5 @@
 package org.morphogen.gateway.head;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.morphogen.client.proof.BlockHeader;
@@ -17,28 +16,26 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
     private static final int MAX_AHEAD = 64;
 
     /** Returns a block whose state both parties answer for. Waits a while for one that they may get soon. */
-    public BlockInfo withState(BlockName name) throws InterruptedException {
+    public ChosenBlock withState(BlockName name) throws InterruptedException {
         return switch (name) {
-            case BlockName.Tag tag when tag == BlockName.Tag.LATEST -> head.latest();
+            case BlockName.Tag tag when tag == BlockName.Tag.LATEST -> head.latestToRead();
             case BlockName.Tag tag -> {
-                long number = number(tag, head.latest());
-                yield among(
-                        head.window(_ -> true),
-                        block -> block.number() == number,
-                        "The " + tag + " block, " + number + ",");
+                ChosenBlock latest = head.latestToRead();
+                long number = number(tag, latest.block());
+                BlockInfo block = among(
+                        head.await(_ -> true), one -> one.number() == number, "The " + tag + " block, " + number + ",");
+                yield new ChosenBlock(block, latest.staleness());
             }
-            case BlockName.OfNumber(long number) ->
-                among(
-                        head.window(window -> window.getLast().number() >= number
-                                || window.getLast().number() + MAX_AHEAD < number),
-                        block -> block.number() == number,
-                        "header not found: block " + number);
+            case BlockName.OfNumber(long number) -> {
+                Head now = head.await(
+                        window -> window.getLast().number() >= number || window.getLast().number() + MAX_AHEAD < number);
+                yield new ChosenBlock(
+                        among(now, one -> one.number() == number, "header not found: block " + number), Optional.empty());
+            }
             case BlockName.OfHash(Bytes32 hash) -> {
                 Predicate<BlockInfo> isIt = block -> block.hash().equals(hash);
-                yield among(
-                        head.window(window -> window.stream().anyMatch(isIt) || isBefore(hash, window.getFirst())),
-                        isIt,
-                        "header for hash not found: the block");
+                Head now = head.await(window -> window.stream().anyMatch(isIt) || isBefore(hash, window.getFirst()));
+                yield new ChosenBlock(among(now, isIt, "header for hash not found: the block"), Optional.empty());
             }
         };
     }
@@ -49,25 +46,18 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
                 .isPresent();
     }
 
-    private BlockInfo among(List<BlockInfo> window, Predicate<BlockInfo> isIt, String what)
-            throws InterruptedException {
-        BlockInfo block = window.stream()
+    private BlockInfo among(Head now, Predicate<BlockInfo> isIt, String what) throws InterruptedException {
+        BlockInfo block = now.window().stream()
                 .filter(isIt)
                 .findFirst()
                 .orElseThrow(() -> RpcError.failed(what + " is outside the parties' window. The state of blocks "
-                        + window.getFirst().number() + " to " + window.getLast().number() + " can be read."));
-        // The source has vouched for the newest block. Which ones came before it, only headers can prove.
-        if (!block.equals(window.getLast())
-                && chain.knownFrom(window.getLast().hash())
-                        .takeWhile(header -> header.block().number() >= block.number())
-                        .noneMatch(header -> header.block().equals(block))) {
-            try {
-                trust.require(block);
-            } catch (HeaderTrust.Conflict e) {
-                throw RpcError.failed(String.valueOf(e.getMessage()));
-            }
+                        + now.window().getFirst().number() + " to " + now.newest().number() + " can be read."));
+        try {
+            trust.requireAncestor(block, now.newest(), chain);
+            return block;
+        } catch (HeaderTrust.Conflict e) {
+            throw RpcError.failed(String.valueOf(e.getMessage()));
         }
-        return block;
     }
 
     /** Returns the number of the block with a tag. Finality cannot be proved here: it is the source's or the upstream's word. */
@@ -76,19 +66,19 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
             return latest.number();
         }
         return Math.min(
-                tagged(tag.toString())
+                tagged(tag)
                         .orElseThrow(() -> RpcError.failed(tag + " block not found"))
                         .number(),
                 latest.number());
     }
 
-    private Optional<BlockInfo> tagged(String tag) throws InterruptedException {
-        if (!trust.sources().isEmpty()) {
-            return trust.sources().getFirst().block(tag);
+    private Optional<BlockInfo> tagged(BlockName.Tag tag) throws InterruptedException {
+        if (trust.hasSources()) {
+            return trust.tagged(tag);
         }
         Upstream node = upstream.orElseThrow(() -> RpcError.failed(
                 "The parties do not tell which block is " + tag + ". Start the gateway with --upstream URL."));
-        return TrustedSource.read(tag, node.call("eth_getBlockByNumber", tag, false));
+        return TrustedSource.read(tag.toString(), node.call("eth_getBlockByNumber", tag.toString(), false)).map(TrustedSource.Block::info);
     }
 
     /** Returns a block's header, or fails with the reason why there is none. */

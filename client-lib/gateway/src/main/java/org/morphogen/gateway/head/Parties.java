@@ -1,17 +1,29 @@
 package org.morphogen.gateway.head;
 
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
 import org.morphogen.snapshot.BlockInfo;
 
-/** What both parties say of the chain. Methods fail with a MorphogenException while they do not answer. */
+/** What the wallet asks both parties. Methods fail with a MorphogenException while they do not answer. */
 public interface Parties {
     /** Returns the blocks whose state both answer for, oldest first. Asks nobody, once they are connected. */
     List<BlockInfo> blocks();
 
     /** Fetches the headers of some of these blocks, as far as the parties have them. */
     List<BlockHeader> headers(List<BlockInfo> blocks);
+
+    /** Fetches the header that another one names as its parent, if either party has it. */
+    Optional<BlockHeader> parentOf(BlockHeader child);
+
+    /** Fetches a block's access list (EIP-7928), checked against its header. */
+    Optional<byte[]> accessList(BlockHeader header);
+
+    /** Sends a wave; fails if an answer is missing. */
+    ProvenWave wave(BlockInfo block, Wave wave);
 
     /** Returns how far each party is. Asks nobody. */
     List<PartyHead> heads();

@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -19,8 +21,7 @@ public final class PartyConnection implements Parties, AutoCloseable {
         this.connect = connect;
     }
 
-    /** Returns the client; fails with UNAVAILABLE if the parties have not been reached yet. */
-    public MorphogenClient client() {
+    private MorphogenClient client() {
         return client.orElseThrow(() -> FailureReason.UNAVAILABLE.because("The parties have not answered yet."));
     }
 
@@ -43,6 +44,21 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public List<BlockHeader> headers(List<BlockInfo> blocks) {
         return client().headers(blocks);
+    }
+
+    @Override
+    public Optional<BlockHeader> parentOf(BlockHeader child) {
+        return client().parentOf(child);
+    }
+
+    @Override
+    public Optional<byte[]> accessList(BlockHeader header) {
+        return client().accessList(header);
+    }
+
+    @Override
+    public ProvenWave wave(BlockInfo block, Wave wave) {
+        return client().atBlock(block.hash()).wave(wave);
     }
 
     @Override

@@ -1,10 +1,11 @@
 package org.morphogen.gateway.head;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.hash.Bytes32;
 
 /** An execution client of the user's own, as a source of headers. */
 public record TrustedNode(Upstream.Node node) implements TrustedSource {
@@ -14,9 +15,19 @@ public record TrustedNode(Upstream.Node node) implements TrustedSource {
     }
 
     @Override
-    public Optional<BlockInfo> block(String name) {
+    public Optional<Block> block(String name) {
+        return TrustedSource.read(name, ask("eth_getBlockByNumber", name));
+    }
+
+    @Override
+    public Optional<Long> numberOf(Bytes32 hash) {
+        return TrustedSource.read("by hash", ask("eth_getBlockByHash", hash.toString()))
+                .map(block -> block.info().number());
+    }
+
+    private JsonNode ask(String method, String block) {
         try {
-            return TrustedSource.read(name, node.call("eth_getBlockByNumber", name, false));
+            return node.call(method, block, false);
         } catch (MorphogenException e) {
             throw RpcError.failed("--headers: " + e.getMessage() + " Check that it runs and can be reached.");
         }

@@ -1,13 +1,19 @@
 package org.morphogen.gateway.head;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.Optional;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A source of headers: somebody whom the user believes about which blocks are on the chain. Thread-safe. */
 public interface TrustedSource {
+    /** A block as a source tells it. */
+    record Block(BlockInfo info, Optional<Instant> time) {}
+
     /** Returns who it is, as a part of a sentence. */
     String name();
 
@@ -16,7 +22,12 @@ public interface TrustedSource {
      *
      * @throws RpcError with the reason, if the source does not answer
      */
-    Optional<BlockInfo> block(String name) throws InterruptedException;
+    Optional<Block> block(String name) throws InterruptedException;
+
+    /** Returns the number of the block with a hash; empty if the source does not know it, or cannot be asked by hash. */
+    default Optional<Long> numberOf(Bytes32 hash) {
+        return Optional.empty();
+    }
 
     /** Returns why the source cannot be asked, if that is known without asking. */
     default Optional<String> problem() {
@@ -24,7 +35,7 @@ public interface TrustedSource {
     }
 
     /** Reads a source's answer to eth_getBlockByNumber. */
-    static Optional<BlockInfo> read(String name, JsonNode block) {
+    static Optional<Block> read(String name, JsonNode block) {
         if (block.isNull()) {
             return Optional.empty();
         }
@@ -36,8 +47,11 @@ public interface TrustedSource {
             if (name.startsWith("0x") && !name.equals(Hex.of(found.number()))) {
                 throw new IllegalArgumentException("the header is of another block");
             }
-            return Optional.of(found);
-        } catch (IllegalArgumentException e) {
+            Optional<Instant> time = Optional.of(block.path("timestamp"))
+                    .filter(JsonNode::isTextual)
+                    .map(seconds -> Instant.ofEpochSecond(Hex.smallNumber(seconds)));
+            return Optional.of(new Block(found, time));
+        } catch (IllegalArgumentException | DateTimeException e) {
             throw RpcError.failed("The source of headers sent no usable header. Check its URL.");
         }
     }

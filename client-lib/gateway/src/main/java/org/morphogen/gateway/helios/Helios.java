@@ -14,7 +14,6 @@ import org.morphogen.gateway.npm.NodeScript;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.server.ethereum.PrintableText;
-import org.morphogen.snapshot.BlockInfo;
 
 /** The unmodified light client Helios in a process of its own. It is asked for headers alone. Thread-safe. */
 public final class Helios implements TrustedSource, AutoCloseable {
@@ -68,7 +67,7 @@ public final class Helios implements TrustedSource, AutoCloseable {
     }
 
     @Override
-    public Optional<BlockInfo> block(String name) throws InterruptedException {
+    public Optional<Block> block(String name) throws InterruptedException {
         // Helios knows no safe block; a finalized one is safe.
         String asked = name.equals("safe") ? "finalized" : name;
         try (NodeScript.Exchange exchange =

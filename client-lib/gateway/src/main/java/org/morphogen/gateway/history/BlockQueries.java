@@ -4,13 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.BlockStore;
-import org.morphogen.gateway.blocks.HeaderChain;
-import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.BlockName;
@@ -19,19 +16,15 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The blocks and logs that callers name, up to the latest block. Thread-safe. */
-public record BlockQueries(NamedBlocks names, BlockStore store, Upstream upstream, HistoryLimits limits) {
+public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, HistoryLimits limits) {
     private static final int MAX_LOGS = 10_000;
 
     /** A block of the chain. It has a header if it may be fetched without its range. */
     private record Place(BlockInfo latest, long number, Optional<BlockHeader> alone) {}
 
-    /** Tells the numbers of the blocks with the user's transactions. Asking for one by its hash would point at it. */
-    interface OwnBlocks {
-        OptionalLong numberOf(Bytes32 hash);
-    }
-
-    Optional<VerifiedBlock> block(BlockName name, OwnBlocks own) throws InterruptedException {
-        Optional<Place> found = find(name, own);
+    /** Returns a block; empty if there is none so far. */
+    public Optional<VerifiedBlock> block(BlockName name) throws InterruptedException {
+        Optional<Place> found = find(name);
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -42,8 +35,9 @@ public record BlockQueries(NamedBlocks names, BlockStore store, Upstream upstrea
                         : store.block(place.latest(), place.number()));
     }
 
-    Optional<BlockReceipts> receipts(BlockName name, OwnBlocks own) throws InterruptedException {
-        Optional<Place> found = find(name, own);
+    /** Returns a block with its receipts; empty if there is none so far. */
+    public Optional<BlockReceipts> receipts(BlockName name) throws InterruptedException {
+        Optional<Place> found = find(name);
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -55,7 +49,7 @@ public record BlockQueries(NamedBlocks names, BlockStore store, Upstream upstrea
                                 .getFirst());
     }
 
-    private Optional<Place> find(BlockName name, OwnBlocks own) throws InterruptedException {
+    private Optional<Place> find(BlockName name) throws InterruptedException {
         BlockInfo latest = name instanceof BlockName.Tag ? names.head().latest() : newest();
         return switch (name) {
             case BlockName.Tag tag -> {
@@ -72,28 +66,35 @@ public record BlockQueries(NamedBlocks names, BlockStore store, Upstream upstrea
                 requireReach(latest, number);
                 yield Optional.of(new Place(latest, number, Optional.empty()));
             }
-            case BlockName.OfHash(Bytes32 hash) -> find(latest, hash, own.numberOf(hash));
+            case BlockName.OfHash(Bytes32 hash) -> findByHash(latest, hash);
         };
     }
 
-    private Optional<Place> find(BlockInfo latest, Bytes32 hash, OptionalLong own) throws InterruptedException {
-        HeaderChain chain = names.chain();
-        if (own.orElse(Long.MAX_VALUE) <= latest.number()
-                && chain.header(latest, own.getAsLong()).block().hash().equals(hash)) {
-            return Optional.of(new Place(latest, own.getAsLong(), Optional.empty()));
-        }
-        Optional<BlockHeader> known = chain.known(hash);
-        Optional<BlockHeader> header = known.isPresent() ? known : upstream.header(hash);
-        if (header.isEmpty() || header.get().block().number() > latest.number()) {
+    private Optional<Place> findByHash(BlockInfo latest, Bytes32 hash) throws InterruptedException {
+        Optional<Long> own = sent.numberOfBlock(hash);
+        Optional<Long> number = (own.isPresent() ? own : search(latest, hash)).filter(one -> one <= latest.number());
+        if (number.isEmpty()) {
             return Optional.empty();
         }
-        long number = header.get().block().number();
-        requireReach(latest, number);
-        // Anybody can make up a block that has its own hash. The upstream knows already which one is wanted if it was
-        // asked.
-        return chain.header(latest, number).equals(header.get())
-                ? Optional.of(new Place(latest, number, header.filter(_ -> known.isEmpty())))
-                : Optional.empty();
+        // The block of the user's own transaction is found however old it is.
+        if (own.isEmpty()) {
+            requireReach(latest, number.get());
+        }
+        boolean isOnChain = names.chain().header(latest, number.get()).block().hash().equals(hash);
+        return isOnChain ? Optional.of(new Place(latest, number.get(), Optional.empty())) : Optional.empty();
+    }
+
+    /** Returns the number of the block with a hash; empty if the whole chain lacks it. The upstream never gets the hash. */
+    private Optional<Long> search(BlockInfo latest, Bytes32 hash) throws InterruptedException {
+        long oldest = Math.max(0, latest.number() - limits.historyBlocks());
+        Optional<Long> found = names.chain().search(latest, hash, oldest);
+        if (found.isPresent() || oldest < BlockRange.ALIGNED) {
+            return found;
+        }
+        return Optional.of(names.trust()
+                .numberOf(hash)
+                .orElseThrow(() -> RpcError.failed("The block is not among the last " + limits.historyBlocks()
+                        + " blocks (--history-blocks). It may be newer than the latest one, or older.")));
     }
 
     /** Old blocks stay what they are, however old the latest one is. */
@@ -124,8 +125,12 @@ public record BlockQueries(NamedBlocks names, BlockStore store, Upstream upstrea
         };
     }
 
-    /** Returns the logs in a range of blocks. */
-    List<JsonNode> logs(LogFilter filter) throws InterruptedException {
+    /** Answers eth_getLogs. */
+    public List<JsonNode> logs(LogFilter filter) throws InterruptedException {
+        if (filter.block().isPresent()) {
+            return filter.select(receipts(new BlockName.OfHash(filter.block().get()))
+                    .orElseThrow(() -> RpcError.failed("unknown block")));
+        }
         BlockInfo latest = filter.to() instanceof BlockName.Tag ? names.head().latest() : newest();
         BlockRange range = new BlockRange(number(filter.from(), latest), number(filter.to(), latest));
         if (range.size() < 1) {

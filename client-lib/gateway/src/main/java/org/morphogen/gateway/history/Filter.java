@@ -2,13 +2,20 @@ package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigInteger;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.NamedBlocks;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /** What is new on the chain since a filter or a subscription was last told. Secret; thread-safe. */
@@ -19,28 +26,66 @@ public final class Filter {
     /** A poll ends with the block at which it has so many items. */
     private static final int MAX_ITEMS = 10_000;
 
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int ID_BITS = 127;
+
     private final HeaderChain chain;
+    private final Optional<LogFilter> logs;
     private final Content content;
     private final ReentrantLock polling = new ReentrantLock();
     private List<Told> told;
 
-    /** What a feed tells of new blocks. */
+    /** What a filter tells of new blocks. */
     interface Content {
         /** Returns the items of each of these blocks, which lie in one aligned range. */
         List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
     }
 
-    /** Makes a block's items anew, so that feeds share the block and keep no copies of its logs. */
+    /** Makes a block's items anew, so that filters share the block and keep no copies of its logs. */
     interface Items {
         List<JsonNode> make();
     }
 
     private record Told(BlockInfo block, Items items) {}
 
-    Filter(HeaderChain chain, BlockInfo start, Content content) {
+    Filter(HeaderChain chain, BlockInfo start, Optional<LogFilter> logs, Content content) {
+        this.logs = logs;
         this.chain = chain;
         this.content = content;
         this.told = List.of(new Told(start, List::of));
+    }
+
+    /** Returns an id for a filter or a subscription that no other caller can guess. */
+    public static String newId() {
+        return Hex.of(new BigInteger(ID_BITS, RANDOM).setBit(ID_BITS));
+    }
+
+    /** Opens a filter with one item for each block after the latest. */
+    public static Filter ofHeaders(NamedBlocks names, Function<BlockHeader, JsonNode> item) throws InterruptedException {
+        Content content = (_, headers) -> headers.stream().<Items>map(header -> () -> List.of(item.apply(header))).toList();
+        return new Filter(names.chain(), names.head().latest(), Optional.empty(), content);
+    }
+
+    /** Opens a filter of the logs after the latest block. */
+    public static Filter ofLogs(History history, LogFilter logs) throws InterruptedException {
+        if (logs.block().isPresent()) {
+            throw RpcError.parameters("A filter of new logs cannot name a block's hash.");
+        }
+        NamedBlocks names = history.blocks().names();
+        BlockInfo start = names.head().latest();
+        history.follower().keepGoing(start);
+        return new Filter(names.chain(), start, Optional.of(logs), (latest, headers) -> {
+            history.follower().keepGoing(latest);
+            BlockRange range = new BlockRange(headers.getFirst().block().number(), headers.getLast().block().number());
+            return history.blocks().store().withReceipts(latest, range).stream()
+                    .<Items>map(block -> () -> logs.covers(block.block().number()) ? logs.select(block) : List.of())
+                    .toList();
+        });
+    }
+
+    /** Returns which logs it tells; empty if it tells blocks. */
+    public Optional<LogFilter> logs() {
+        return logs;
     }
 
     /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
@@ -67,11 +112,11 @@ public final class Filter {
         long first = kept.isEmpty()
                 ? Math.min(told.getFirst().block().number(), latest.number())
                 : kept.getLast().block().number() + 1;
-        int most = changes.size() + MAX_ITEMS;
+        int maxSize = changes.size() + MAX_ITEMS;
         for (BlockRange piece : new BlockRange(first, Math.min(latest.number(), first + MAX_BLOCKS - 1)).pieces()) {
             List<BlockHeader> headers = chain.headers(latest, piece);
             List<Items> items = content.of(latest, headers);
-            for (int i = 0; i < headers.size() && changes.size() < most; i++) {
+            for (int i = 0; i < headers.size() && changes.size() < maxSize; i++) {
                 boolean hasAny = changes.addAll(items.get(i).make());
                 kept.add(new Told(headers.get(i).block(), hasAny ? items.get(i) : List::of));
             }

@@ -2,13 +2,15 @@ package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.rpc.BlockName;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
@@ -17,23 +19,18 @@ import org.morphogen.hash.Bytes32;
  *
  * @param addresses those of one of these contracts; of any if there are none
  * @param topics for each place, those that have one of these topics there; any if there are none
- * @param block the one block, if it is named by its hash
+ * @param block the one block, if it is named by its hash (EIP-234)
  */
 public record LogFilter(
         Set<String> addresses, List<Set<String>> topics, BlockName from, BlockName to, Optional<Bytes32> block) {
     private static final int MAX_TOPICS = 4;
-    private static final int ADDRESS_DIGITS = 40;
-    private static final int HASH_DIGITS = 64;
 
     /** Reads a filter; fails with an RpcError. */
-    public static LogFilter of(JsonNode filter) {
-        JsonNode topics = filter.path("topics");
-        if (!filter.isObject() || topics.isTextual() || topics.size() > MAX_TOPICS) {
-            throw RpcError.parameters("A filter must be an object, with a list of at most " + MAX_TOPICS + " topics.");
-        }
-        Optional<Bytes32> block = texts(filter.path("blockHash"), HASH_DIGITS).stream()
-                .findFirst()
-                .map(Bytes32::parse);
+    public static LogFilter of(JsonNode given) {
+        JsonNode filter = Parameters.fields("filter", given);
+        Optional<Bytes32> block = Optional.of(filter.path("blockHash"))
+                .filter(hash -> !Parameters.isAbsent(hash))
+                .map(hash -> Parameters.hash("blockHash", hash));
         if (block.isPresent() && (filter.hasNonNull("fromBlock") || filter.hasNonNull("toBlock"))) {
             throw RpcError.parameters("cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other");
         }
@@ -43,23 +40,21 @@ public record LogFilter(
             throw RpcError.parameters("fromBlock and toBlock must be numbers or tags.");
         }
         return new LogFilter(
-                texts(filter.path("address"), ADDRESS_DIGITS),
-                topics.valueStream().map(some -> texts(some, HASH_DIGITS)).toList(),
+                anyOf(filter.path("address"), one -> Hex.of(Parameters.address(one))),
+                Parameters.list("topics", filter.path("topics"), MAX_TOPICS).stream()
+                        .map(some -> anyOf(some, one -> Parameters.hash("topic", one).toString()))
+                        .toList(),
                 from,
                 to,
                 block);
     }
 
-    /** Returns a text, or a list of them, in lower case. A null, also in the list, stands for any. */
-    private static Set<String> texts(JsonNode some, int digits) {
+    /** Reads a value or a list of them. A null, also in the list, stands for any. */
+    private static Set<String> anyOf(JsonNode some, Function<JsonNode, String> read) {
         List<JsonNode> all = some.isArray() ? some.valueStream().toList() : List.of(some);
-        if (all.stream().anyMatch(one -> one.isNull() || one.isMissingNode())) {
-            return Set.of();
-        }
-        if (!all.stream().allMatch(one -> one.asText().matches("0x[0-9a-fA-F]{" + digits + "}"))) {
-            throw RpcError.parameters("In a filter, an address has 0x and 40 hex digits, a topic or a hash 64.");
-        }
-        return all.stream().map(one -> one.asText().toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
+        return all.stream().anyMatch(Parameters::isAbsent)
+                ? Set.of()
+                : all.stream().map(read).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns the wanted logs of a block. */

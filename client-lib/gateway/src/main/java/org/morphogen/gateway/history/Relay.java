@@ -3,11 +3,11 @@ package org.morphogen.gateway.history;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.BlockRange;
@@ -20,6 +20,9 @@ import org.morphogen.snapshot.BlockInfo;
 public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
     /** So many blocks, some three hours, a transaction counts as pending. Nodes drop one after about that time. */
     static final int PENDING_BLOCKS = 1024;
+
+    /** How geth, reth, Nethermind and Besu refuse a transaction that they have already. */
+    private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
     /** Answers with a result or an error; fails with a MorphogenException if it does neither. */
     public interface Node {
@@ -34,8 +37,7 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         boolean isNew = transaction.isPresent() && sent.add(transaction.get(), now);
         JsonNode reply = reply(raw);
         boolean isTaken = reply.has("result");
-        boolean isInPool =
-                reply.at("/error/message").asText().toLowerCase(Locale.ROOT).matches(".*already ?known.*");
+        boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
         if (isTaken || isInPool) {
             transaction.ifPresent(one -> sent.accept(one, now));
         } else if (isNew) {

@@ -138,7 +138,7 @@ final class SentSearch {
                 .filter(i -> all.get(i).conflictsWith(wanted))
                 .mapToObj(i -> all.get(i).hash().equals(wanted.hash())
                         ? SentTransaction.Outcome.of(block, i)
-                        : SentTransaction.Outcome.REPLACED)
+                        : SentTransaction.Outcome.NONE)
                 .findFirst();
     }
 }

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +72,16 @@ public final class SentStore {
 
     synchronized List<SentTransaction> all() {
         return List.copyOf(all.values());
+    }
+
+    /** Returns the number of the block with this hash, if one of the transactions is in it. */
+    synchronized Optional<Long> numberOfBlock(Bytes32 hash) {
+        return all.values().stream()
+                .filter(one -> one.outcome().isPresent())
+                .flatMap(one -> one.searched().stream())
+                .filter(block -> block.hash().equals(hash))
+                .map(BlockInfo::number)
+                .findFirst();
     }
 
     /** Adds a transaction that is about to be sent; false if it is there. The oldest goes if there are too many. */

@@ -30,9 +30,9 @@ record SentTransaction(
         Optional<BlockInfo> searched,
         Optional<Outcome> outcome,
         boolean isSettled) {
-    /** What wallets get once the nonce is used; both are JSON's null if another transaction has used it. */
+    /** What wallets get for a hash. Both are JSON's null if there is no such transaction, as when another has used its nonce. */
     record Outcome(JsonNode transaction, JsonNode receipt) {
-        static final Outcome REPLACED = new Outcome(NullNode.getInstance(), NullNode.getInstance());
+        static final Outcome NONE = new Outcome(NullNode.getInstance(), NullNode.getInstance());
 
         static Outcome of(BlockReceipts block, int index) {
             return new Outcome(block.block().transaction(index), block.receipt(index));

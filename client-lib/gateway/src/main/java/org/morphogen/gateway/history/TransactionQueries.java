@@ -2,15 +2,12 @@ package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterables;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -24,10 +21,7 @@ public final class TransactionQueries {
     private final SentStore sent;
     private final SentSearch search;
     /** Hashes whose receipts were asked for in vain. Secret. */
-    private final Set<Bytes32> awaited = Collections.newSetFromMap(CacheBuilder.newBuilder()
-            .maximumSize(MAX_AWAITED)
-            .<Bytes32, Boolean>build()
-            .asMap());
+    private final Recent<Bytes32, Boolean> awaited = new Recent<>(MAX_AWAITED);
 
     public TransactionQueries(BlockQueries blocks, BlockFollower follower, SentStore sent) {
         this.blocks = blocks;
@@ -38,39 +32,22 @@ public final class TransactionQueries {
 
     /** Answers eth_getTransactionReceipt. */
     public JsonNode receipt(Bytes32 hash) throws InterruptedException {
-        BlockInfo latest = blocks.names().head().latest();
-        Optional<SentTransaction> own = own(hash, latest);
-        Optional<SentTransaction.Outcome> outcome = outcome(hash, own, latest);
-        if (outcome.isEmpty() && own.isEmpty() && !reachesGenesis(latest)) {
-            awaited.add(hash);
+        Optional<SentTransaction.Outcome> outcome = find(hash);
+        if (outcome.isEmpty()) {
+            awaited.add(hash, true);
             throw notFound();
         }
-        return outcome.map(SentTransaction.Outcome::receipt).orElse(NullNode.getInstance());
+        return outcome.get().receipt();
     }
 
     /** Answers eth_getTransactionByHash. */
     public JsonNode transaction(Bytes32 hash) throws InterruptedException {
-        BlockInfo latest = blocks.names().head().latest();
-        Optional<SentTransaction> own = own(hash, latest);
-        Optional<SentTransaction.Outcome> outcome = outcome(hash, own, latest);
+        Optional<SentTransaction.Outcome> outcome = find(hash);
         // Who has asked for the receipt waits for a transaction that was sent elsewhere, and takes null for "not yet".
-        if (outcome.isEmpty() && own.isEmpty() && !reachesGenesis(latest) && !awaited.contains(hash)) {
+        if (outcome.isEmpty() && awaited.find(hash).isEmpty()) {
             throw notFound();
         }
-        return outcome.map(SentTransaction.Outcome::transaction)
-                .or(() -> own.filter(one -> isPending(one, latest))
-                        .map(one -> one.transaction().json()))
-                .orElse(NullNode.getInstance());
-    }
-
-    /** Returns the number of the block with this hash, if one of the user's transactions is in it. */
-    public OptionalLong blockOfOwn(Bytes32 block) {
-        return sent.all().stream()
-                .filter(one -> one.outcome().isPresent())
-                .flatMap(one -> one.searched().stream())
-                .filter(found -> found.hash().equals(block))
-                .mapToLong(BlockInfo::number)
-                .findFirst();
+        return outcome.orElse(SentTransaction.Outcome.NONE).transaction();
     }
 
     /** Looks for the transactions that are open in new blocks, and keeps the follower going for them. */
@@ -85,17 +62,32 @@ public final class TransactionQueries {
         }
     }
 
+    /** Returns what a wallet gets for a hash; empty if the transaction may be older than the search has reached. */
+    private Optional<SentTransaction.Outcome> find(Bytes32 hash) throws InterruptedException {
+        BlockInfo latest = blocks.names().head().latest();
+        Optional<SentTransaction> own = own(hash, latest);
+        Optional<SentTransaction.Outcome> outcome = own.flatMap(SentTransaction::outcome);
+        if (outcome.isEmpty() && own.filter(one -> isExpected(one, latest)).isEmpty()) {
+            outcome = ofOthers(hash, latest);
+        }
+        if (outcome.isPresent()) {
+            return outcome;
+        }
+        if (own.isPresent() && isPending(own.get(), latest)) {
+            return Optional.of(new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
+        }
+        boolean isAbsent = own.isPresent() || searched(latest).first() == 0 || blocks.limits().nullReceipts();
+        return isAbsent ? Optional.of(SentTransaction.Outcome.NONE) : Optional.empty();
+    }
+
     /**
-     * A relay may take a transaction that was mined long before, or not answer. So one that does not come is searched like
-     * those of others, once the upstream has seen from the following of blocks that it does not.
+     * Returns whether the user's transaction is looked for in new blocks alone. A relay may take one that was mined long before,
+     * or not answer. So one that does not come is searched like those of others, once the upstream has seen from the following of
+     * blocks that it does not.
      */
-    private Optional<SentTransaction.Outcome> outcome(Bytes32 hash, Optional<SentTransaction> own, BlockInfo latest)
-            throws InterruptedException {
-        long due = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
-        boolean isSure = own.filter(one -> one.outcome().isPresent()
-                        || (one.accepted() && one.sentAt().orElse(due) >= due))
-                .isPresent();
-        return isSure ? own.flatMap(SentTransaction::outcome) : ofOthers(hash, latest);
+    private static boolean isExpected(SentTransaction one, BlockInfo latest) {
+        long since = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
+        return one.accepted() && one.sentAt().orElse(since) >= since;
     }
 
     private Optional<SentTransaction> own(Bytes32 hash, BlockInfo latest) throws InterruptedException {
@@ -115,18 +107,27 @@ public final class TransactionQueries {
     }
 
     private Optional<SentTransaction.Outcome> ofOthers(Bytes32 hash, BlockInfo latest) throws InterruptedException {
-        for (BlockRange range : searched(latest).pieces().reversed()) {
-            OptionalLong number = blocks.store().find(latest, range, hash);
-            if (number.isPresent()) {
-                BlockReceipts block = blocks.store()
-                        .withReceipts(latest, new BlockRange(number.getAsLong(), number.getAsLong()))
-                        .getFirst();
-                int index = Iterables.indexOf(
-                        block.block().transactions(), one -> one.hash().equals(hash));
-                return Optional.of(SentTransaction.Outcome.of(block, index));
+        BlockRange searched = searched(latest);
+        for (BlockInfo block : blocks.store().findAtHand(hash)) {
+            // The newer blocks are searched in whole ranges below, whichever of them are at hand.
+            if (block.number() < searched.first()
+                    && blocks.names().chain().header(latest, block.number()).block().equals(block)) {
+                return Optional.of(outcomeIn(block, hash, latest));
+            }
+        }
+        for (BlockRange range : searched.pieces().reversed()) {
+            Optional<BlockInfo> block = blocks.store().find(latest, range, hash);
+            if (block.isPresent()) {
+                return Optional.of(outcomeIn(block.get(), hash, latest));
             }
         }
         return Optional.empty();
+    }
+
+    private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest) throws InterruptedException {
+        BlockReceipts receipts = blocks.store().withReceipts(latest, new BlockRange(block.number(), block.number())).getFirst();
+        return SentTransaction.Outcome.of(
+                receipts, Iterables.indexOf(receipts.block().transactions(), one -> one.hash().equals(hash)));
     }
 
     private BlockRange searched(BlockInfo latest) {
@@ -137,14 +138,11 @@ public final class TransactionQueries {
                 latest.number());
     }
 
-    private boolean reachesGenesis(BlockInfo latest) {
-        return searched(latest).first() == 0;
-    }
-
     /** Null would mean that there is no such transaction; a wallet would call a paid one dropped. */
     private RpcError notFound() {
         return RpcError.failed(
                 "The transaction is not in the last " + blocks.limits().searchBlocks()
-                        + " blocks (--search-blocks), and was not sent through this gateway. It may be pending, or older.");
+                        + " blocks (--search-blocks), and was not sent through this gateway. It may be pending, or older."
+ + " To get null instead, start the gateway with --null-receipts.");
     }
 }

@@ -12,10 +12,7 @@ import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.NamedBlocks;
-import org.morphogen.gateway.history.Filter;
-import org.morphogen.gateway.history.Filters;
 import org.morphogen.gateway.history.History;
-import org.morphogen.gateway.history.InstalledFilters;
 import org.morphogen.gateway.history.LogFilter;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.rpc.BlockName;
@@ -27,22 +24,24 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * The methods about blocks, transactions, logs and fees. The upstream is asked for whole blocks alone, so it does not learn
- * what is looked for. Thread-safe.
+ * what is looked for. All other methods are passed on. Thread-safe.
  */
 public final class ChainMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MAX_FEE_BLOCKS = 1024;
+    private static final int MAX_PERCENTILES = 100;
 
     private final NamedBlocks names;
     private final Optional<History> history;
     private final Optional<Relay> relay;
-    private final InstalledFilters filters = new InstalledFilters();
+    private final RpcMethods others;
 
     /** Without a history or a relay, their methods are refused. */
-    public ChainMethods(NamedBlocks names, Optional<History> history, Optional<Relay> relay) {
+    public ChainMethods(NamedBlocks names, Optional<History> history, Optional<Relay> relay, RpcMethods others) {
         this.names = names;
         this.history = history;
         this.relay = relay;
+        this.others = others;
     }
 
     @Override
@@ -53,7 +52,7 @@ public final class ChainMethods implements RpcMethods {
             case "eth_blobBaseFee" -> number(history(method).fees().blobPrice(latestHeader()));
             case "eth_feeHistory" -> feeHistory(history(method), parameters);
             case "eth_getBlockByNumber", "eth_getBlockByHash" ->
-                ofBlock(method, parameters, block -> block.json(parameters.flag(1)));
+                ofBlock(method, parameters, block -> block.json(Parameters.flag(parameters.at(1))));
             case "eth_getBlockTransactionCountByNumber", "eth_getBlockTransactionCountByHash" ->
                 ofBlock(
                         method,
@@ -62,7 +61,7 @@ public final class ChainMethods implements RpcMethods {
             case "eth_getUncleCountByBlockNumber", "eth_getUncleCountByBlockHash" ->
                 ofBlock(method, parameters, _ -> number(BigInteger.ZERO));
             case "eth_getTransactionByBlockNumberAndIndex", "eth_getTransactionByBlockHashAndIndex" -> {
-                int index = parameters.count(1, 0, Integer.MAX_VALUE);
+                int index = Parameters.count("index", parameters.at(1), Integer.MAX_VALUE);
                 yield ofBlock(
                         method,
                         parameters,
@@ -70,60 +69,27 @@ public final class ChainMethods implements RpcMethods {
             }
             case "eth_getBlockReceipts" ->
                 history(method)
-                        .receipts(parameters.block(0))
+                        .blocks().receipts(parameters.block(0))
                         .map(ChainMethods::receipts)
                         .orElse(JSON.nullNode());
-            case "eth_getTransactionByHash" -> history(method).transactions().transaction(parameters.hash(0));
-            case "eth_getTransactionReceipt" -> history(method).transactions().receipt(parameters.hash(0));
+            case "eth_getTransactionByHash" -> history(method).transactions().transaction(Parameters.hash("hash", parameters.at(0)));
+            case "eth_getTransactionReceipt" -> history(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
             case "eth_getLogs" ->
-                list(history(method).logs(LogFilter.of(parameters.values().path(0))));
+                list(history(method).blocks().logs(LogFilter.of(parameters.at(0))));
             case "eth_sendRawTransaction" ->
                 relay.orElseThrow(() -> RpcError.refused(
                                 method,
                                 "a transaction reveals who sends it, and from where, to the execution client that gets"
                                         + " it. Name that client: start the gateway with --relay URL."))
-                        .send(parameters.data(0));
-            default -> filter(method, parameters);
-        };
-    }
-
-    private JsonNode filter(String method, Parameters parameters) throws InterruptedException {
-        JsonNode first = parameters.values().path(0);
-        return switch (method) {
-            case "eth_newBlockFilter" ->
-                JSON.textNode(filters.install(new Filters(names).ofBlockHashes(), Optional.empty()));
-            case "eth_newFilter" -> {
-                LogFilter logs = LogFilter.of(first);
-                yield JSON.textNode(filters.install(history(method).feedOf(logs), Optional.of(logs)));
-            }
-            case "eth_getFilterChanges" ->
-                list(filters.find(first.asText()).feed().changes(names.head()));
-            case "eth_getFilterLogs" ->
-                list(history(method).logs(filters.find(first.asText()).logs().orElseThrow(InstalledFilters::notFound)));
-            case "eth_uninstallFilter" -> JSON.booleanNode(filters.uninstall(first.asText()));
-            case "eth_subscribe", "eth_unsubscribe" -> throw RpcError.refused(method, "it needs a WebSocket.");
-            case "eth_sendTransaction", "eth_sign", "eth_signTransaction" ->
-                throw RpcError.refused(method, "the gateway has no keys. Sign in the wallet.");
-            default ->
-                throw RpcError.refused(method, "the gateway answers only what it can verify without telling anybody.");
-        };
-    }
-
-    /** Opens the feed that eth_subscribe names. */
-    public Filter feed(Parameters parameters) throws InterruptedException {
-        JsonNode filter = parameters.values().path(1);
-        return switch (parameters.values().path(0).asText()) {
-            case "newHeads" -> new Filters(names).ofHeaders();
-            case "logs" ->
-                history("eth_subscribe").feedOf(LogFilter.of(filter.isContainerNode() ? filter : JSON.objectNode()));
-            default -> throw RpcError.refused("eth_subscribe", "there are subscriptions to newHeads and logs alone.");
+                        .send(Parameters.bytes("transaction", parameters.at(0)));
+            default -> others.answer(method, parameters);
         };
     }
 
     private JsonNode ofBlock(String method, Parameters parameters, Function<VerifiedBlock, JsonNode> answer)
             throws InterruptedException {
-        BlockName name = method.contains("Hash") ? new BlockName.OfHash(parameters.hash(0)) : parameters.block(0);
-        return history(method).block(name).map(answer).orElse(JSON.nullNode());
+        BlockName name = method.contains("Hash") ? new BlockName.OfHash(Parameters.hash("block", parameters.at(0))) : parameters.block(0);
+        return history(method).blocks().block(name).map(answer).orElse(JSON.nullNode());
     }
 
     private static JsonNode receipts(BlockReceipts block) {
@@ -133,7 +99,13 @@ public final class ChainMethods implements RpcMethods {
     }
 
     private JsonNode feeHistory(History of, Parameters parameters) throws InterruptedException {
-        int count = Math.min(parameters.count(0, 1, Integer.MAX_VALUE), MAX_FEE_BLOCKS);
+        int count = Parameters.count("blockCount", parameters.at(0), MAX_FEE_BLOCKS);
+        List<Double> percentiles = Parameters.list("percentiles", parameters.at(2), MAX_PERCENTILES).stream()
+                .map(JsonNode::asDouble)
+                .toList();
+        if (count == 0) {
+            return JSON.objectNode().put("oldestBlock", "0x0").putNull("gasUsedRatio");
+        }
         BlockInfo latest = names.head().latest();
         long last = of.blocks().number(parameters.block(1), latest);
         if (last > latest.number()) {
@@ -141,7 +113,7 @@ public final class ChainMethods implements RpcMethods {
         }
         BlockRange range = new BlockRange(Math.max(0, last - count + 1), last);
         of.blocks().requireReach(latest, range.first());
-        return of.fees().history(latest, range, parameters.percentiles(2));
+        return of.fees().history(latest, range, percentiles);
     }
 
     private BlockHeader latestHeader() throws InterruptedException {
@@ -149,10 +121,7 @@ public final class ChainMethods implements RpcMethods {
     }
 
     private History history(String method) {
-        return history.orElseThrow(
-                () -> RpcError.refused(
-                        method,
-                        "it needs an execution client, which will learn nothing but blocks. Start the gateway with --upstream URL."));
+        return History.require(history, method);
     }
 
     private static JsonNode list(List<JsonNode> items) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
-import org.morphogen.gateway.evm.EvmProcess;
+import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
@@ -21,7 +21,7 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
 /** Has the EVM run a call, and reads from the parties what it lacks. Thread-safe. */
-public record EvmCalls(EvmProcess evm, NamedBlocks names) {
+public record EvmCalls(Evm evm, NamedBlocks names) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** BLOCKHASH reaches back so far. */
     private static final int MAX_ANCESTORS = 256;
@@ -38,7 +38,7 @@ public record EvmCalls(EvmProcess evm, NamedBlocks names) {
         return evm.answer(method, values, headers, new CallState(reading));
     }
 
-    private static final class CallState implements EvmProcess.State {
+    private static final class CallState implements Evm.State {
         private final Reading reading;
         /** What the call will probably need, and has not got. */
         private final Set<Leaf> likely = new LinkedHashSet<>();

@@ -6,20 +6,18 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.UnsignedLong;
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.ProvenSlot;
-import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.head.ChosenBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.rpc.BlockName;
@@ -33,7 +31,6 @@ import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.gateway.state.Reading;
 import org.morphogen.gateway.state.Value;
 import org.morphogen.hash.Bytes32;
-import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The methods about the state, which only the parties are asked for. All others are passed on. Thread-safe. */
@@ -41,11 +38,8 @@ public final class StateMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MAX_ATTEMPTS = 3;
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final Set<FailureReason> MOVED_ON =
-            Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
+    private static final int MAX_SLOTS = 1024;
 
-    private final long chainId;
     private final NamedBlocks names;
     private final PrivateState state;
     private final Optional<EvmCalls> calls;
@@ -57,13 +51,11 @@ public final class StateMethods implements RpcMethods {
     }
 
     public StateMethods(
-            long chainId,
             NamedBlocks names,
             PrivateState state,
             Optional<EvmCalls> calls,
             Optional<Relay> relay,
             RpcMethods others) {
-        this.chainId = chainId;
         this.names = names;
         this.state = state;
         this.calls = calls;
@@ -74,26 +66,17 @@ public final class StateMethods implements RpcMethods {
     @Override
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
         return switch (method) {
-            case "eth_chainId" -> JSON.textNode(Hex.of(chainId));
-            case "net_version" -> JSON.textNode(Long.toString(chainId));
-            case "net_listening" -> JSON.booleanNode(true);
-            case "net_peerCount" -> JSON.textNode(Hex.of(2));
-            case "web3_clientVersion" -> JSON.textNode("Morphogen");
-            case "web3_sha3" -> JSON.textNode(Keccak256.of(parameters.data(0)).toString());
-            case "eth_accounts" -> JSON.arrayNode();
-            case "eth_syncing" -> syncing();
-            case "eth_blockNumber" -> JSON.textNode(Hex.of(names.head().latest().number()));
             case "eth_getBalance" ->
                 read(
-                        Leaf.account(parameters.address(0)),
+                        Leaf.account(Parameters.address(parameters.at(0))),
                         parameters.block(1),
                         (_, found) -> Hex.of(found.account().balance()));
             case "eth_getTransactionCount" -> nonce(parameters);
             case "eth_getCode" ->
-                read(Leaf.code(parameters.address(0)), parameters.block(1), (_, found) -> Hex.of(found.code()));
+                read(Leaf.code(Parameters.address(parameters.at(0))), parameters.block(1), (_, found) -> Hex.of(found.code()));
             case "eth_getStorageAt" ->
                 read(
-                        Leaf.slot(parameters.address(0), parameters.slot(1)),
+                        Leaf.slot(Parameters.address(parameters.at(0)), Parameters.slot(parameters.at(1))),
                         parameters.block(2),
                         (_, found) -> found.word().toString());
             case "eth_getStorageValues" -> storageValues(parameters);
@@ -101,7 +84,7 @@ public final class StateMethods implements RpcMethods {
             case "eth_call", "eth_estimateGas", "eth_createAccessList" -> {
                 EvmCalls evm = calls.orElseThrow(() -> RpcError.refused(method, "the gateway was started with --no-evm."));
                 yield at(
-                        CallProfile.ofCall(parameters.values().path(0)),
+                        CallProfile.ofCall(parameters.at(0)),
                         parameters.block(1),
                         (block, reading) -> evm.answer(method, parameters, block, reading));
             }
@@ -110,18 +93,24 @@ public final class StateMethods implements RpcMethods {
     }
 
     /** Answers at a block. If the parties have left the latest one meanwhile, it begins anew; that depends on the chain alone. */
-    private JsonNode at(CallProfile request, BlockName name, AtBlock read) throws InterruptedException {
-        try (Reading reading = state.open(request)) {
+    private JsonNode at(CallProfile profile, BlockName name, AtBlock read) throws InterruptedException {
+        boolean namesLatest = name == BlockName.Tag.LATEST;
+        try (Reading reading = state.open(profile)) {
             for (int attempt = 1; true; attempt++) {
+                ChosenBlock chosen = names.withState(name);
                 try {
-                    BlockInfo block = names.withState(name);
-                    reading.at(block);
-                    return read.answer(block, reading);
+                    reading.begin(chosen.block(), namesLatest);
+                    JsonNode result = read.answer(chosen.block(), reading);
+                    chosen.requireFresh();
+                    return result;
+                } catch (RpcError e) {
+                    // A revert at a stale block is an answer too.
+                    chosen.requireFresh();
+                    throw e;
                 } catch (MorphogenException e) {
-                    if (!MOVED_ON.contains(e.reason()) || name != BlockName.Tag.LATEST || attempt == MAX_ATTEMPTS) {
+                    if (!PrivateState.hasLeftBlock(e) || !namesLatest || attempt == MAX_ATTEMPTS) {
                         throw e;
                     }
-                    Thread.sleep(PAUSE);
                 }
             }
         }
@@ -146,30 +135,22 @@ public final class StateMethods implements RpcMethods {
         });
     }
 
-    private JsonNode syncing() throws InterruptedException {
-        try {
-            var _ = names.head().latest();
-            return JSON.booleanNode(false);
-        } catch (RpcError e) {
-            long current = names.head().last().map(BlockInfo::number).orElse(0L);
-            return JSON.objectNode()
-                    .put("startingBlock", Hex.of(current))
-                    .put("currentBlock", Hex.of(current))
-                    .put("highestBlock", Hex.of(current + 1))
-                    .put("reason", e.text());
-        }
-    }
-
     private JsonNode nonce(Parameters parameters) throws InterruptedException {
-        Address address = parameters.address(0);
+        Address address = Parameters.address(parameters.at(0));
         Optional<Relay> pending =
-                relay.filter(_ -> parameters.values().path(1).asText().equals("pending"));
+                relay.filter(_ -> parameters.at(1).asText().equals("pending"));
         return read(Leaf.account(address), parameters.block(1), (block, found) -> {
             BigInteger nonce =
                     UnsignedLong.fromLongBits(found.account().nonce()).bigIntegerValue();
-            return Hex.of(pending.map(sent -> sent.nextNonce(Parameters.text(address), nonce, block))
+            return Hex.of(pending.map(sent -> sent.nextNonce(Hex.of(address), nonce, block))
                     .orElse(nonce));
         });
+    }
+
+    private static AccountSlots accountSlots(JsonNode address, JsonNode slots) {
+        return new AccountSlots(
+                Parameters.address(address),
+                Parameters.list("slots", slots, MAX_SLOTS).stream().map(Parameters::slot).toList());
     }
 
     private static Stream<Leaf> slots(AccountSlots of) {
@@ -177,20 +158,29 @@ public final class StateMethods implements RpcMethods {
     }
 
     private JsonNode storageValues(Parameters parameters) throws InterruptedException {
-        List<AccountSlots> wanted = parameters.accountSlots(0);
-        return read(wanted.stream().flatMap(StateMethods::slots).toList(), parameters.block(1), false, (_, all) -> {
+        List<AccountSlots> wanted = Parameters.fields("slots by address", parameters.at(0))
+                .propertyStream()
+                .map(entry -> accountSlots(JSON.textNode(entry.getKey()), entry.getValue()))
+                .toList();
+        List<Leaf> leaves = wanted.stream().flatMap(StateMethods::slots).toList();
+        Parameters.requireAtMost("slots", leaves.size(), MAX_SLOTS);
+        if (leaves.isEmpty()) {
+            throw RpcError.parameters("slots by address: must list a slot.");
+        }
+        return read(leaves, parameters.block(1), false, (_, all) -> {
             Iterator<Value> found = all.iterator();
             ObjectNode values = JSON.objectNode();
             for (AccountSlots one : wanted) {
-                ArrayNode words = values.putArray(Parameters.text(one.account()));
+                ArrayNode words = values.putArray(Hex.of(one.account()));
                 one.slots().forEach(_ -> words.add(found.next().word().toString()));
             }
             return values;
         });
     }
 
+    /** Answers eth_getProof (EIP-1186). */
     private JsonNode proof(Parameters parameters) throws InterruptedException {
-        AccountSlots wanted = new AccountSlots(parameters.address(0), parameters.slots(1));
+        AccountSlots wanted = accountSlots(parameters.at(0), parameters.at(1));
         List<Leaf> leaves = Stream.concat(Stream.of(Leaf.account(wanted.account())), slots(wanted))
                 .toList();
         return read(leaves, parameters.block(2), true, (_, found) -> proof(parameters, found));
@@ -199,10 +189,10 @@ public final class StateMethods implements RpcMethods {
     /** @param found the account, then its slots */
     private static JsonNode proof(Parameters parameters, List<Value> found) {
         ObjectNode proof = EvmCalls.fields(found.getFirst().account());
-        proof.set("address", parameters.values().get(0));
+        proof.put("address", Hex.of(Parameters.address(parameters.at(0))));
         proof.set("accountProof", nodes(found.getFirst().provenAccount().proof()));
         ArrayNode storage = proof.putArray("storageProof");
-        JsonNode keys = parameters.values().path(1);
+        JsonNode keys = parameters.at(1);
         for (int i = 0; i < keys.size(); i++) {
             ProvenSlot slot = found.get(1 + i).provenSlot();
             // As nodes do: a key that was given as a number comes back as one.
@@ -211,7 +201,7 @@ public final class StateMethods implements RpcMethods {
                     .put(
                             "key",
                             isNumber
-                                    ? Hex.of(Hex.number(keys.path(i)))
+                                    ? Hex.of(new BigInteger(1, slot.slot().bytes()))
                                     : slot.slot().toString())
                     .put("value", Hex.of(new BigInteger(1, slot.value().bytes())))
                     .set("proof", nodes(slot.proof()));

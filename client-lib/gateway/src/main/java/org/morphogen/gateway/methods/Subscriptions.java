@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.gateway.history.Filters;
+import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class Subscriptions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final int MAX_SUBSCRIPTIONS = 64;
+    private static final int MAX_SUBSCRIPTIONS = 256;
 
     private final Source source;
     private final Consumer<JsonNode> send;
@@ -30,7 +30,7 @@ public final class Subscriptions implements AutoCloseable {
 
     /** Where notifications come from. */
     public interface Source {
-        /** Opens the feed that eth_subscribe names. */
+        /** Opens the filter that eth_subscribe names. */
         Changes open(Parameters parameters) throws InterruptedException;
     }
 
@@ -53,16 +53,16 @@ public final class Subscriptions implements AutoCloseable {
         return (method, parameters) -> switch (method) {
             case "eth_subscribe" -> JSON.textNode(subscribe(source.open(parameters), answered));
             case "eth_unsubscribe" ->
-                JSON.booleanNode(unsubscribe(parameters.values().path(0).asText()));
+                JSON.booleanNode(unsubscribe(parameters.at(0).asText()));
             default -> others.answer(method, parameters);
         };
     }
 
     private synchronized String subscribe(Changes changes, CountDownLatch answered) {
         if (isClosed || running.size() == MAX_SUBSCRIPTIONS) {
-            throw RpcError.failed("A connection has at most " + MAX_SUBSCRIPTIONS + " subscriptions.");
+            throw RpcError.failed("There are " + MAX_SUBSCRIPTIONS + " subscriptions already. End some.");
         }
-        String id = Filters.newId();
+        String id = Filter.newId();
         running.put(id, Thread.ofVirtual().name("subscription").start(() -> notify(id, changes, answered)));
         return id;
     }
@@ -92,7 +92,7 @@ public final class Subscriptions implements AutoCloseable {
         }
     }
 
-    /** A feed loses nothing by a failure. */
+    /** A filter loses nothing by a failure. */
     private static List<JsonNode> next(Changes changes) throws InterruptedException {
         try {
             return changes.next();

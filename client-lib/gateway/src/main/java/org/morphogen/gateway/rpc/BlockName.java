@@ -29,10 +29,10 @@ public sealed interface BlockName {
         String text = block.isObject()
                 ? block.path("blockHash").asText(block.path("blockNumber").asText())
                 : block.isContainerNode() ? "" : block.asText("latest");
-        if (text.matches("0x[0-9a-fA-F]{64}")) {
-            return new OfHash(Bytes32.parse(text));
+        if (text.matches("(?i)0x[0-9a-f]{64}")) {
+            return new OfHash(Bytes32.parse(text.substring(2)));
         }
-        if (text.matches("0x[0-9a-fA-F]{1,15}")) {
+        if (text.matches("(?i)0x[0-9a-f]{1,15}")) {
             return new OfNumber(Long.parseLong(text.substring(2), 16));
         }
         return switch (text) {

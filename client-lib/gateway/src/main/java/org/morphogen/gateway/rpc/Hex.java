@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.hash.Bytes32;
 
 /** Numbers and bytes as JSON-RPC writes them. Reading fails with an IllegalArgumentException that repeats nothing. */
 public final class Hex {
+    public static final int ADDRESS_DIGITS = 40;
+
     private static final Pattern NUMBER = Pattern.compile("0x[0-9a-fA-F]{1,64}");
     private static final Pattern BYTES = Pattern.compile("0x[0-9a-fA-F]*");
     private static final int RADIX = 16;
@@ -25,6 +28,11 @@ public final class Hex {
 
     public static String of(byte[] bytes) {
         return "0x" + HexFormat.of().formatHex(bytes);
+    }
+
+    /** Writes an address in lower case. Secret. */
+    public static String of(Address address) {
+        return "0x" + address.secretWord().hex().substring(2 * Bytes32.LENGTH - ADDRESS_DIGITS);
     }
 
     public static BigInteger number(JsonNode text) {

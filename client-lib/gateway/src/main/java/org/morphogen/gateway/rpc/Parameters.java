@@ -1,131 +1,100 @@
 package org.morphogen.gateway.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.ArrayList;
+import java.math.BigInteger;
+import java.util.HexFormat;
 import java.util.List;
-import org.morphogen.client.lookup.AccountSlots;
+import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 
-/** Reads the parameters of a call. Secret. */
+/** Reads the parameters of a call, by the provider's rules and with its words. No error repeats a value. Secret. */
 public record Parameters(JsonNode values) {
-    private static final int MAX_SLOTS = 64;
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
-    private static final int ADDRESS_DIGITS = 40;
-    private static final int MAX_PERCENTILES = 100;
+    private static final Pattern ADDRESS = Pattern.compile("(?i)(0x)?[0-9a-f]{40}");
+    private static final Pattern HASH = Pattern.compile("(?i)0x[0-9a-f]{64}");
+    private static final Pattern NUMBER = Pattern.compile("(?i)0x[0-9a-f]{1,64}");
+    private static final Pattern BYTES = Pattern.compile("(?i)(0x[0-9a-f]*)?");
 
-    /** Returns an account's address. */
-    public Address address(int index) {
-        return address(values.path(index));
+    /** Returns a parameter; a missing node if there is none. */
+    public JsonNode at(int index) {
+        return values.path(index);
     }
 
-    public static Address address(JsonNode text) {
-        try {
-            return Address.parse(text.asText());
-        } catch (MorphogenException | IllegalArgumentException e) {
-            throw RpcError.parameters("An address must be 0x and 40 hex digits.");
-        }
+    /** Returns the block that a parameter names; the latest if there is none. */
+    public BlockName block(int index) {
+        return BlockName.parse(at(index));
     }
 
-    /** Writes an address as callers do, in lower case. */
-    public static String text(Address address) {
-        return "0x" + address.secretWord().hex().substring(WORD_DIGITS - ADDRESS_DIGITS);
+    public static boolean isAbsent(JsonNode value) {
+        return value.isNull() || value.isMissingNode();
+    }
+
+    public static Address address(JsonNode value) {
+        return Address.parse(text(value, ADDRESS, "address: must be 0x and 40 hex digits."));
+    }
+
+    public static Bytes32 hash(String what, JsonNode value) {
+        return Bytes32.parse(text(value, HASH, what + ": must be 0x and 64 hex digits.").substring(2));
     }
 
     /** Returns the number of a slot, which callers may write without leading zeros. */
-    public Bytes32 slot(int index) {
-        return slot(values.path(index));
+    public static Bytes32 slot(JsonNode value) {
+        String digits = text(value, NUMBER, "slot: must be 0x and up to 64 hex digits.").substring(2);
+        return Bytes32.parse("0".repeat(WORD_DIGITS - digits.length()) + digits);
     }
 
-    /** Returns a list of slots. */
-    public List<Bytes32> slots(int index) {
-        return slots(values.path(index));
-    }
-
-    private static List<Bytes32> slots(JsonNode list) {
-        if (!list.isArray() || list.size() > MAX_SLOTS) {
-            throw RpcError.parameters("Storage slots must be a list of at most " + MAX_SLOTS + ".");
+    public static byte[] bytes(String what, JsonNode value) {
+        String otherwise = what + ": must be 0x and two hex digits for each byte.";
+        String text = text(value, BYTES, otherwise);
+        if (text.length() % 2 != 0) {
+            throw RpcError.parameters(otherwise);
         }
-        return list.valueStream().map(Parameters::slot).toList();
+        return HexFormat.of().parseHex(text, Math.min(2, text.length()), text.length());
     }
 
-    /** Returns an object's lists of slots, by address. */
-    public List<AccountSlots> accountSlots(int index) {
-        List<AccountSlots> all = values.path(index)
-                .propertyStream()
-                .map(entry -> new AccountSlots(address(TextNode.valueOf(entry.getKey())), slots(entry.getValue())))
-                .toList();
-        int count = all.stream().mapToInt(one -> one.slots().size()).sum();
-        if (count == 0 || count > MAX_SLOTS) {
-            throw RpcError.parameters(
-                    "Parameter " + (index + 1) + " must list 1 to " + MAX_SLOTS + " slots, by address.");
-        }
-        return all;
-    }
-
-    private static Bytes32 slot(JsonNode slot) {
-        String text = slot.asText();
-        if (!text.matches("0x[0-9a-fA-F]{1," + WORD_DIGITS + "}")) {
-            throw RpcError.parameters("A storage slot must be a hex number with 0x, of at most 32 bytes.");
-        }
-        return Bytes32.parse("0".repeat(WORD_DIGITS + 2 - text.length()) + text.substring(2));
-    }
-
-    /** Returns the block; the latest if there is none. */
-    public BlockName block(int index) {
-        return BlockName.parse(values.path(index));
-    }
-
-    /** Returns the hash of a transaction or block. */
-    public Bytes32 hash(int index) {
-        return Bytes32.parse(text(index, "0x[0-9a-fA-F]{64}", "be a hash: 0x and 64 hex digits"));
-    }
-
-    /** Returns bytes that are given in hex. */
-    public byte[] data(int index) {
-        try {
-            return Hex.bytes(values.path(index));
-        } catch (IllegalArgumentException e) {
-            throw RpcError.parameters("Parameter " + (index + 1) + " must be bytes in hex.");
-        }
-    }
-
-    private String text(int index, String pattern, String must) {
-        String text = values.path(index).asText();
-        if (!text.matches(pattern)) {
-            throw RpcError.parameters("Parameter " + (index + 1) + " must " + must + ".");
-        }
-        return text;
+    /** Returns a count or an index, which callers may also write in decimal. Any above a limit counts as the limit. */
+    public static int count(String what, JsonNode value, int limit) {
+        String text = value.isTextual() || value.isIntegralNumber() ? value.asText() : "";
+        BigInteger count = text.matches("[0-9]{1,15}")
+                ? new BigInteger(text)
+                : new BigInteger(
+                        text(value, NUMBER, what + ": must be a hex number with 0x, of at most 32 bytes.").substring(2), 16);
+        return count.min(BigInteger.valueOf(limit)).intValue();
     }
 
     /** Returns whether something is wanted; it is not if nothing is said. */
-    public boolean flag(int index) {
-        return values.path(index).asBoolean();
+    public static boolean flag(JsonNode value) {
+        return value.asBoolean();
     }
 
-    /** Returns a number within bounds, which callers may write in hex. */
-    public int count(int index, int least, int most) {
-        String text = values.path(index).asText();
-        int count = text.matches("0x[0-9a-fA-F]{1,7}")
-                ? Integer.parseInt(text.substring(2), 16)
-                : values.path(index).asInt(-1);
-        if (count < least || count > most) {
-            throw RpcError.parameters(
-                    "Parameter " + (index + 1) + " must be a number from " + least + " to " + most + ".");
+    /** Returns the members of a list; none if it is absent. */
+    public static List<JsonNode> list(String what, JsonNode value, int maxSize) {
+        if (!isAbsent(value) && !value.isArray()) {
+            throw RpcError.parameters(what + ": must be a list.");
         }
-        return count;
+        requireAtMost(what, value.size(), maxSize);
+        return value.valueStream().toList();
     }
 
-    /** Returns a list of percentages. */
-    public List<Double> percentiles(int index) {
-        List<Double> percentiles = new ArrayList<>();
-        values.path(index).forEach(value -> percentiles.add(value.asDouble()));
-        if (percentiles.size() > MAX_PERCENTILES) {
-            throw RpcError.parameters("Parameter " + (index + 1) + " has too many percentiles.");
+    public static void requireAtMost(String what, int size, int maxSize) {
+        if (size > maxSize) {
+            throw RpcError.parameters(what + ": must be at most " + maxSize + ".");
         }
-        return percentiles;
+    }
+
+    public static JsonNode fields(String what, JsonNode value) {
+        if (!value.isObject()) {
+            throw RpcError.parameters(what + ": must be an object.");
+        }
+        return value;
+    }
+
+    private static String text(JsonNode value, Pattern pattern, String otherwise) {
+        if (!value.isTextual() || !pattern.matcher(value.asText()).matches()) {
+            throw RpcError.parameters(otherwise);
+        }
+        return value.asText();
     }
 
     /** Omits the parameters, which are secret. */

@@ -1,11 +1,16 @@
 package org.morphogen.gateway.state;
 
-import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeSet;
+import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.WaveShape;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A run of waves of one shape at one block. Nothing makes it end before the length that it has reached. Not thread-safe. */
@@ -18,17 +23,18 @@ final class Burst {
 
     private final Shape shape;
     private final long gap;
-    private final List<ScheduledCall> calls = new ArrayList<>();
+    private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
+    /** What has gone wrong so far. After any fault the burst does not grow: that would tell a liar whether a call still waits. */
+    private final Set<Outcome> faults = EnumSet.noneOf(Outcome.class);
+
     private BlockInfo block;
     private int length;
     private int reserved;
     private int sent;
     private long due;
     private int idleGaps;
-    private int refusals;
+    private int refusalsInARow;
     private int moves;
-    private boolean mayGrow = true;
-    private boolean isDamaged;
 
     /** The shapes that the parties can see. */
     enum Shape {
@@ -65,7 +71,16 @@ final class Burst {
         /** A proof has failed under right seals. */
         UNPROVEN,
         WRONG_SEAL,
-        REFUSED
+        REFUSED;
+
+        static Outcome of(ProvenWave wave) {
+            if (!wave.intact()) {
+                return WRONG_SEAL;
+            }
+            boolean isUnproven =
+                    wave.failures().values().stream().anyMatch(why -> why.reason() == FailureReason.PROOF_INVALID);
+            return isUnproven ? UNPROVEN : ANSWERED;
+        }
     }
 
     Burst(BlockInfo block, Shape shape, long roundPause) {
@@ -83,7 +98,7 @@ final class Burst {
     }
 
     /** Returns its open calls, oldest first. */
-    List<ScheduledCall> calls() {
+    SequencedSet<ScheduledCall> calls() {
         return calls;
     }
 
@@ -93,12 +108,12 @@ final class Burst {
     }
 
     boolean isDamaged() {
-        return isDamaged;
+        return faults.contains(Outcome.WRONG_SEAL);
     }
 
     /** Whether the parties have refused a wave so often that its calls fail. The remaining waves are tried once each. */
     boolean hasGivenUp() {
-        return refusals >= MAX_REFUSALS;
+        return faults.contains(Outcome.REFUSED);
     }
 
     boolean serves(ScheduledCall call) {
@@ -106,10 +121,9 @@ final class Burst {
     }
 
     boolean hasRoom(boolean areMany, boolean areNew) {
-        return mayGrow
-                && (!areMany || shape == Shape.LARGE || shape == Shape.LARGE_NEW)
-                && (!areNew || shape.hasCode())
-                && Math.max(sent + 1, reserved + wavesFor(areNew)) <= LENGTHS.getLast();
+        boolean fitsShape = (!areMany || shape == Shape.LARGE || shape == Shape.LARGE_NEW) && (!areNew || shape.hasCode());
+        boolean fitsLength = Math.max(sent + 1, reserved + wavesFor(areNew)) <= LENGTHS.getLast();
+        return faults.isEmpty() && fitsShape && fitsLength;
     }
 
     /**
@@ -142,33 +156,42 @@ final class Burst {
     /** At its end, waits for a further gap if a call still runs and may lack more. */
     boolean lingers() {
         due += gap;
-        return canGrow() && !calls.isEmpty() && ++idleGaps <= MAX_IDLE_GAPS;
+        idleGaps++;
+        return canGrow() && !calls.isEmpty() && idleGaps <= MAX_IDLE_GAPS;
     }
 
     private boolean canGrow() {
-        return mayGrow && length < LENGTHS.getLast();
+        return faults.isEmpty() && length < LENGTHS.getLast();
     }
 
     /** Notes what came of a wave. One that was refused is repeated, whatever it had in it. */
     void returned(Outcome outcome, long now) {
-        boolean isRefused = outcome == Outcome.REFUSED;
-        refusals = isRefused || hasGivenUp() ? refusals + 1 : 0;
-        boolean isRepeated = isRefused && !hasGivenUp();
-        sent += isRepeated ? 0 : 1;
-        mayGrow &= isRepeated || outcome == Outcome.ANSWERED;
-        isDamaged |= outcome == Outcome.WRONG_SEAL;
         idleGaps = 0;
-        due = now + (isRepeated ? AFTER_REFUSAL : gap);
+        if (outcome == Outcome.REFUSED && !hasGivenUp()) {
+            refusalsInARow++;
+            if (refusalsInARow < MAX_REFUSALS) {
+                due = now + AFTER_REFUSAL;
+                return;
+            }
+        }
+        if (outcome != Outcome.ANSWERED) {
+            faults.add(outcome);
+        }
+        refusalsInARow = 0;
+        sent++;
+        due = now + gap;
     }
 
-    /** Begins anew at another block, because the parties have left its own; false if it has done that too often. */
-    boolean moveTo(BlockInfo other, long now) {
-        if (other.equals(block) || ++moves > MAX_MOVES) {
-            return false;
-        }
+    boolean mayMoveTo(BlockInfo other) {
+        return !other.equals(block) && moves < MAX_MOVES;
+    }
+
+    /** Begins anew at another block, with the length that it has reached, because the parties have left its own. */
+    void moveTo(BlockInfo other, long now) {
+        moves++;
         block = other;
         sent = 0;
         due = now + AFTER_REFUSAL;
-        return true;
+        calls.stream().filter(call -> call.namesLatest).forEach(call -> call.block = other);
     }
 }

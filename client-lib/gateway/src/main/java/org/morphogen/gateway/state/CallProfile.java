@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
@@ -25,10 +27,10 @@ import org.morphogen.hash.Keccak256;
 public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, int dataBytes) {
     private static final int SELECTOR_DIGITS = 8;
     private static final int WORD_DIGITS = 64;
-    private static final int ADDRESS_DIGITS = 40;
     private static final int MAX_INNER_CALLS = 1024;
     private static final Pattern ADDRESS = Pattern.compile("[0-9a-f]{40}");
 
+    private static final Pattern SMALL_NUMBER = Pattern.compile("0{58}[0-9a-f]{6}");
     /** Multicall3's functions: which argument lists the calls, and which field of a call has its data. */
     private static final Map<String, Layout> MULTICALLS = Map.of(
             "252dba42", new Layout(0, 1),
@@ -61,7 +63,7 @@ public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, 
         String from = digits(call.path("from"));
         Set<Target> targets = new LinkedHashSet<>(List.of(new Target(to, selector(data))));
         Optional.ofNullable(MULTICALLS.get(selector(data)))
-                .ifPresent(layout -> addInner(data.substring(SELECTOR_DIGITS), layout, targets));
+                .ifPresent(layout -> innerTargets(data.substring(SELECTOR_DIGITS), layout).forEach(targets::add));
         Stream<Leaf> called = targets.stream()
                 .flatMap(target -> address(target.contract()))
                 .flatMap(one -> Stream.of(Leaf.account(one), Leaf.code(one)));
@@ -71,7 +73,7 @@ public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, 
                         .map(target -> hash(target.contract() + target.selector()))
                         .toList(),
                 Stream.concat(
-                                address(from.isEmpty() ? "0".repeat(ADDRESS_DIGITS) : from)
+                                address(from.isEmpty() ? "0".repeat(Hex.ADDRESS_DIGITS) : from)
                                         .map(Leaf::account),
                                 called)
                         .distinct()
@@ -83,25 +85,40 @@ public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, 
         return Stream.of(digits).filter(ADDRESS.asMatchPredicate()).map(Address::parse);
     }
 
-    private static void addInner(String arguments, Layout layout, Set<Target> targets) {
-        try {
-            int list = 2 * number(arguments, layout.argument() * WORD_DIGITS) + WORD_DIGITS;
-            for (int i = 0; i < Math.min(MAX_INNER_CALLS, number(arguments, list - WORD_DIGITS)); i++) {
-                int call = list + 2 * number(arguments, list + i * WORD_DIGITS);
-                int data = call + 2 * number(arguments, call + layout.field() * WORD_DIGITS) + WORD_DIGITS;
-                int selectorDigits = Math.min(SELECTOR_DIGITS, 2 * number(arguments, data - WORD_DIGITS));
-                targets.add(new Target(
-                        arguments.substring(call + WORD_DIGITS - ADDRESS_DIGITS, call + WORD_DIGITS),
-                        arguments.substring(data, data + selectorDigits)));
-            }
-        } catch (IndexOutOfBoundsException | NumberFormatException e) {
-            // It is no Multicall3 after all.
-        }
+    /** Returns the calls inside a Multicall3. One that is malformed is skipped: with more targets, a call is rather new. */
+    private static Stream<Target> innerTargets(String arguments, Layout layout) {
+        return offset(arguments, layout.argument() * WORD_DIGITS).stream().flatMap(list -> IntStream.range(
+                        0, Math.min(MAX_INNER_CALLS, number(arguments, list).orElse(0)))
+                .mapToObj(i -> offset(arguments, list + (1 + i) * WORD_DIGITS)
+                        .flatMap(call -> innerTarget(arguments, list + WORD_DIGITS + call, layout)))
+                .flatMap(Optional::stream));
     }
 
-    /** Reads a word that is an offset or a length. */
-    private static int number(String digits, int at) {
-        return Integer.parseUnsignedInt(digits, at + WORD_DIGITS - 6, at + WORD_DIGITS, 16);
+    private static Optional<Target> innerTarget(String arguments, int call, Layout layout) {
+        Optional<Integer> data = offset(arguments, call + layout.field() * WORD_DIGITS).map(offset -> call + offset);
+        Optional<Integer> length = data.flatMap(at -> number(arguments, at));
+        if (data.isEmpty() || length.isEmpty()) {
+            return Optional.empty();
+        }
+        int begin = data.get() + WORD_DIGITS;
+        int end = Math.min(arguments.length(), begin + Math.min(SELECTOR_DIGITS, 2 * length.get()));
+        return Optional.of(new Target(
+                arguments.substring(call + WORD_DIGITS - Hex.ADDRESS_DIGITS, call + WORD_DIGITS),
+                arguments.substring(begin, end)));
+    }
+
+    /** Reads a word that is an offset in bytes, as one in digits. */
+    private static Optional<Integer> offset(String digits, int at) {
+        return number(digits, at).map(bytes -> 2 * bytes);
+    }
+
+    /** Reads a word; empty if it is not there, or too large for an offset or a length. */
+    private static Optional<Integer> number(String digits, int at) {
+        return Optional.of(at + WORD_DIGITS)
+                .filter(end -> end <= digits.length())
+                .map(end -> digits.substring(at, end))
+                .filter(SMALL_NUMBER.asMatchPredicate())
+                .map(word -> Integer.parseInt(word, 16));
     }
 
     private static String digits(JsonNode field) {
@@ -118,6 +135,6 @@ public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, 
 
     @Override
     public String toString() {
-        return "Request[hidden]";
+        return "CallProfile[hidden]";
     }
 }

@@ -20,24 +20,24 @@ final class CodeStore {
 
     private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
 
-    private final Path folder;
+    private final Optional<Path> folder;
     private final Cache<Bytes32, byte[]> inMemory = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(MAX_BYTES_IN_MEMORY)
             .weigher((Bytes32 _, byte[] code) -> code.length)
             .build();
 
-    CodeStore(Path folder) {
+    /** Without a folder, code is kept in memory alone. */
+    CodeStore(Optional<Path> folder) {
         this.folder = folder;
         try {
             // Earlier releases left it open.
-            if (Files.exists(folder)) {
-                PrivateFolder.create(folder);
+            if (folder.isPresent() && Files.exists(folder.get())) {
+ PrivateFolder.create(folder.get());
             }
         } catch (IOException e) {
             LOG.warn(
-                    "{} cannot be closed to other users: {}",
-                    folder,
+                    "{} cannot be closed to other users: {}", folder.orElseThrow(),
                     e.getClass().getSimpleName());
         }
     }
@@ -47,14 +47,14 @@ final class CodeStore {
         if (hash.equals(AccountLeaf.NO_CODE)) {
             return Optional.of(new byte[0]);
         }
-        Optional<byte[]> code = Optional.ofNullable(inMemory.getIfPresent(hash)).or(() -> read(hash));
+        Optional<byte[]> code = Optional.ofNullable(inMemory.getIfPresent(hash)).or(() -> folder.flatMap(in -> read(in, hash)));
         code.ifPresent(found -> inMemory.put(hash, found));
         return code;
     }
 
-    private Optional<byte[]> read(Bytes32 hash) {
+    private static Optional<byte[]> read(Path folder, Bytes32 hash) {
         try {
-            Path file = file(hash);
+            Path file = file(folder, hash);
             return Files.exists(file)
                     ? Optional.of(Files.readAllBytes(file))
                             .filter(code -> Keccak256.of(code).equals(hash))
@@ -69,23 +69,28 @@ final class CodeStore {
         Bytes32 hash = Keccak256.of(code);
         if (find(hash).isEmpty()) {
             inMemory.put(hash, code);
-            write(hash, code);
+            folder.ifPresent(in -> write(in, hash, code));
         }
         return hash;
     }
 
-    private void write(Bytes32 hash, byte[] code) {
+    private static void write(Path folder, Bytes32 hash, byte[] code) {
         try {
             PrivateFolder.create(folder);
             Path written = Files.createTempFile(folder, "new", ".code");
             Files.write(written, code);
-            DurableFile.moveUnsynced(written, file(hash));
+            DurableFile.moveUnsynced(written, file(folder, hash));
         } catch (IOException e) {
             LOG.warn("Code cannot be kept in {}: {}", folder, e.getClass().getSimpleName());
         }
     }
 
-    private Path file(Bytes32 hash) {
+    private static Path file(Path folder, Bytes32 hash) {
         return folder.resolve(hash.hex() + ".code");
+    }
+
+    /** Returns whether a file has a name that this class gives. The folder may be one with the user's own files. */
+    static boolean isCodeFile(Path file) {
+        return String.valueOf(file.getFileName()).matches("([0-9a-f]{64}|new[0-9]+)\\.code");
     }
 }

@@ -3,6 +3,7 @@ package org.morphogen.gateway.state;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 
 /**
@@ -12,7 +13,6 @@ import org.morphogen.hash.Bytes32;
  */
 public record Leaf(Kind kind, Address account, Bytes32 slot) {
     private static final Pattern NAME = Pattern.compile("(code )?(0x[0-9a-f]{40})(0x[0-9a-f]{64})?");
-    private static final int ADDRESS_DIGITS = 40;
 
     /** What it is of the account. */
     public enum Kind {
@@ -48,7 +48,7 @@ public record Leaf(Kind kind, Address account, Bytes32 slot) {
 
     /** Returns what the EVM calls it. */
     public String name() {
-        String address = "0x" + account.secretWord().hex().substring(2 * Bytes32.LENGTH - ADDRESS_DIGITS);
+        String address = Hex.of(account);
         return switch (kind) {
             case ACCOUNT -> address;
             case SLOT -> address + slot;

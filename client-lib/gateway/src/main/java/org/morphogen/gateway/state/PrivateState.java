@@ -1,31 +1,72 @@
 package org.morphogen.gateway.state;
 
-import java.nio.file.Path;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.Parties;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The chain's state as wallets ask for it. The parties see bursts of waves, and that access lists are followed. Thread-safe. */
 public final class PrivateState implements AutoCloseable {
-    private final RememberedReads history;
+    private static final Set<FailureReason> LEFT_BLOCK =
+            Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
+
+    private final RememberedReads remembered;
     private final ListFollower lists;
     private final WaveStream stream;
+    private final Kept keptBackOff;
+    private final LongSupplier clock;
+    private final InstantSource wallClock;
+    private BackOff savedBackOff;
 
-    /**
-     * @param codeFolder keeps contracts' code
-     * @param historyFile keeps what was read, if that is to outlast a restart
-     * @param roundPause the client's
-     */
-    public PrivateState(StateSource source, Path codeFolder, Optional<Path> historyFile, Duration roundPause) {
-        StateCache cache = new StateCache(new CodeStore(codeFolder));
-        this.history = new RememberedReads(historyFile);
-        this.lists = new ListFollower(source, cache, InstantSource.system());
-        this.stream = new WaveStream(source, cache, history, roundPause);
+    /** @param roundPause the client's */
+    public PrivateState(
+            Parties parties,
+            ChainHead head,
+            HeaderChain chain,
+            StateFiles files,
+            Duration roundPause,
+            MonotonicClock monotonic,
+            InstantSource wallClock) {
+        if (!files.remembers()) {
+            files.forget();
+        }
+        long origin = monotonic.nanos();
+        this.clock = () -> TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - origin);
+        this.wallClock = wallClock;
+        StateCache cache = new StateCache(new CodeStore(files.code()));
+        this.remembered = new RememberedReads(files.reads());
+        this.lists = new ListFollower(parties, chain, cache, clock);
+        this.stream = new WaveStream(parties, head, lists, cache, remembered, roundPause, clock);
+        // People restart a program that shows errors, which must not give a liar its next guess.
+        this.keptBackOff = files.backOff();
+        keptBackOff.load(this::loadBackOff);
+        this.savedBackOff = stream.backOff();
     }
 
-    public Reading open(CallProfile request) {
-        return new Reading(stream, lists, history, request);
+    private void loadBackOff(JsonNode json) {
+        BackOff stored = new BackOff(json.required("millis").asLong(), json.required("until").asLong());
+        stream.setBackOff(stored.onClock(wallClock.millis(), clock.getAsLong()));
+    }
+
+    /** Returns whether a failure says that the parties have left a block. Requests for the latest one begin anew then. */
+    public static boolean hasLeftBlock(MorphogenException failure) {
+        return LEFT_BLOCK.contains(failure.reason());
+    }
+
+    public Reading open(CallProfile profile) {
+        return new Reading(stream, lists, remembered, profile);
     }
 
     /** Carries what is known to a new block, if the wallet is in use. */
@@ -33,14 +74,43 @@ public final class PrivateState implements AutoCloseable {
         lists.follow(latest);
     }
 
-    /** Writes what was read to the disk, if that has changed. */
-    public void save() {
-        history.save();
+    /** Sends a wave if one is due, or else waits until one may be. One thread calls this, again and again. */
+    public void sendNextWave() throws InterruptedException {
+        stream.sendNextWave();
+    }
+
+    /** Sends a wave if one is due. Returns when the next may be, in milliseconds since the start; empty if none is wanted. */
+    public OptionalLong sendDueWave() throws InterruptedException {
+        return stream.sendDueWave();
+    }
+
+    /** Fails the requests that have waited too long, and writes to the disk what has changed. Call it on a clock. */
+    public void tick() {
+        stream.serveAll();
+        remembered.save();
+        saveBackOff();
+    }
+
+    private synchronized void saveBackOff() {
+        if (!stream.backOff().equals(savedBackOff)) {
+            savedBackOff = stream.backOff();
+            keptBackOff.markChanged();
+        }
+        BackOff stored = savedBackOff.onClock(clock.getAsLong(), wallClock.millis());
+        keptBackOff.save(() -> JsonNodeFactory.instance
+                .objectNode()
+                .put("millis", stored.millis())
+                .put("until", Math.max(0, stored.until())));
     }
 
     /** Returns whether a burst is running. */
     public boolean isAsking() {
         return stream.isRunning();
+    }
+
+    /** Returns whether a request waits for a wave. */
+    public boolean hasWaitingCalls() {
+        return stream.hasWaitingCalls();
     }
 
     /** Returns what the user should know of wrong answers. */
@@ -49,19 +119,19 @@ public final class PrivateState implements AutoCloseable {
     }
 
     /** Returns whether no burst may begin, because a seal was wrong. */
-    public boolean isPaused() {
-        return stream.isPaused();
+    public boolean isBackingOff() {
+        return clock.getAsLong() < stream.backOff().until();
     }
 
-    /** Ends that pause, because the user says so. */
+    /** Ends the back-off, because the user says so. */
     public void resume() {
-        stream.resume();
+        stream.setBackOff(BackOff.NONE);
     }
 
-    /** Ends the waves. The caller closes the client. */
+    /** Fails the requests that wait, and saves. */
     @Override
     public void close() {
         stream.close();
-        history.save();
+        tick();
     }
 }

@@ -3,43 +3,45 @@ package org.morphogen.gateway.state;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.morphogen.failure.FailureReason;
-import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.BlockInfo;
 
 /** One request's reads. One thread uses it, and closes it. Secret. */
 public final class Reading implements AutoCloseable {
     private final WaveStream stream;
     private final ListFollower lists;
-    private final RememberedReads history;
-    private final CallProfile request;
-    private Optional<WaveStream.Entry> entry = Optional.empty();
+    private final RememberedReads remembered;
+    private final CallProfile profile;
+    private Optional<PendingRead> pending = Optional.empty();
 
-    Reading(WaveStream stream, ListFollower lists, RememberedReads history, CallProfile request) {
+    Reading(WaveStream stream, ListFollower lists, RememberedReads remembered, CallProfile profile) {
         this.stream = stream;
         this.lists = lists;
-        this.history = history;
-        this.request = request;
+        this.remembered = remembered;
+        this.profile = profile;
     }
 
-    /** Begins at a block, or begins anew at another. */
-    public void at(BlockInfo block) throws InterruptedException {
+    /**
+     * Begins at a block, or begins anew at another.
+     *
+     * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
+     */
+    public void begin(BlockInfo block, boolean namesLatest) throws InterruptedException {
         lists.use(block);
-        if (entry.isEmpty()) {
-            entry = Optional.of(stream.open(block, history.isNew(request), request.dataBytes()));
+        if (pending.isEmpty()) {
+            pending = Optional.of(stream.open(block, namesLatest, remembered.isNew(profile), profile.dataBytes()));
         } else {
-            stream.move(entry.get(), block);
+            stream.restart(pending.get(), block);
         }
     }
 
     /** Returns the accounts and codes that the request names. */
     public List<Leaf> named() {
-        return request.named();
+        return profile.named();
     }
 
     /** Returns what the same request read last time. */
     public List<Leaf> remembered() {
-        return history.of(request);
+        return remembered.of(profile);
     }
 
     /**
@@ -57,24 +59,25 @@ public final class Reading implements AutoCloseable {
 
     private Map<Leaf, Value> await(List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
-        try {
-            return stream.await(entry.orElseThrow(), needs, guesses, withProofs);
-        } catch (MorphogenException e) {
-            // These depend on what was read: the wallet's retry must not cause another burst.
-            if (e.reason() == FailureReason.PROOF_INVALID || e.reason() == FailureReason.SETTINGS_INVALID) {
-                done(remembered());
-            }
-            throw e;
+        PendingRead read = pending.orElseThrow();
+        Optional<PendingRead.Failure> failure = stream.await(read, needs, guesses, withProofs);
+        if (failure.isEmpty()) {
+            return read.found;
         }
+        // Such a failure depends on what was read, so the wallet's retry must not cause another burst.
+        if (failure.get().origin() == PendingRead.Origin.LEAF) {
+            done(remembered());
+        }
+        throw failure.get().error();
     }
 
     /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
     public void done(List<Leaf> read) {
-        history.add(request, read);
+        remembered.add(profile, read);
     }
 
     @Override
     public void close() {
-        entry.ifPresent(stream::close);
+        pending.ifPresent(stream::close);
     }
 }

@@ -1,9 +1,10 @@
 package org.morphogen.gateway.state;
 
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -17,17 +18,14 @@ final class Schedule {
 
     private static final int MAX_SMALL_CALLS = 8;
     private static final int MAX_SMALL_BYTES = 1024;
-    private static final long FIRST_PAUSE = 1000;
-    private static final long LONGEST_PAUSE = 3_600_000;
-    private static final long CLEAN_DAY = 86_400_000;
 
     private final long roundPause;
+    private final Listener listener;
     /** Calls that are in no burst, oldest first. */
-    private final List<ScheduledCall> outside = new ArrayList<>();
+    private final SequencedSet<ScheduledCall> outside = new LinkedHashSet<>();
 
     private Optional<Burst> burst = Optional.empty();
-    private long pause;
-    private long pausedUntil = Long.MIN_VALUE;
+    private BackOff backOff = BackOff.NONE;
 
     /** What to do next. */
     sealed interface Step {
@@ -38,28 +36,47 @@ final class Schedule {
         record Send(Burst burst) implements Step {}
     }
 
+    /** Hears of bursts, from within {@link #next}. */
+    interface Listener {
+        default void began() {}
+
+        default void ended(Burst burst) {}
+    }
+
     /** @param roundPause the client's; the time between two waves is a multiple of it */
-    Schedule(long roundPause) {
+    Schedule(long roundPause, Listener listener) {
         this.roundPause = roundPause;
+        this.listener = listener;
     }
 
     /** Adds a call, or tells that it has changed its block or begun to wait. */
     void update(ScheduledCall call) {
-        burst.filter(running -> !running.serves(call)).ifPresent(running -> running.remove(call));
-        if (burst.filter(running -> running.calls().contains(call)).isEmpty()) {
-            call.owesBurst |= call.needsCode;
-            if (!outside.contains(call)) {
-                outside.add(call);
+        if (burst.isPresent() && burst.get().calls().contains(call)) {
+            if (burst.get().serves(call)) {
+                return;
             }
+            burst.get().remove(call);
         }
+        // A known call that lacks code gets the burst of a new one, or its length would tell how deep the code lay.
+        if (call.needsCode) {
+            call.owesBurst = true;
+        }
+        outside.add(call);
     }
 
     /** Ends a call. A new one gets its burst all the same. */
     void close(ScheduledCall call) {
         call.waits = false;
-        burst.ifPresent(running -> running.remove(call));
         call.isOpen = false;
-        outside.removeIf(one -> !one.isOpen && !one.owesBurst);
+        burst.ifPresent(running -> running.remove(call));
+        if (!call.owesBurst) {
+            outside.remove(call);
+        }
+    }
+
+    /** Moves the calls for the latest block that wait for a later burst, so that its block does not tell when they came. */
+    void moveLatest(BlockInfo latest) {
+        outside.stream().filter(call -> call.namesLatest).forEach(call -> call.block = latest);
     }
 
     int size() {
@@ -92,8 +109,7 @@ final class Schedule {
     private Step begin(long now) {
         Optional<ScheduledCall> first =
                 outside.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
-        long start =
-                first.map(call -> Math.max(call.since + GATHERING, pausedUntil)).orElse(Long.MAX_VALUE);
+        long start = first.map(call -> Math.max(call.since + GATHERING, backOff.until())).orElse(Long.MAX_VALUE);
         if (now < start) {
             return new Step.Wait(start);
         }
@@ -102,6 +118,7 @@ final class Schedule {
         Burst begun = new Burst(block, Burst.Shape.of(areMany(calls), areNew(calls)), roundPause);
         take(begun, calls);
         burst = Optional.of(begun);
+        listener.began();
         return new Step.Send(begun);
     }
 
@@ -109,15 +126,18 @@ final class Schedule {
     private void admit(Burst running) {
         List<ScheduledCall> calls = at(running.block());
         List<ScheduledCall> wanting = outside.stream().filter(ScheduledCall::wantsBurst).toList();
-        if (!wanting.isEmpty() && calls.containsAll(wanting) && running.hasRoom(areMany(calls), areNew(calls))) {
+        boolean areAllHere = !wanting.isEmpty() && wanting.stream().allMatch(call -> call.block.equals(running.block()));
+        if (areAllHere && running.hasRoom(areMany(calls), areNew(calls))) {
             take(running, calls);
         }
     }
 
     private void take(Burst into, List<ScheduledCall> calls) {
         into.add(calls.stream().filter(call -> call.isOpen).toList(), areNew(calls));
-        calls.forEach(call -> call.owesBurst = false);
-        outside.removeAll(calls);
+        for (ScheduledCall call : calls) {
+            call.owesBurst = false;
+            outside.remove(call);
+        }
     }
 
     private List<ScheduledCall> at(BlockInfo block) {
@@ -125,8 +145,7 @@ final class Schedule {
     }
 
     private static boolean areMany(List<ScheduledCall> calls) {
-        return calls.size() > MAX_SMALL_CALLS
-                || calls.stream().mapToLong(call -> call.dataBytes).sum() > MAX_SMALL_BYTES;
+        return calls.size() > MAX_SMALL_CALLS || calls.stream().mapToLong(call -> call.dataBytes).sum() > MAX_SMALL_BYTES;
     }
 
     private static boolean areNew(List<ScheduledCall> calls) {
@@ -135,22 +154,19 @@ final class Schedule {
 
     private void end(Burst ended, long now) {
         burst = Optional.empty();
-        outside.addAll(0, ended.calls());
+        ended.calls().reversed().forEach(outside::addFirst);
         ended.calls().forEach(this::update);
         if (ended.isDamaged()) {
-            pause = pause == 0 || now - pausedUntil > CLEAN_DAY ? FIRST_PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
-            pausedUntil = now + pause;
+            backOff = backOff.next(now);
         }
+        listener.ended(ended);
     }
 
-    /** Returns when the next burst may begin after a wrong seal. */
-    long pausedUntil() {
-        return pausedUntil;
+    BackOff backOff() {
+        return backOff;
     }
 
-    /** Ends the pause, because the user says so. */
-    void resume() {
-        pause = 0;
-        pausedUntil = Long.MIN_VALUE;
+    void setBackOff(BackOff other) {
+        backOff = other;
     }
 }

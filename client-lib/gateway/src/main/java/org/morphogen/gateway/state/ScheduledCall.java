@@ -4,6 +4,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** What the schedule knows of a wallet's call. Guarded by the schedule's owner. */
 final class ScheduledCall {
+    final boolean namesLatest;
     final int dataBytes;
     BlockInfo block;
     /** Whether it is new or lacks code, and has not had a burst with code for that. */
@@ -15,8 +16,9 @@ final class ScheduledCall {
     /** Since when it wants a burst. */
     long since;
 
-    ScheduledCall(BlockInfo block, boolean isNew, int dataBytes, long now) {
+    ScheduledCall(BlockInfo block, boolean namesLatest, boolean isNew, int dataBytes, long now) {
         this.block = block;
+        this.namesLatest = namesLatest;
         this.owesBurst = isNew;
         this.dataBytes = dataBytes;
         this.since = now;
@@ -24,7 +26,9 @@ final class ScheduledCall {
 
     /** Says whether it waits for a lookup, and whether for one of code. */
     void setWaiting(boolean forLookup, boolean forCode, long now) {
-        since = wantsBurst() ? since : now;
+        if (!wantsBurst()) {
+            since = now;
+        }
         waits = forLookup;
         needsCode = forCode;
     }

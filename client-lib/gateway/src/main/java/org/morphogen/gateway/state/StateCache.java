@@ -15,6 +15,7 @@ import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
@@ -22,7 +23,7 @@ import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.AccountWrites;
 
 /**
- * Values that were proven at some block, and the access lists of the blocks after it. A header commits to its list, so a value
+ * Values that were proven at some block, and the access lists (EIP-7928) of the blocks after it. A header commits to its list, so a value
  * stays proven at each block that lists lead to. A list never makes a leaf known that was not looked up. Secret; thread-safe.
  */
 final class StateCache {
@@ -37,15 +38,15 @@ final class StateCache {
 
     private final CodeStore codes;
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
-    private final Map<Place, Value> proofs = new RecentEntries<>(MAX_PROOFS);
+    private final Recent<Place, Value> proofs = new Recent<>(MAX_PROOFS);
     /** Asking again at that block would tell a party that lies that its guess was right. */
-    private final Map<Place, MorphogenException> failures = new RecentEntries<>(MAX_PROOFS);
+    private final Recent<Place, MorphogenException> failures = new Recent<>(MAX_PROOFS);
 
     private record Place(BlockInfo block, Leaf leaf) {}
 
     private static final class Block {
         final BlockInfo info;
-        final Map<Leaf, Value> values = new RecentEntries<>(MAX_VALUES_OF_A_BLOCK);
+        final Recent<Leaf, Value> values = new Recent<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Block> parent = Optional.empty();
         /** What has changed since the parent. */
         Map<Address, AccountWrites> writes = Map.of();
@@ -117,9 +118,9 @@ final class StateCache {
     private void forget(Block old) {
         for (Block child : blocks.values()) {
             if (child.parent.equals(Optional.of(old))) {
-                Map<Leaf, Value> own = new LinkedHashMap<>(child.values);
-                old.values.forEach((leaf, value) -> child.values.put(leaf, after(child, leaf, value)));
-                child.values.putAll(own);
+                Map<Leaf, Value> own = child.values.entries();
+                old.values.entries().forEach((leaf, value) -> child.values.add(leaf, after(child, leaf, value)));
+                own.forEach(child.values::add);
                 child.parent = Optional.empty();
                 child.writes = Map.of();
                 child.writtenEntries = 0;
@@ -135,11 +136,11 @@ final class StateCache {
         wave.accounts().forEach((address, account) -> {
             ProvenAccount alone =
                     new ProvenAccount(account.asOf(), account.root(), account.leaf(), account.proof(), List.of());
-            proofs.put(new Place(info, Leaf.account(address)), new Value(alone));
-            block.values.put(Leaf.account(address), new Value(account.leaf().orElse(Value.NO_ACCOUNT)));
+            proofs.add(new Place(info, Leaf.account(address)), new Value(alone));
+            block.values.add(Leaf.account(address), new Value(account.leaf().orElse(Value.NO_ACCOUNT)));
             for (ProvenSlot slot : account.slots()) {
-                proofs.put(new Place(info, Leaf.slot(address, slot.slot())), new Value(slot));
-                block.values.put(Leaf.slot(address, slot.slot()), new Value(slot.value()));
+                proofs.add(new Place(info, Leaf.slot(address, slot.slot())), new Value(slot));
+                block.values.add(Leaf.slot(address, slot.slot()), new Value(slot.value()));
             }
         });
         for (AccountSlots one : asked.leaves()) {
@@ -149,10 +150,10 @@ final class StateCache {
                                 Stream.of(Leaf.account(one.account())),
                                 one.slots().stream().map(slot -> Leaf.slot(one.account(), slot)))
                         .filter(leaf -> proof(info, leaf).isEmpty())
-                        .forEach(leaf -> failures.put(new Place(info, leaf), failure));
+                        .forEach(leaf -> failures.add(new Place(info, leaf), failure));
                 if (asked.codes().contains(one.account())
                         && find(info, Leaf.code(one.account())).isEmpty()) {
-                    failures.put(new Place(info, Leaf.code(one.account())), failure);
+                    failures.add(new Place(info, Leaf.code(one.account())), failure);
                 }
             }
         }
@@ -160,12 +161,12 @@ final class StateCache {
 
     /** Returns a leaf with its proof, if it was looked up at this very block. */
     synchronized Optional<Value> proof(BlockInfo block, Leaf leaf) {
-        return Optional.ofNullable(proofs.get(new Place(block, leaf)));
+        return proofs.find(new Place(block, leaf));
     }
 
     /** Returns why a leaf cannot be proved at a block, if that was tried. */
     synchronized Optional<MorphogenException> failure(BlockInfo block, Leaf leaf) {
-        return Optional.ofNullable(failures.get(new Place(block, leaf)));
+        return failures.find(new Place(block, leaf));
     }
 
     /** Returns what a leaf holds after a block, if that is known. */
@@ -181,7 +182,7 @@ final class StateCache {
     }
 
     private Optional<Value> find(Block block, Leaf leaf) {
-        return Optional.ofNullable(block.values.get(leaf))
+        return block.values.find(leaf)
                 .or(() -> block.parent.flatMap(parent -> find(parent, leaf)).map(before -> after(block, leaf, before)));
     }
 

@@ -17,11 +17,11 @@ class FilterTest {
     private final HeaderChain chain =
             new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO)), _ -> Optional.empty());
 
-    /** Returns a feed from block 9 on, in which each block has so many logs. */
-    private Filter feed(int logs) {
+    /** Returns a filter from block 9 on, in which each block has so many logs. */
+    private Filter filter(int logs) {
         return new Filter(
                 chain,
-                node.header(9).block(),
+                node.header(9).block(), Optional.empty(),
                 (_, blocks) -> blocks.stream()
                         .<Filter.Items>map(header -> () -> Collections.nCopies(
                                 logs,
@@ -32,26 +32,26 @@ class FilterTest {
                         .toList());
     }
 
-    private List<String> told(Filter feed, long latest) throws InterruptedException {
-        return feed.changes(node.header(latest).block()).stream()
+    private List<String> told(Filter filter, long latest) throws InterruptedException {
+        return filter.changes(node.header(latest).block()).stream()
                 .map(log -> (log.path("removed").asBoolean() ? "-" : "+") + log.path("block"))
                 .toList();
     }
 
     @Test
     void aStepBackTellsNoBlockTwice() throws InterruptedException {
-        Filter feed = feed(1);
+        Filter filter = filter(1);
 
-        assertThat(told(feed, 11)).containsExactly("+10", "+11");
-        assertThat(told(feed, 10)).containsExactly("-11");
-        assertThat(told(feed, 12)).containsExactly("+11", "+12");
+        assertThat(told(filter, 11)).containsExactly("+10", "+11");
+        assertThat(told(filter, 10)).containsExactly("-11");
+        assertThat(told(filter, 12)).containsExactly("+11", "+12");
     }
 
     @Test
     void manyLogsComeInSeveralPolls() throws InterruptedException {
-        Filter feed = feed(6000);
+        Filter filter = filter(6000);
 
-        assertThat(told(feed, 12)).hasSize(12_000).containsOnly("+10", "+11");
-        assertThat(told(feed, 12)).hasSize(6000).containsOnly("+12");
+        assertThat(told(filter, 12)).hasSize(12_000).containsOnly("+10", "+11");
+        assertThat(told(filter, 12)).hasSize(6000).containsOnly("+12");
     }
 }

@@ -50,24 +50,24 @@ class ScheduleTest {
     }
 
     @Test
-    void thePauseDoublesUpToAnHourAndIsASecondAgainAfterACleanDayOrWhenTheUserSaysSo() {
-        Schedule schedule = new Schedule(20);
+    void theBackOffDoublesUpToAnHourAndIsASecondAgainAfterACleanDayOrWhenTheUserSaysSo() {
+        Schedule schedule = new Schedule(20, new Schedule.Listener() {});
         List<Long> pauses = new ArrayList<>();
         long now = 0;
         for (int i = 0; i < 17; i++) {
-            now = Math.max(now, schedule.pausedUntil())
+            now = Math.max(now, schedule.backOff().until())
                     + (i == 14 ? Duration.ofHours(25).toMillis() : 0);
             if (i == 16) {
-                schedule.resume();
+                schedule.setBackOff(BackOff.NONE);
             }
-            ScheduledCall call = new ScheduledCall(block(1), false, 0, now);
+            ScheduledCall call = new ScheduledCall(block(1), true, false, 0, now);
             call.setWaiting(true, false, now);
             schedule.update(call);
             ((Schedule.Step.Send) schedule.next(now + 20)).burst().returned(Burst.Outcome.WRONG_SEAL, now + 20);
             schedule.close(call);
             now += 60;
             var _ = schedule.next(now);
-            pauses.add((schedule.pausedUntil() - now) / 1000);
+            pauses.add((schedule.backOff().until() - now) / 1000);
         }
 
         assertThat(pauses)
@@ -97,7 +97,7 @@ class ScheduleTest {
     }
 
     private static final class Run {
-        private final Schedule schedule = new Schedule(20);
+        private final Schedule schedule = new Schedule(20, new Schedule.Listener() {});
         private final List<Caller> callers = new ArrayList<>();
         private final Map<Burst, List<Long>> departures = new LinkedHashMap<>();
         private final JsonNode faults;
@@ -155,8 +155,8 @@ class ScheduleTest {
                     ? before >= 0 && now == before + 5
                     : now == plan.path("at").asLong()) {
                 caller.call = new ScheduledCall(
-                        block(plan.path("block").asInt(1)),
-                        plan.path("new").asBoolean(),
+                        block(plan.path("block").asInt(1)), !plan.has("block"),
+ plan.path("new").asBoolean(),
                         plan.path("bytes").asInt(),
                         now);
                 schedule.update(caller.call);
@@ -176,7 +176,7 @@ class ScheduleTest {
 
         private void returned(Burst burst, String outcome, long now) {
             if (outcome.equals("gone")) {
-                assertThat(burst.moveTo(block(2), now)).isTrue();
+                burst.moveTo(block(2), now);
             } else {
                 burst.returned(
                         Burst.Outcome.valueOf(outcome.toUpperCase(Locale.ROOT).replace(' ', '_')), now);

@@ -73,6 +73,17 @@ public final class BlockPartFetcher {
         return headers;
     }
 
+    /** Returns the header that this one names as its parent; empty if no coordinator has it. */
+    public Optional<BlockHeader> parentOf(BlockHeader child) {
+        Map<Bytes32, BlockHeader> found = new HashMap<>();
+        if (child.block().number() > 0) {
+            // A header is asked for by its number and taken by its hash, so the state root does not matter.
+            BlockInfo parent = new BlockInfo(child.block().number() - 1, child.parentHash(), Bytes32.ZERO);
+            fetch(new ArrayList<>(List.of(parent)), found);
+        }
+        return Optional.ofNullable(found.get(child.parentHash()));
+    }
+
     private void fetch(List<BlockInfo> lacking, Map<Bytes32, BlockHeader> found) {
         int first = preferred;
         for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {

@@ -1,0 +1,178 @@
+package org.morphogen.gateway;
+
+import java.net.URI;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.morphogen.client.MorphogenClient;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.evm.Evm;
+import org.morphogen.gateway.evm.EvmBundle;
+import org.morphogen.gateway.evm.EvmProcess;
+import org.morphogen.gateway.head.HeadChanges;
+import org.morphogen.gateway.head.PartyConnection;
+import org.morphogen.gateway.head.TrustedNode;
+import org.morphogen.gateway.head.TrustedSource;
+import org.morphogen.gateway.helios.Helios;
+import org.morphogen.gateway.history.Relay;
+import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.MonotonicClock;
+import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.snapshot.BlockInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A {@link WalletNode} with its connections and child processes, and the threads that keep it current. Thread-safe. */
+final class WalletService implements GatewayStatus, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
+    private static final Duration HEAD_POLL = Duration.ofMillis(50);
+    private static final Duration HEALTH_POLL = Duration.ofSeconds(1);
+    private static final Map<Long, String> CHAINS =
+            Map.of(1L, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
+
+    private final ClosingStack parts =
+            new ClosingStack(e -> LOG.error("A part of the gateway could not be stopped", e));
+    private final GatewaySettings settings;
+    private final PartyConnection parties;
+    private final Optional<EvmProcess> evm;
+    private final WalletNode node;
+
+    /** @param connect connects to both parties, or fails with the reason */
+    WalletService(Supplier<MorphogenClient> connect, GatewaySettings settings) throws InterruptedException {
+        this.settings = settings;
+        try {
+            this.parties = parts.add(new PartyConnection(connect));
+            Optional<Upstream.Node> upstream = client(settings.peers().upstream()).map(client -> client::call);
+            Optional<Relay.Node> relay = client(settings.peers().relay()).map(client -> client::reply);
+            List<TrustedSource> sources = sources();
+            this.evm = settings.evm()
+                    .map(of -> parts.add(new EvmProcess(
+                            () -> EvmBundle.find(of.launcher(), settings.folder()), settings.chainId(), of.fork())));
+            this.node = parts.add(new WalletNode(
+                    new WalletNode.Peers(parties, sources, upstream, relay, evm.map(Evm.class::cast)),
+                    WalletSettings.of(settings),
+                    MonotonicClock.SYSTEM,
+                    InstantSource.system()));
+        } catch (RuntimeException | InterruptedException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    private Optional<EthereumNodeClient> client(Optional<URI> url) {
+        return url.map(one -> parts.add(new EthereumNodeClient(one)));
+    }
+
+    private List<TrustedSource> sources() throws InterruptedException {
+        List<TrustedSource> sources = new ArrayList<>();
+        client(settings.peers().headers()).ifPresent(client -> sources.add(new TrustedNode(client::call)));
+        if (settings.peers().helios().isPresent()) {
+            sources.add(parts.add(Helios.start(
+                    settings.peers().helios().get(),
+                    settings.chainId(),
+                    settings.folder().resolve("helios"))));
+        }
+        return sources;
+    }
+
+    /** Tries the parties once, then follows them in the background. Fails only if no wait can mend the settings. */
+    void start() {
+        try {
+            var _ = parties.blocks();
+        } catch (MorphogenException e) {
+            if (e.reason() == FailureReason.SETTINGS_INVALID) {
+                throw e;
+            }
+            LOG.warn("Waiting for the parties. {}", e.explain());
+        }
+        ProblemLog log = new ProblemLog(InstantSource.system());
+        repeat("chain-head", HEAD_POLL, node.head()::poll);
+        repeat("health", HEALTH_POLL, () -> log.update(problems()));
+        repeat("private-state", HEALTH_POLL, node.state()::tick);
+        repeat("waves", Duration.ZERO, node.state()::sendNextWave);
+        followHead("list-follower", node.state()::follow);
+        followHead("block-follower", node::followBlocks);
+    }
+
+    private void repeat(String name, Duration delay, PeriodicTask.Step step) {
+        parts.add(PeriodicTask.start(name, MonotonicClock.SYSTEM, delay, step));
+    }
+
+    private interface Follower {
+        void follow(BlockInfo latest) throws InterruptedException;
+    }
+
+    private void followHead(String name, Follower follower) {
+        HeadChanges changes = new HeadChanges(node.head());
+        repeat(name, Duration.ZERO, () -> {
+            Optional<BlockInfo> latest = changes.await();
+            if (latest.isPresent()) {
+                follower.follow(latest.get());
+            }
+        });
+    }
+
+    WalletNode node() {
+        return node;
+    }
+
+    @Override
+    public List<String> description() {
+        long id = settings.chainId();
+        String chain = CHAINS.containsKey(id) ? CHAINS.get(id) + " (id " + id + ")" : "the one with id " + id;
+        return Stream.concat(
+                        Stream.of("The chain is " + chain + ". Answers rest on the word of " + node.trust().whose() + "."),
+                        settings.lacks().stream())
+                .toList();
+    }
+
+    @Override
+    public String progress() {
+        String latest = node.head().last()
+                .map(block -> "The latest block is " + block.number() + ". ")
+                .orElse("");
+        try {
+            return latest
+                    + parties.heads().stream()
+                            .map(one -> "Party " + one.party() + " is at block "
+                                    + one.epoch().block().number() + ".")
+                            .collect(Collectors.joining(" "));
+        } catch (MorphogenException e) {
+            return latest;
+        }
+    }
+
+    @Override
+    public SequencedMap<String, String> problems() {
+        SequencedMap<String, String> problems = node.head().problems();
+        evm.flatMap(EvmProcess::problem).ifPresent(why -> problems.put("the EVM", why));
+        node.state().problem().ifPresent(why -> problems.put("the parties' answers", why));
+        return problems;
+    }
+
+    @Override
+    public boolean isPaused() {
+        return node.state().isBackingOff();
+    }
+
+    @Override
+    public void resume() {
+        node.state().resume();
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,15 @@
+package org.morphogen.gateway;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.history.HistoryLimits;
+
+/** Those of the {@link GatewaySettings} that decide about answers and traffic. The provider has the same. */
+record WalletSettings(
+        long chainId, Path folder, boolean remembers, Duration roundPause, HeadSettings head, HistoryLimits limits) {
+    static WalletSettings of(GatewaySettings all) {
+        return new WalletSettings(
+                all.chainId(), all.folder(), all.remembers(), all.roundPause(), all.head(), all.limits());
+    }
+}

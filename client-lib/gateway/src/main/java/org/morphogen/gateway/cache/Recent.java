@@ -1,0 +1,51 @@
+package org.morphogen.gateway.cache;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+
+/**
+ * A map that forgets its oldest entries. Unlike in an LRU cache, reading changes nothing, so what has to be fetched again does
+ * not tell what was of interest. Thread-safe.
+ */
+public final class Recent<K, V> {
+    private final SequencedMap<K, V> entries = new LinkedHashMap<>();
+    private final int maxSize;
+
+    public Recent(int maxSize) {
+        this.maxSize = maxSize;
+    }
+
+    public synchronized Optional<V> find(K key) {
+        return Optional.ofNullable(entries.get(key));
+    }
+
+    /** Adds an entry as the newest, and returns its value. */
+    public synchronized V add(K key, V value) {
+        entries.putLast(key, value);
+        if (entries.size() > maxSize) {
+            entries.pollFirstEntry();
+        }
+        return value;
+    }
+
+    public synchronized int size() {
+        return entries.size();
+    }
+
+    /** Returns the values, oldest first. */
+    public synchronized List<V> all() {
+        return List.copyOf(entries.values());
+    }
+
+    /** Returns a copy of the entries, oldest first. */
+    public synchronized SequencedMap<K, V> entries() {
+        return new LinkedHashMap<>(entries);
+    }
+
+    public synchronized void removeIf(Predicate<V> goes) {
+        entries.values().removeIf(goes);
+    }
+}

@@ -1,0 +1,65 @@
+package org.morphogen.gateway.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.morphogen.gateway.disk.PrivateFolder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A value in a file of JSON that outlasts a restart. What is lost only costs time. Secret; thread-safe. */
+final class Kept {
+    private static final Logger LOG = LoggerFactory.getLogger(Kept.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final long MAX_BYTES = 8 << 20;
+
+    private final Optional<Path> file;
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
+    private boolean hasFailed;
+
+    /** Without a file, nothing is kept. */
+    Kept(Optional<Path> file) {
+        this.file = file;
+    }
+
+    /** Hands the value, if there is one, to a reader, which fails with IllegalArgumentException at a damaged one. */
+    void load(Consumer<JsonNode> read) {
+        try {
+            if (file.isPresent() && Files.exists(file.get())) {
+                if (Files.size(file.get()) > MAX_BYTES) {
+                    throw new IOException("too long");
+                }
+                read.accept(JSON.readTree(Files.readAllBytes(file.get())));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("{} cannot be read, and is written anew: {}", file.orElseThrow(), e.getClass().getSimpleName());
+        }
+    }
+
+    void markChanged() {
+        hasChanged.set(true);
+    }
+
+    /** Writes the value if it has changed since it was last written. */
+    synchronized void save(Supplier<JsonNode> value) {
+        if (file.isEmpty() || !hasChanged.getAndSet(false)) {
+            return;
+        }
+        try {
+            PrivateFolder.write(file.get(), JSON.writeValueAsBytes(value.get()));
+            hasFailed = false;
+        } catch (IOException e) {
+            markChanged();
+            if (!hasFailed) {
+                LOG.warn("{} cannot be written: {}", file.get(), e.getClass().getSimpleName());
+            }
+            hasFailed = true;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package org.morphogen.gateway.state;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the user is told of a party's wrong answers, for a while after each. Not thread-safe. */
+final class WrongAnswers {
+    private static final long SHOWN_MILLIS = 60_000;
+    private static final String UNPROVEN = "A proof has failed although all seals were right: one of the parties lies."
+            + " Inform both operators, without saying what you read.";
+
+    private final Map<Burst.Outcome, Long> shownUntil = new EnumMap<>(Burst.Outcome.class);
+
+    /** @param leftMillis of the back-off */
+    static String wrongSeal(long leftMillis) {
+        String backOff = " Lookups go on in " + Math.ceilDiv(leftMillis, 1000)
+                + " s, at other replicas; the gateway's page has a button to go on now.";
+        return "An answer had a wrong seal: one of the parties is damaged, or lies." + (leftMillis > 0 ? backOff : "")
+                + " If it lasts, inform both operators, without saying what you read.";
+    }
+
+    void note(Burst.Outcome outcome, long now) {
+        shownUntil.put(outcome, now + SHOWN_MILLIS);
+    }
+
+    void forgetWrongSeal() {
+        shownUntil.remove(Burst.Outcome.WRONG_SEAL);
+    }
+
+    Optional<String> problem(BackOff backOff, long now) {
+        if (now < backOff.until() || isShown(Burst.Outcome.WRONG_SEAL, now)) {
+            return Optional.of(wrongSeal(backOff.until() - now));
+        }
+        return isShown(Burst.Outcome.UNPROVEN, now) ? Optional.of(UNPROVEN) : Optional.empty();
+    }
+
+    private boolean isShown(Burst.Outcome outcome, long now) {
+        return now < shownUntil.getOrDefault(outcome, now);
+    }
+}

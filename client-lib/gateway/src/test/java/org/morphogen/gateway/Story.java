@@ -1,0 +1,347 @@
+package org.morphogen.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.evm.Evm;
+import org.morphogen.gateway.head.HeadSettings;
+import org.morphogen.gateway.head.TrustedNode;
+import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.JsonRpc;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * Plays a story to a wallet; the README beside the vectors has the language. Calls run on a thread of their own, and time
+ * passes only while they wait for a wave, so nothing depends on how fast that thread is.
+ */
+final class Story implements AutoCloseable {
+    static final Path VECTORS = Path.of("../../proto/src/test/resources/vectors/wallet");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path folder;
+    private final StoryChain chain;
+    private final StoryParties parties;
+    private final AtomicLong millis = new AtomicLong();
+    private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
+    private final AtomicInteger addresses = new AtomicInteger();
+    private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
+    private final ObjectNode settings = JSON.createObjectNode();
+    private final Subscriptions subscriptions;
+    private volatile String source = "honest";
+    private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
+    private volatile WalletNode wallet;
+    private long startedAt;
+
+    Story(JsonNode story, Path folder) {
+        this.folder = folder;
+        this.chain = new StoryChain(expanded(story.path("state")), story.path("fields").asInt(23));
+        this.parties = new StoryParties(chain, clock, this::play);
+        for (int i = 0; i < story.path("blocks").asInt(1); i++) {
+            chain.mine(JSON.createObjectNode());
+            millis.addAndGet(12_000);
+        }
+        this.wallet = start(story.path("settings"));
+        this.subscriptions = new Subscriptions(parameters -> wallet.subscribe(parameters), _ -> {});
+        pass(0);
+    }
+
+    static JsonNode read(Path file) {
+        try {
+            return JSON.readTree(file.toFile());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Plays steps that are written with single quotes. */
+    void play(String steps) throws IOException {
+        JSON.readTree("[" + steps.replace('\'', '"') + "]").forEach(this::play);
+    }
+
+    StoryParties parties() {
+        return parties;
+    }
+
+    WalletNode wallet() {
+        return wallet;
+    }
+
+    static Bytes32 word(long number) {
+        return Bytes32.parse("%064x".formatted(number));
+    }
+
+    private WalletNode start(JsonNode more) {
+        more.properties().forEach(setting -> settings.set(setting.getKey(), setting.getValue()));
+        Upstream.Node upstream = (method, parameters) -> {
+            upstreamAsked.add(method + List.of(parameters));
+            return chain.answer(chain.tip(), method, parameters);
+        };
+        WalletNode.Peers peers = new WalletNode.Peers(
+                parties,
+                settings.has("headers") ? List.of(new TrustedNode(this::askSource)) : List.of(),
+                Optional.of(upstream).filter(_ -> settings.has("upstream")),
+                Optional.of((_, _) -> relayReply),
+                Optional.of(Story::runContract));
+        WalletSettings of = new WalletSettings(
+                1,
+                folder,
+                settings.path("remember").asBoolean(true),
+                Duration.ofMillis(20),
+                new HeadSettings(
+                        Duration.ofSeconds(settings.path("refresh").asLong()),
+                        Duration.ofSeconds(settings.path("maxAgeSeconds").asLong(120)),
+                        Duration.ZERO),
+                new HistoryLimits(
+                        settings.path("searchBlocks").asInt(256),
+                        settings.path("historyBlocks").asInt(8192),
+                        settings.path("nullReceipts").asBoolean()));
+        // As in a new process, the monotonic clock has another origin.
+        long origin = startedAt = millis.get();
+        return new WalletNode(peers, of, () -> TimeUnit.MILLISECONDS.toNanos(millis.get() - origin), clock);
+    }
+
+    private JsonNode askSource(String method, Object... parameters) {
+        if (source.equals("away")) {
+            throw FailureReason.UNAVAILABLE.because("Away.");
+        }
+        return chain.answer(source.equals("honest") ? chain.tip() : chain.block(source), method, parameters);
+    }
+
+    /** Stands in for the EVM: a contract reads as many slots, one after another, as its address says. */
+    private static JsonNode runContract(String method, JsonNode parameters, List<BlockHeader> headers, Evm.State state)
+            throws InterruptedException {
+        String to = parameters.at("/0/to").asText();
+        ObjectNode found = state.first();
+        ArrayNode read = JSON.createArrayNode();
+        int depth = to.matches("0x(d\\d){20}") ? Character.digit(to.charAt(3), 10) : 0;
+        List<String> leaves = depth == 0
+                ? List.of(Hex.of(Address.parse(to)))
+                : IntStream.rangeClosed(1, depth).mapToObj(slot -> to + word(slot)).toList();
+        for (String leaf : leaves) {
+            if (!found.has(leaf)) {
+                found.setAll(state.read(JSON.createArrayNode().add(leaf)));
+            }
+            read.add(leaf);
+        }
+        state.done(read);
+        return depth == 0 ? TextNode.valueOf("0x") : found.path(leaves.getLast());
+    }
+
+    void play(JsonNode given) {
+        if (given.has("call") || given.has("calls")) {
+            ask(given);
+            return;
+        }
+        JsonNode step = expanded(given);
+        JsonNode value = step.elements().next();
+        switch (step.fieldNames().next()) {
+            case "mine" -> IntStream.range(0, value.isInt() ? value.asInt() : 1).forEach(_ -> {
+                chain.mine(step);
+                pass(12);
+            });
+            case "parties" -> {
+                parties.behaviour = value;
+                pass(4);
+            }
+            case "source" -> {
+                source = value.asText();
+                pass(4);
+            }
+            case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
+            case "wait" -> pass(value.asLong());
+            case "restart" -> {
+                wallet.close();
+                wallet = start(value);
+                pass(0);
+            }
+            case "resume" -> wallet.state().resume();
+            case "problem" -> assertThat(wallet.state().problem()).get().asString().contains(value.asText());
+            case "stored" -> assertThat(hasStoredReads()).isEqualTo(value.asBoolean());
+            default -> throw new IllegalArgumentException("no step: " + step);
+        }
+    }
+
+    /** Lets time pass, and does what the gateway's threads would do then. */
+    private void pass(long seconds) {
+        millis.addAndGet(1000 * seconds);
+        try {
+            wallet.head().poll();
+            Optional<BlockInfo> latest = wallet.head().last();
+            if (latest.isPresent()) {
+                wallet.state().follow(latest.get());
+                wallet.followBlocks(latest.get());
+            }
+            wallet.state().tick();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private boolean hasStoredReads() {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.anyMatch(file -> file.toString().matches(".*(reads-1\\.json|\\.code)"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void ask(JsonNode step) {
+        parties.waves.clear();
+        parties.events = step.path("waves");
+        upstreamAsked.clear();
+        CompletableFuture<Void> calls = CompletableFuture.runAsync(
+                () -> IntStream.range(0, step.path("times").asInt(1))
+                        .forEach(_ -> (step.has("calls") ? step.path("calls") : List.of(step)).forEach(this::call)),
+                Thread::startVirtualThread);
+        sendWaves(calls);
+        calls.join();
+        List<Integer> replicas = parties.sent.stream()
+                .skip(parties.sent.size() - parties.waves.size())
+                .map(wave -> wave.replica() - parties.sent.getFirst().replica())
+                .distinct()
+                .toList();
+        Map.of("bursts", bursts(), "lists", parties.lists, "replicas", replicas, "upstreamAsked", upstreamAsked.size())
+                .forEach((name, seen) -> {
+                    if (step.has(name)) {
+                        assertThat(JSON.<JsonNode>valueToTree(seen)).as("%s of %s", name, step).isEqualTo(step.path(name));
+                    }
+                });
+        if (step.has("upstreamNever")) {
+            assertThat(upstreamAsked.toString()).doesNotContain(expanded(step.path("upstreamNever")).asText());
+        }
+        parties.lists.clear();
+    }
+
+    /** Sends waves until the calls are answered and the last burst is over. */
+    private void sendWaves(CompletableFuture<Void> calls) {
+        while (true) {
+            while (!calls.isDone() && !wallet.state().hasWaitingCalls()) {
+                LockSupport.parkNanos(50_000);
+            }
+            boolean wereAnswered = calls.isDone();
+            OptionalLong due = sendDueWave();
+            if (due.isPresent()) {
+                millis.accumulateAndGet(startedAt + due.getAsLong(), Math::max);
+            } else if (wereAnswered) {
+                return;
+            }
+        }
+    }
+
+    private OptionalLong sendDueWave() {
+        try {
+            return wallet.state().sendDueWave();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private List<String> bursts() {
+        List<String> bursts = new ArrayList<>();
+        int begin = 0;
+        for (int i = 1; i <= parties.waves.size(); i++) {
+            if (i == parties.waves.size() || !parties.waves.get(i).equals(parties.waves.get(begin))) {
+                bursts.add((i - begin) + " x " + parties.waves.get(begin));
+                begin = i;
+            }
+        }
+        return bursts;
+    }
+
+    private void call(JsonNode step) {
+        ArrayNode parameters = (ArrayNode) expanded(step.path("call"));
+        String method = parameters.remove(0).asText();
+        ObjectNode request = JSON.createObjectNode().put("id", 1).put("method", method).set("params", parameters);
+        JsonNode reply;
+        try {
+            JsonRpc rpc = new JsonRpc(subscriptions.around(wallet.methods(), new CountDownLatch(1)));
+            reply = JSON.readTree(rpc.answer(JSON.writeValueAsBytes(request)).orElseThrow());
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+        String what = step + " gave " + reply;
+        assertThat(reply.at("/error/code")).as(what).isEqualTo(step.at("/error/0"));
+        if (step.has("error")) {
+            assertThat(reply.at("/error/message").asText()).as(what).containsPattern("(?i)" + step.at("/error/1").asText());
+        } else if (step.has("result")) {
+            assertThat(reply.path("result")).as(what).isEqualTo(expanded(step.path("result")));
+        } else if (step.has("has")) {
+            assertThat(has(reply.path("result"), expanded(step.path("has")))).as(what).isTrue();
+        }
+    }
+
+    private static boolean has(JsonNode value, JsonNode part) {
+        if (part.isArray()) {
+            return value.size() == part.size()
+                    && IntStream.range(0, part.size()).allMatch(i -> has(value.path(i), part.path(i)));
+        }
+        return part.isObject()
+                ? part.propertyStream().allMatch(member -> has(value.path(member.getKey()), member.getValue()))
+                : value.equals(part);
+    }
+
+    /** Replaces the short forms. */
+    private JsonNode expanded(JsonNode value) {
+        if (value.has("range")) {
+            return JSON.valueToTree(IntStream.range(0, value.path("range").asInt()).mapToObj(Hex::of).toList());
+        }
+        if (value.isArray()) {
+            return JSON.createArrayNode().addAll(value.valueStream().map(this::expanded).toList());
+        }
+        if (value.isObject()) {
+            ObjectNode object = JSON.createObjectNode();
+            value.forEachEntry((name, member) -> object.set(expanded(name), expanded(member)));
+            return object;
+        }
+        return value.isTextual() ? TextNode.valueOf(expanded(value.asText())) : value;
+    }
+
+    private String expanded(String text) {
+        if (text.equals("@next")) {
+            return "0x%040x".formatted(addresses.incrementAndGet());
+        }
+        return switch (text.isEmpty() ? ' ' : text.charAt(0)) {
+            case '@' -> "0x" + text.substring(1).repeat(20);
+            case '#' -> chain.block(text.substring(1)).header.block().hash().toString();
+            case '%' -> word(Long.parseLong(text.substring(1))).toString();
+            default -> text;
+        };
+    }
+
+    @Override
+    public void close() {
+        subscriptions.close();
+        wallet.close();
+    }
+}

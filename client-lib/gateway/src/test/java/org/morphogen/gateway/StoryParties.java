@@ -1,0 +1,178 @@
+package org.morphogen.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.morphogen.client.lookup.AccountSlots;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.PartyHead;
+import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.ProofRoot;
+import org.morphogen.client.proof.ProvenAccount;
+import org.morphogen.client.proof.ProvenSlot;
+import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
+import org.morphogen.client.proof.WaveShape;
+import org.morphogen.epoch.Epoch;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.head.Parties;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.state.Leaf;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.hash.Keccak256;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.proof.ProofVerifier;
+
+/** Two parties that behave as a story says, and note what they see. Thread-safe. */
+final class StoryParties implements Parties {
+    private static final int WINDOW = 64;
+
+    final List<Wave> sent = new CopyOnWriteArrayList<>();
+    /** Each wave's shape and block. */
+    final List<String> waves = new CopyOnWriteArrayList<>();
+    /** The blocks whose access lists were fetched. */
+    final List<String> lists = new CopyOnWriteArrayList<>();
+
+    volatile JsonNode behaviour = MissingNode.getInstance();
+    /** What happens during each wave. */
+    volatile JsonNode events = MissingNode.getInstance();
+
+    private final StoryChain chain;
+    private final InstantSource clock;
+    private final Consumer<JsonNode> play;
+
+    StoryParties(StoryChain chain, InstantSource clock, Consumer<JsonNode> play) {
+        this.chain = chain;
+        this.clock = clock;
+        this.play = play;
+    }
+
+    @Override
+    public List<BlockInfo> blocks() {
+        if (behaviour.path("away").asBoolean()) {
+            throw FailureReason.UNAVAILABLE.because("Away.");
+        }
+        StoryChain.Block head = behaviour.has("head") ? chain.block(behaviour.path("head").asText()) : chain.tip();
+        List<StoryChain.Block> listed = behaviour.has("window")
+                ? behaviour.path("window").valueStream().map(label -> chain.block(label.asText())).toList()
+                : head.andAncestors().limit(WINDOW).toList().reversed();
+        return listed.stream().map(this::stated).toList();
+    }
+
+    private BlockInfo stated(StoryChain.Block block) {
+        String rootOf = behaviour.path("stateRoots").path(block.label).asText();
+        BlockInfo real = block.header.block();
+        return rootOf.isEmpty()
+                ? real
+                : new BlockInfo(real.number(), real.hash(), chain.block(rootOf).header.block().stateRoot());
+    }
+
+    private boolean withholds(String what) {
+        return behaviour.path("withhold").valueStream().anyMatch(one -> one.asText().equals(what));
+    }
+
+    private StoryChain.Block block(Bytes32 hash) {
+        return chain.find(hash).orElseThrow();
+    }
+
+    @Override
+    public List<BlockHeader> headers(List<BlockInfo> blocks) {
+        List<BlockHeader> headers = withholds("headers")
+                ? List.of()
+                : blocks.stream().map(block -> block(block.hash()).header).toList();
+        if (!headers.stream().allMatch(header -> blocks.contains(header.block()))) {
+            throw FailureReason.PARTY_MISBEHAVES.because("Both parties state another state root than a header.");
+        }
+        return headers;
+    }
+
+    @Override
+    public Optional<BlockHeader> parentOf(BlockHeader child) {
+        return chain.find(child.parentHash())
+                .map(parent -> parent.header)
+                .filter(_ -> !withholds("headers") && !withholds("ancestors"));
+    }
+
+    @Override
+    public Optional<byte[]> accessList(BlockHeader header) {
+        StoryChain.Block block = block(header.block().hash());
+        lists.add(block.label);
+        return Optional.of(block.accessList).filter(_ -> !withholds("lists"));
+    }
+
+    /** Both claim to be up to date. */
+    @Override
+    public List<PartyHead> heads() {
+        Epoch epoch = new Epoch(0, Bytes32.ZERO, blocks().getLast(), Bytes32.ZERO);
+        return Stream.of(0, 1).map(party -> new PartyHead(party, epoch, clock.instant(), Optional.empty())).toList();
+    }
+
+    @Override
+    public List<String> outages() {
+        return List.of();
+    }
+
+    @Override
+    public ProvenWave wave(BlockInfo at, Wave wave) {
+        StoryChain.Block block = block(at.hash());
+        JsonNode event = events.has("each") ? events.path("each") : events.path(Integer.toString(waves.size()));
+        sent.add(wave);
+        WaveShape shape = wave.shape();
+        waves.add("%d,%d,%d at %s".formatted(shape.accounts(), shape.slots(), shape.codes(), block.label));
+        event.path("steps").forEach(play);
+        if (event.has("refusal")) {
+            throw FailureReason.valueOf(event.path("refusal").asText()).because("Refused.");
+        }
+        StateVersion asOf = new StateVersion(Bytes32.ZERO, at.number(), stated(block));
+        if (event.has("wrongSeal")) {
+            return new ProvenWave(asOf, false, Map.of(), Map.of(), Map.of());
+        }
+        Map<Address, ProvenAccount> accounts = new HashMap<>();
+        Map<Address, MorphogenException> failures = new HashMap<>();
+        for (AccountSlots one : wave.leaves()) {
+            if (event.has("unproven")) {
+                failures.put(one.account(), ProofVerifier.invalid());
+            } else {
+                accounts.put(one.account(), account(block, asOf, one));
+            }
+        }
+        Map<Bytes32, byte[]> codes = new HashMap<>();
+        wave.codes().stream()
+                .filter(accounts::containsKey)
+                .map(address -> code(block, address))
+                .forEach(code -> codes.put(Keccak256.of(code), code));
+        return new ProvenWave(asOf, true, accounts, codes, failures);
+    }
+
+    private static byte[] code(StoryChain.Block block, Address address) {
+        return Hex.bytes(TextNode.valueOf(block.written(Leaf.account(address).name(), "/code").asText("0x")));
+    }
+
+    private static ProvenAccount account(StoryChain.Block block, StateVersion asOf, AccountSlots wanted) {
+        String name = Leaf.account(wanted.account()).name();
+        AccountLeaf leaf = new AccountLeaf(
+                block.written(name, "/nonce").asLong(),
+                BigInteger.valueOf(block.written(name, "/balance").asLong()),
+                Story.word(7),
+                Keccak256.of(code(block, wanted.account())));
+        List<ProvenSlot> slots = wanted.slots().stream()
+                .map(slot -> new ProvenSlot(
+                        slot,
+                        Story.word(block.written(name, "/slots/" + new BigInteger(1, slot.bytes())).asLong()),
+                        List.of()))
+                .toList();
+        return new ProvenAccount(asOf, ProofRoot.BOTH_PARTIES, Optional.of(leaf), List.of(), slots);
+    }
+}

@@ -1,0 +1,117 @@
+import type { Hex } from '../../hex.js';
+import type { Block } from '../../read/account.js';
+import { ALIGNED, piecesOf } from '../blocks/block-range.js';
+import type { BlockReceipts } from '../blocks/block-receipts.js';
+import { within } from '../clock.js';
+import { failed } from '../rpc/rpc-error.js';
+import type { BlockQueries } from './block-queries.js';
+import type { SentStore } from './sent-store.js';
+import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
+
+/** The relay may lag, and take a transaction that is in a block already. */
+const EARLIER = 2;
+const MAX_WAIT_MILLIS = 25_000;
+
+/** Looks for what became of sent transactions, from the block at which each was sent, however long ago. */
+export class SentSearch {
+  private readonly searching = new Map<Hex, Promise<SentTransaction | undefined>>();
+
+  constructor(
+    private readonly sent: SentStore,
+    private readonly blocks: BlockQueries,
+  ) {}
+
+  /** Searches up to the latest block. If that takes long, it goes on in the background and this fails. */
+  await(hash: Hex): Promise<SentTransaction | undefined> {
+    return within(MAX_WAIT_MILLIS, this.inTurn(hash), () =>
+      failed('The blocks since the transaction was sent are still being searched. Ask again.'),
+    );
+  }
+
+  /** Begins a search, unless one runs. Whoever needs it hears why it has failed. */
+  advance(hash: Hex): void {
+    if (!this.searching.has(hash)) {
+      this.inTurn(hash).catch(() => {});
+    }
+  }
+
+  /** Searches for a transaction when the search for it that runs has ended. */
+  private inTurn(hash: Hex): Promise<SentTransaction | undefined> {
+    const next = (): Promise<SentTransaction | undefined> => this.searchOwn(hash);
+    const search = (this.searching.get(hash) ?? Promise.resolve()).then(next, next).finally(() => {
+      if (this.searching.get(hash) === search) {
+        this.searching.delete(hash);
+      }
+    });
+    this.searching.set(hash, search);
+    return search;
+  }
+
+  /** Searches from the block at which a transaction was sent up to the latest one. */
+  private async searchOwn(hash: Hex): Promise<SentTransaction | undefined> {
+    // Only now: with a block from before the wait, another search's progress would look like a reorg.
+    const latest = await this.blocks.names.head.latest();
+    const known = this.sent.find(hash);
+    if (known === undefined) {
+      return undefined;
+    }
+    const { searched, sentAt = Math.max(0, latest.number - ALIGNED) } = known;
+    let one: SentTransaction = { ...known, sentAt };
+    let first = Math.max(0, Math.min(sentAt, latest.number) - EARLIER);
+    if (searched !== undefined && (await this.isOnChain(one, searched, latest))) {
+      first = searched.number + 1;
+    } else if (searched !== undefined) {
+      first = Math.max(first, Math.min(searched.number, latest.number) - ALIGNED);
+      one = { ...one, searched: undefined, outcome: undefined, isSettled: false };
+    }
+    one = one.outcome === undefined ? await this.search(one, first, latest) : one;
+    if (one.outcome !== undefined && !one.isSettled && latest.number - one.searched!.number >= ALIGNED) {
+      one = { ...one, isSettled: true };
+      this.sent.update(one);
+    }
+    return one;
+  }
+
+  private async isOnChain(
+    one: SentTransaction,
+    { number, hash }: NonNullable<SentTransaction['searched']>,
+    latest: Block,
+  ): Promise<boolean> {
+    const { chain } = this.blocks.names;
+    if (number > latest.number) {
+      return false;
+    }
+    if (!one.isSettled) {
+      return (await chain.header(latest, number)).hash === hash;
+    }
+    // No reorg is that deep, but a test chain may have begun anew.
+    const known = chain.knownFrom(latest.hash, latest.number - number + 1).at(-1);
+    return known?.number !== number || known.hash === hash;
+  }
+
+  private async search(from: SentTransaction, first: number, latest: Block): Promise<SentTransaction> {
+    let one = from;
+    for (const piece of piecesOf({ first, last: latest.number })) {
+      for (const block of await this.blocks.store.withReceipts(latest, piece)) {
+        const { number, hash } = block.header;
+        one = { ...one, searched: { number, hash }, outcome: outcomeIn(block, one) };
+        if (one.outcome !== undefined) {
+          this.sent.update(one);
+          return one;
+        }
+      }
+      this.sent.update(one);
+    }
+    return one;
+  }
+}
+
+function outcomeIn(receipts: BlockReceipts, { hash, pending }: SentTransaction): Outcome | undefined {
+  const { transactions } = receipts.block;
+  const index = transactions.findIndex((one) => one.hash === hash);
+  if (index >= 0) {
+    return outcomeOf(receipts, index);
+  }
+  const isReplaced = transactions.some((one) => one.nonce === pending?.nonce && one.sender === pending.from);
+  return isReplaced ? NONE : undefined;
+}

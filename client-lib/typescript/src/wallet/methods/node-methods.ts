@@ -1,0 +1,34 @@
+import { hexToBytes } from '@ethereumjs/util';
+import { hashOfBytes } from '../blocks/rlp-shape.js';
+import type { ChainHead } from '../head/chain-head.js';
+import { bytesOf, type Method, quantity } from '../rpc/parameters.js';
+import { asProviderError } from '../rpc/rpc-error.js';
+
+/** Returns the methods about the node itself. */
+export function nodeMethods(chainId: number, head: ChainHead): Record<string, Method> {
+  return {
+    eth_chainId: async () => quantity(chainId),
+    net_version: async () => `${chainId}`,
+    net_listening: async () => true,
+    net_peerCount: async () => quantity(2),
+    web3_clientVersion: async () => 'Morphogen',
+    web3_sha3: async ([data]) => hashOfBytes(hexToBytes(bytesOf('data', data))),
+    eth_blockNumber: async () => quantity((await head.latest()).number),
+    eth_syncing: () => syncing(head),
+  };
+}
+
+async function syncing(head: ChainHead): Promise<unknown> {
+  try {
+    await head.latest();
+    return false;
+  } catch (error) {
+    const current = head.last?.number ?? 0;
+    return {
+      startingBlock: quantity(current),
+      currentBlock: quantity(current),
+      highestBlock: quantity(current + 1),
+      reason: (asProviderError(error) as Error).message,
+    };
+  }
+}

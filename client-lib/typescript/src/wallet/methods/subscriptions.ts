@@ -1,0 +1,48 @@
+import { Filter } from '../history/filter.js';
+import type { Method } from '../rpc/parameters.js';
+import { failed } from '../rpc/rpc-error.js';
+import type { FilterMethods } from './filter-methods.js';
+
+const MAX_SUBSCRIPTIONS = 256;
+
+export interface Notification {
+  readonly subscription: unknown;
+  readonly result: unknown;
+}
+
+/** The subscriptions of one provider. */
+export class Subscriptions {
+  private readonly running = new Map<unknown, Filter>();
+
+  constructor(
+    private readonly filters: FilterMethods,
+    private readonly send: (notification: Notification) => void,
+  ) {}
+
+  methods(): Record<string, Method> {
+    return {
+      eth_subscribe: async (parameters) => this.subscribe(await this.filters.ofSubscription(parameters)),
+      eth_unsubscribe: async ([id]) => this.running.delete(id),
+    };
+  }
+
+  /** Tells all subscriptions what is new. A filter loses nothing by a failure. */
+  async notify(): Promise<void> {
+    for (const [subscription, filter] of this.running) {
+      for (const result of await filter.changes().catch(() => [])) {
+        if (this.running.has(subscription)) {
+          this.send({ subscription, result });
+        }
+      }
+    }
+  }
+
+  private subscribe(filter: Filter): string {
+    if (this.running.size >= MAX_SUBSCRIPTIONS) {
+      throw failed(`There are ${MAX_SUBSCRIPTIONS} subscriptions already. End some.`);
+    }
+    const id = Filter.newId();
+    this.running.set(id, filter);
+    return id;
+  }
+}

@@ -1,0 +1,20 @@
+// What the user is told of a party's wrong answers.
+import { MorphogenError } from '../../failure.js';
+
+const ADVICE = 'If it lasts, inform both operators, without saying what you read.';
+
+/** @param leftMillis of the back-off */
+export function wrongSeal(leftMillis = 0): MorphogenError {
+  const backOff = `Lookups go on in ${Math.ceil(leftMillis / 1000)} s, at other replicas, or when the user says so. `;
+  return new MorphogenError(
+    'PARTY_MISBEHAVES',
+    `An answer had a wrong seal: one of the parties is damaged, or lies. ${leftMillis > 0 ? backOff : ''}${ADVICE}`,
+  );
+}
+
+export function unproven(): MorphogenError {
+  return new MorphogenError(
+    'PROOF_INVALID',
+    `A proof has failed although all seals were right: one of the parties lies. ${ADVICE}`,
+  );
+}

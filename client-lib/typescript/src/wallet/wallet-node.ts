@@ -1,0 +1,136 @@
+import type { MorphogenError } from '../failure.js';
+import type { Notes } from '../read/corruption.js';
+import { PAUSE_MILLIS } from '../read/pause.js';
+import type { Headers, Requests } from '../view/headers.js';
+import { HeaderChain } from './blocks/header-chain.js';
+import { Upstream } from './blocks/upstream.js';
+import type { Clock } from './clock.js';
+import type { Evm } from './evm/evm.js';
+import { ChainHead, type HeadSettings } from './head/chain-head.js';
+import { HeaderTrust } from './head/header-trust.js';
+import { NamedBlocks } from './head/named-blocks.js';
+import type { Parties } from './head/parties.js';
+import { History } from './history/history.js';
+import { Relay } from './history/relay.js';
+import { SentStore } from './history/sent-store.js';
+import { chainMethods } from './methods/chain-methods.js';
+import { EvmCalls } from './methods/evm-calls.js';
+import { FilterMethods } from './methods/filter-methods.js';
+import { isOfTheWallet } from './methods/forwarding.js';
+import { nodeMethods } from './methods/node-methods.js';
+import { stateMethods } from './methods/state-methods.js';
+import { type Notification, Subscriptions } from './methods/subscriptions.js';
+import { bytesOf, listOf, type Method } from './rpc/parameters.js';
+import { asProviderError, refused } from './rpc/rpc-error.js';
+import type { WalletSettings } from './settings.js';
+import { PrivateState } from './state/private-state.js';
+
+/** Whom the wallet asks, and whom it tells. */
+export interface Peers {
+  readonly parties: Parties;
+  readonly headers: Headers | undefined;
+  readonly upstream: Requests | undefined;
+  readonly fallback: Requests | undefined;
+  readonly evm: Pick<Evm, 'answer'>;
+  readonly notes: Notes;
+  readonly notify: (notification: Notification) => void;
+  readonly report: (problem: MorphogenError) => void;
+}
+
+/** All that answers a wallet, put together. It has no connection of its own, and does not poll by itself. */
+export class WalletNode {
+  readonly state: PrivateState;
+  private readonly head: ChainHead;
+  private readonly history: History | undefined;
+  private readonly subscriptions: Subscriptions;
+  private readonly relay: Relay | undefined;
+  private readonly methods: Readonly<Record<string, Method>>;
+  private isFollowingBlocks = false;
+
+  constructor(
+    private readonly peers: Peers,
+    private readonly settings: Omit<WalletSettings, 'parties'> & HeadSettings,
+    clock: Clock,
+  ) {
+    const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS } = settings;
+    const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
+    const { parties, notes, fallback } = peers;
+    const upstream = peers.upstream && new Upstream(peers.upstream);
+    const trust = new HeaderTrust(peers.headers);
+    const chain = new HeaderChain(upstream, trust);
+    const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
+    const names = new NamedBlocks(head, trust, chain, upstream);
+    const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
+    this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
+    this.history = upstream && new History(names, upstream, sent, { searchBlocks, historyBlocks, nullReceipts });
+    const kept = { notes, chainId, remembers: remember };
+    this.state = new PrivateState(parties, head, chain, kept, roundPause, clock, peers.report);
+    const filters = new FilterMethods(names, this.history, clock);
+    this.subscriptions = new Subscriptions(filters, peers.notify);
+    this.methods = {
+      ...nodeMethods(chainId, head),
+      ...stateMethods(names, this.state, new EvmCalls(peers.evm, names), sent),
+      ...chainMethods(this.history),
+      ...filters.methods(),
+      ...this.subscriptions.methods(),
+    };
+  }
+
+  /** Answers a call, or fails with an error as EIP-1193 describes it. */
+  async request(method: string, params: unknown): Promise<unknown> {
+    if (!Object.hasOwn(this.methods, method)) {
+      return this.forward(method, params ?? []);
+    }
+    try {
+      // Some libraries send an empty object for no parameters.
+      return await this.methods[method](Array.isArray(params) ? params : []);
+    } catch (error) {
+      throw asProviderError(error);
+    }
+  }
+
+  /** Follows the chain. Call it on a clock. Whoever needs what fails here hears why when asking for it. */
+  async tick(): Promise<void> {
+    this.state.tick();
+    await this.head.poll();
+    const latest = this.head.last;
+    if (latest === undefined) {
+      return;
+    }
+    void this.state.follow(latest);
+    if (!this.isFollowingBlocks) {
+      this.isFollowingBlocks = true;
+      await this.history?.follow(latest).catch(() => {});
+      await this.subscriptions.notify();
+      this.isFollowingBlocks = false;
+    }
+  }
+
+  /** Ends the back-off, because the user says so. */
+  resume(): void {
+    this.state.resume();
+  }
+
+  close(): void {
+    this.state.close();
+  }
+
+  private async forward(method: string, params: unknown): Promise<unknown> {
+    const { fallback } = this.peers;
+    if (!isOfTheWallet(method) && !this.settings.forward?.includes(method)) {
+      throw refused(method, "the provider answers only what it can verify without telling anybody. See 'forward'.");
+    }
+    if (fallback === undefined || this.relay === undefined) {
+      if (method === 'eth_accounts') {
+        return [];
+      }
+      throw refused(method, "it needs a wallet or a node. Set 'fallback'.");
+    }
+    if (method === 'eth_sendRawTransaction') {
+      return this.relay.sendRaw(bytesOf('transaction', listOf('params', params)[0]));
+    }
+    return method === 'eth_sendTransaction'
+      ? this.relay.send(listOf('params', params))
+      : fallback.request({ method, params });
+  }
+}

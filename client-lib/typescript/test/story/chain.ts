@@ -1,0 +1,92 @@
+import { RLP } from '@ethereumjs/rlp';
+import { bytesToHex, KECCAK256_RLP_ARRAY_S, KECCAK256_RLP_S } from '@ethereumjs/util';
+import { type BlockHeader, HEADER_FIELDS, readHeader } from '../../src/view/block-header.js';
+import { hashOfBytes } from '../../src/wallet/blocks/rlp-shape.js';
+import { quantity } from '../../src/wallet/rpc/parameters.js';
+import { vectors } from '../vectors.js';
+
+export const GENESIS_MILLIS = Date.parse('2026-06-01T00:00:00Z');
+const BODY = vectors('wallet/story-body.json');
+
+export interface StoryBlock {
+  readonly label: string;
+  readonly parent: StoryBlock | undefined;
+  readonly plan: any;
+  readonly header: BlockHeader;
+  readonly accessList: Uint8Array;
+}
+
+/** Returns a block and those before it. */
+export function andAncestors(newest: StoryBlock): StoryBlock[] {
+  const blocks = [];
+  for (let block: StoryBlock | undefined = newest; block; block = block.parent) {
+    blocks.push(block);
+  }
+  return blocks;
+}
+
+const changes = (value: any) => (value === undefined ? [] : [[1, value]]);
+
+/** Returns an account's entry in a block access list (EIP-7928). */
+function entryOf([address, { slots = {}, balance, nonce, code }]: [string, any]) {
+  const written = Object.entries(slots).map(([slot, value]) => [Number(slot), changes(value)]);
+  return [address, written, [], changes(balance), changes(nonce), changes(code)];
+}
+
+/** The blocks of a story, with real headers and access lists, and an execution client that has them. */
+export class StoryChain {
+  readonly byLabel = new Map<string, StoryBlock>();
+  readonly byHash = new Map<string, StoryBlock>();
+  tip: StoryBlock;
+
+  constructor(state: unknown, fields: number) {
+    this.tip = this.add('0', undefined, { fields, writes: state });
+  }
+
+  mine(plan: any): void {
+    const parent = this.byLabel.get(plan.on) ?? this.tip;
+    const mined = this.add(typeof plan.mine === 'string' ? plan.mine : `${parent.header.number + 1}`, parent, plan);
+    this.tip = plan.offChain ? this.tip : mined;
+  }
+
+  /** Answers as an execution client whose chain ends in a block. It knows no safe block. */
+  answer(head: StoryBlock, method: string, [given]: string[]): unknown {
+    if (method === 'eth_feeHistory') {
+      return {};
+    }
+    const { number } = head.header;
+    const name = { latest: quantity(number), finalized: quantity(number - 2) }[given] ?? given;
+    const block = this.byHash.get(name) ?? andAncestors(head).find(({ header }) => quantity(header.number) === name);
+    if (block === undefined || block.plan.offChain) {
+      return null;
+    }
+    const part = (of: string) => (block.plan.body ? BODY[of] : []);
+    return method === 'eth_getBlockReceipts'
+      ? part('receipts')
+      : { ...block.header.fields, hash: block.header.hash, transactions: part('transactions'), withdrawals: [] };
+  }
+
+  private add(label: string, parent: StoryBlock | undefined, plan: any): StoryBlock {
+    const number = (parent?.header.number ?? -1) + 1;
+    const accessList = RLP.encode(Object.entries(plan.writes ?? {}).map(entryOf));
+    const values: any = {
+      parentHash: parent?.header.hash ?? new Uint8Array(32),
+      sha3Uncles: KECCAK256_RLP_ARRAY_S,
+      stateRoot: hashOfBytes(Buffer.from(plan.stateRootOf ?? label)),
+      transactionsRoot: plan.body ? BODY.transactionsRoot : KECCAK256_RLP_S,
+      receiptsRoot: plan.body ? BODY.receiptsRoot : KECCAK256_RLP_S,
+      withdrawalsRoot: KECCAK256_RLP_S,
+      number,
+      gasLimit: 30_000_000,
+      timestamp: GENESIS_MILLIS / 1000 + 12 * number,
+      extraData: Buffer.from(label),
+      blockAccessListHash: hashOfBytes(accessList),
+    };
+    const names = [...HEADER_FIELDS, 'of a later fork'].slice(0, plan.fields ?? parent?.header.fieldCount);
+    const header = readHeader(bytesToHex(RLP.encode(names.map((name) => values[name] ?? 0))))!;
+    const block = { label, parent, plan, header, accessList };
+    this.byLabel.set(label, block);
+    this.byHash.set(header.hash, block);
+    return block;
+  }
+}

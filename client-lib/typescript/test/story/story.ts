@@ -1,0 +1,245 @@
+import assert from 'node:assert/strict';
+import { setImmediate as settled } from 'node:timers/promises';
+import type { Clock } from '../../src/wallet/clock.js';
+import type { CallState } from '../../src/wallet/evm/evm.js';
+import { addressOf, quantity, word } from '../../src/wallet/rpc/parameters.js';
+import { WalletNode } from '../../src/wallet/wallet-node.js';
+import { GENESIS_MILLIS, StoryChain } from './chain.js';
+import { StoryParties } from './parties.js';
+
+/** Stands in for the EVM: a contract reads as many slots, one after another, as its address says. */
+async function runContract(_method: string, [{ to }]: readonly any[], _block: unknown, state: CallState) {
+  const depth = /^0x(d\d){20}$/.test(to) ? Number(to[3]) : 0;
+  const slots = Array.from({ length: depth }, (_, i) => to + word(BigInt(i + 1)));
+  const read = depth === 0 ? [addressOf('to', to)] : slots;
+  const found = { ...state.first };
+  for (const leaf of read) {
+    Object.assign(found, leaf in found ? {} : await state.read([leaf]));
+  }
+  state.done(read);
+  return depth === 0 ? '0x' : found[read.at(-1)!];
+}
+
+function has(value: any, part: any): boolean {
+  if (typeof part !== 'object' || part === null) {
+    return value === part;
+  }
+  const hasLength = !Array.isArray(part) || value?.length === part.length;
+  return hasLength && Object.entries(part).every(([name, member]) => has(value?.[name], member));
+}
+
+/** Plays a story to a wallet; the README beside the vectors has the language. */
+export class Story {
+  private readonly chain: StoryChain;
+  private readonly parties: StoryParties;
+  private readonly timers = new Set<{ due: number; task: () => void }>();
+  private readonly problems: string[] = [];
+  private upstreamAsked: string[] = [];
+  private settings: any = {};
+  private source = 'honest';
+  private relayError: unknown;
+  private millis = 0;
+  private addresses = 0;
+  private isInWave = false;
+  private wallet: WalletNode;
+
+  constructor(
+    { state, fields = 23, blocks = 1, settings }: any,
+    private readonly notes = new Map<string, string>(),
+  ) {
+    this.chain = new StoryChain(this.expanded(state), fields);
+    this.parties = new StoryParties(this.chain, this.wallTime, async (step) => {
+      this.isInWave = true;
+      await this.play(step);
+      this.isInWave = false;
+    });
+    for (let i = 0; i < blocks; i++) {
+      this.chain.mine({});
+      this.millis += 12_000;
+    }
+    this.wallet = this.start(settings);
+  }
+
+  private readonly wallTime = () => GENESIS_MILLIS + this.millis;
+
+  async playAll(steps: readonly unknown[]): Promise<void> {
+    await this.pass(0);
+    for (const step of steps) {
+      await this.play(step);
+    }
+    this.wallet.close();
+  }
+
+  private start(more: object): WalletNode {
+    const { headers, upstream, ...settings } = (this.settings = { ...this.settings, ...more });
+    const { chain, notes, timers } = this;
+    // As in a new page, the monotonic clock has another origin.
+    const origin = this.millis;
+    const clock: Clock = {
+      now: () => this.millis - origin,
+      wallTime: this.wallTime,
+      after: (millis, task) => {
+        const timer = { due: this.millis + millis, task };
+        timers.add(timer);
+        return () => void timers.delete(timer);
+      },
+    };
+    const askSource = async ({ method, params }: any) => {
+      assert.notEqual(this.source, 'away');
+      return chain.answer(chain.byLabel.get(this.source) ?? chain.tip, method, params);
+    };
+    const askUpstream = async ({ method, params }: any) => {
+      this.upstreamAsked.push(`${method} ${params}`);
+      return chain.answer(chain.tip, method, params);
+    };
+    const peers = {
+      parties: this.parties,
+      headers: headers && { request: askSource },
+      upstream: upstream && { request: askUpstream },
+      fallback: { request: () => (this.relayError ? Promise.reject(this.relayError) : Promise.resolve('0x')) },
+      evm: { answer: runContract },
+      notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
+      notify: () => {},
+      report: ({ message }: Error) => void this.problems.push(message),
+    };
+    return new WalletNode(peers, { ...settings, roundPause: 20, timeoutMillis: 0 }, clock);
+  }
+
+  private async play(given: any): Promise<void> {
+    if (given.call ?? given.calls) {
+      return this.ask(given);
+    }
+    const step = this.expanded(given);
+    const [[name, value]] = Object.entries<any>(step);
+    switch (name) {
+      case 'mine':
+        for (let i = 0; i < (typeof value === 'number' ? value : 1); i++) {
+          this.chain.mine(step);
+          await this.pass(12);
+        }
+        return;
+      case 'parties':
+        this.parties.behaviour = value;
+        return this.pass(4);
+      case 'source':
+        this.source = value;
+        return this.pass(4);
+      case 'relay':
+        this.relayError = value;
+        return;
+      case 'wait':
+        return this.pass(value);
+      case 'restart':
+        this.wallet.close();
+        this.wallet = this.start(value);
+        return this.pass(0);
+      case 'resume':
+        return this.wallet.resume();
+      case 'problem':
+        return assert.match(this.problems.join(), new RegExp(value));
+      case 'stored':
+        return assert.equal(Boolean(this.notes.get('morphogen-reads-1') || this.notes.get('morphogen-code')), value);
+      default:
+        assert.fail(`no step: ${name}`);
+    }
+  }
+
+  /** Lets time pass, and does what the provider's timer would do then. */
+  private async pass(seconds: number): Promise<void> {
+    this.millis += 1000 * seconds;
+    await this.wallet.tick();
+    await settled();
+  }
+
+  private async ask(step: any): Promise<void> {
+    Object.assign(this.parties, { waves: [], events: step.waves ?? {} });
+    this.upstreamAsked = [];
+    const all = Array.from({ length: step.times ?? 1 }, () => step.calls ?? [step]).flat();
+    const calls = all.reduce((before, one) => before.then(() => this.call(one)), Promise.resolve());
+    await this.sendWaves(calls);
+    await calls;
+    const { waves, replicas: used, lists } = this.parties;
+    const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
+    const seen = { bursts: this.bursts(), lists, replicas, upstreamAsked: this.upstreamAsked.length };
+    for (const [name, value] of Object.entries(seen).filter(([one]) => one in step)) {
+      assert.deepEqual(value, step[name], `${JSON.stringify(step)} gave ${JSON.stringify(value)}`);
+    }
+    assert.ok(!step.upstreamNever || !this.upstreamAsked.join().includes(this.expanded(step.upstreamNever)));
+    this.parties.lists = [];
+  }
+
+  /** Lets time pass whenever nothing else can happen, until the calls are answered and the last burst is over. */
+  private async sendWaves(calls: Promise<void>): Promise<void> {
+    let areAnswered = false;
+    void Promise.allSettled([calls]).then(() => (areAnswered = true));
+    for (;;) {
+      await settled();
+      const [next] = [...this.timers].sort((one, other) => one.due - other.due);
+      if (next !== undefined) {
+        this.timers.delete(next);
+        this.millis = Math.max(this.millis, next.due);
+        next.task();
+      } else if (areAnswered && !this.isInWave) {
+        return;
+      }
+    }
+  }
+
+  private bursts(): string[] {
+    const runs: { wave: string; count: number }[] = [];
+    for (const wave of this.parties.waves) {
+      if (runs.at(-1)?.wave !== wave) {
+        runs.push({ wave, count: 0 });
+      }
+      runs.at(-1)!.count++;
+    }
+    return runs.map(({ wave, count }) => `${count} x ${wave}`);
+  }
+
+  private async call(step: any): Promise<void> {
+    const [method, ...params] = this.expanded(step.call);
+    const { result, code, message }: any = await this.wallet.request(method, params).then(
+      (answer) => ({ result: answer }),
+      (error: any) => ({ code: error.code, message: error.message }),
+    );
+    const what = `${JSON.stringify(step)} gave ${JSON.stringify({ result, code, message })}`;
+    assert.equal(code, step.error?.[0], what);
+    if (step.error) {
+      assert.match(message, new RegExp(step.error[1], 'i'), what);
+    } else if ('result' in step) {
+      assert.deepEqual(result, this.expanded(step.result), what);
+    } else {
+      assert.ok(!step.has || has(result, this.expanded(step.has)), what);
+    }
+  }
+
+  /** Replaces the short forms. */
+  private expanded(value: any): any {
+    if (typeof value === 'string') {
+      return this.expandedText(value);
+    }
+    if (typeof value !== 'object' || value === null) {
+      return value;
+    }
+    if (value.range) {
+      return Array.from({ length: value.range }, (_, i) => quantity(i));
+    }
+    return Array.isArray(value)
+      ? value.map((one) => this.expanded(one))
+      : Object.fromEntries(this.expanded(Object.entries(value)));
+  }
+
+  private expandedText(text: string): string {
+    const rest = text.slice(1);
+    switch (text[0]) {
+      case '@':
+        return `0x${rest === 'next' ? (++this.addresses).toString(16).padStart(40, '0') : rest.repeat(20)}`;
+      case '#':
+        return this.chain.byLabel.get(rest)!.header.hash;
+      case '%':
+        return word(BigInt(rest));
+      default:
+        return text;
+    }
+  }
+}
