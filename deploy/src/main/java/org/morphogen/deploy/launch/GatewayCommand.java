@@ -196,7 +196,7 @@ final class GatewayCommand implements Callable<Integer> {
                 !noRemember,
                 client.roundPause(),
                 new HeadSettings(
-                        Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.patience()),
+                        Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout()),
                 new HistoryLimits(searchBlocks, historyBlocks));
     }
 
