@@ -2,9 +2,9 @@ package org.morphogen.coordinator;
 
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
-import org.morphogen.coordinator.generation.GenerationControl;
-import org.morphogen.coordinator.generation.LeaderCommands;
 import org.morphogen.coordinator.generation.LeaderContext;
+import org.morphogen.coordinator.generation.leader.GenerationControl;
+import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.leadership.LeaderElection;
 import org.morphogen.coordinator.leadership.LeaderTerm;
 import org.morphogen.coordinator.leadership.LeadershipListener;

@@ -16,7 +16,7 @@ import org.morphogen.coordinator.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.condition.Fallbacks;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.generation.ClusterState;
-import org.morphogen.coordinator.generation.LeaderCommands;
+import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.renewal.Renewal;
 import org.morphogen.coordinator.renewal.RenewalContext;
 import org.morphogen.coordinator.saving.SnapshotSaver;

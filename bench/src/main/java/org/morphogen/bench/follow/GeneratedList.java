@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.morphogen.coordinator.feed.AccountAddress;
-import org.morphogen.coordinator.feed.AccountChange;
-import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.feed.account.AccountAddress;
+import org.morphogen.coordinator.feed.account.AccountChange;
+import org.morphogen.coordinator.feed.account.AccountValue;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 

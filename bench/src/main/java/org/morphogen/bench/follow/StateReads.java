@@ -16,7 +16,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.client.proof.ProvenSlot;
-import org.morphogen.coordinator.feed.AccountValue;
+import org.morphogen.coordinator.feed.account.AccountValue;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;

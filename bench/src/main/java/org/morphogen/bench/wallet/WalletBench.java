@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.morphogen.bench.follow.FollowChainBench;
-import org.morphogen.coordinator.feed.AccountAddress;
-import org.morphogen.coordinator.feed.SlotChange;
+import org.morphogen.coordinator.feed.account.AccountAddress;
+import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.gateway.rpc.Hex;
 
 /** Runs a wallet's journeys through a gateway and two parties of real processes. Every result is checked. Not thread-safe. */

@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.admin;
 
 import java.util.stream.Collectors;
-import org.morphogen.coordinator.generation.GoalRecord;
+import org.morphogen.coordinator.generation.records.GoalRecord;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;

@@ -10,7 +10,7 @@ import org.morphogen.coordinator.condition.ConditionWatch;
 import org.morphogen.coordinator.condition.MaintenanceState;
 import org.morphogen.coordinator.condition.ObservedParty;
 import org.morphogen.coordinator.condition.UnrecordedGeneration;
-import org.morphogen.coordinator.generation.GenerationRecord;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.protocol.v1.ClusterView;

@@ -2,9 +2,9 @@ package org.morphogen.coordinator.admin;
 
 import java.util.Map;
 import java.util.Optional;
-import org.morphogen.coordinator.generation.EpochRecord;
-import org.morphogen.coordinator.generation.GenerationRecord;
-import org.morphogen.coordinator.generation.WindowRecord;
+import org.morphogen.coordinator.generation.records.EpochRecord;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.WindowRecord;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.placement.AssignmentRecord;
 import org.morphogen.coordinator.placement.ReplicaRecord;

@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.feed.ArchivedHeader;
-import org.morphogen.coordinator.feed.CompressedBlock;
+import org.morphogen.coordinator.feed.recording.ArchivedHeader;
+import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 

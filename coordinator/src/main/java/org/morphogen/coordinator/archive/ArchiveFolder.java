@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.morphogen.coordinator.feed.ArchivedHeader;
-import org.morphogen.coordinator.feed.BlockRecorder;
-import org.morphogen.coordinator.feed.CompressedBlock;
+import org.morphogen.coordinator.feed.recording.ArchivedHeader;
+import org.morphogen.coordinator.feed.recording.BlockRecorder;
+import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 

@@ -5,7 +5,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.morphogen.coordinator.feed.CompressedBlock;
+import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;

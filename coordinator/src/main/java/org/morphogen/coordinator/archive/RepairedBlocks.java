@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.morphogen.coordinator.feed.BlockChanges;
-import org.morphogen.coordinator.feed.CompressedBlock;
+import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.BlockInfo;
 

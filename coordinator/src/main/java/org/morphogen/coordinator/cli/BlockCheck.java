@@ -3,7 +3,7 @@ package org.morphogen.coordinator.cli;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
-import org.morphogen.coordinator.feed.StateLookup;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;

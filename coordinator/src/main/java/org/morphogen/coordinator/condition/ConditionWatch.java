@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.morphogen.coordinator.generation.TimeLeft;
+import org.morphogen.coordinator.generation.publication.TimeLeft;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.comparison.Difference;
 import org.morphogen.coordinator.epoch.TableLoad;
-import org.morphogen.coordinator.feed.AnnouncedFork;
+import org.morphogen.coordinator.feed.probe.AnnouncedFork;
 import org.morphogen.protocol.v1.RenewalStatus;
 
 /**

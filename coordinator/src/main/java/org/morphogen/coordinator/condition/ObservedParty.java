@@ -3,7 +3,7 @@ package org.morphogen.coordinator.condition;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.morphogen.coordinator.generation.PartyRecords;
+import org.morphogen.coordinator.generation.records.PartyRecords;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.MissingChunks;
 import org.morphogen.coordinator.membership.NodeAdmission;

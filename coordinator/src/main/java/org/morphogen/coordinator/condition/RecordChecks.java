@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.condition;
 
 import java.util.stream.Stream;
-import org.morphogen.coordinator.generation.PartyRecords;
+import org.morphogen.coordinator.generation.records.PartyRecords;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;

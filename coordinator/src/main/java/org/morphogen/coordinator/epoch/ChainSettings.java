@@ -11,11 +11,11 @@ import org.morphogen.coordinator.feed.AnyNodeFeed;
 import org.morphogen.coordinator.feed.BlockFeed;
 import org.morphogen.coordinator.feed.BlockSources;
 import org.morphogen.coordinator.feed.CatchUpFeed;
-import org.morphogen.coordinator.feed.ExecutionClientProbe;
 import org.morphogen.coordinator.feed.FeedLimits;
-import org.morphogen.coordinator.feed.JsonRpcFeed;
 import org.morphogen.coordinator.feed.NodeFeed;
-import org.morphogen.coordinator.feed.RecordedFeed;
+import org.morphogen.coordinator.feed.live.JsonRpcFeed;
+import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
+import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 
 /**

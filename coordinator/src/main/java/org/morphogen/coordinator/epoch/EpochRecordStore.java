@@ -3,7 +3,7 @@ package org.morphogen.coordinator.epoch;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.epoch.Epoch;
 
 /**

@@ -7,20 +7,20 @@ import java.util.Optional;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
 
 /** How far the leader has come in applying new blocks, for each generation. For the leader's thread only. */
-final class ChainFollowerStatuses {
+public final class ChainFollowerStatuses {
     private final Map<Long, ChainFollowerStatus> statuses = new HashMap<>();
 
     /** Returns the last status that was reported for a generation; empty before the first report. */
-    Optional<ChainFollowerStatus> of(long generation) {
+    public Optional<ChainFollowerStatus> of(long generation) {
         return Optional.ofNullable(statuses.get(generation));
     }
 
-    void put(long generation, ChainFollowerStatus now) {
+    public void put(long generation, ChainFollowerStatus now) {
         statuses.put(generation, now);
     }
 
     /** Removes the statuses of all other generations. */
-    void keepOnly(Collection<Long> generations) {
+    public void keepOnly(Collection<Long> generations) {
         statuses.keySet().retainAll(generations);
     }
 }

@@ -49,24 +49,24 @@ public record LeaderContext(
         BooleanSupplier copying,
         LeaderTimings timings,
         ChainStepListener steps) {
-    ClusterPaths paths() {
+    public ClusterPaths paths() {
         return cluster.paths();
     }
 
-    Membership membership() {
+    public Membership membership() {
         return cluster.membership();
     }
 
-    NodeWatch watch() {
+    public NodeWatch watch() {
         return cluster.watch();
     }
 
-    ServedView view() {
+    public ServedView view() {
         return cluster.view();
     }
 
     /** Returns the addresses of the coordinators from which nodes can copy snapshots, this one first. */
-    List<String> sources() {
+    public List<String> sources() {
         List<String> sources = new ArrayList<>(List.of(self.endpoint()));
         membership().coordinators().values().stream()
                 .map(CoordinatorRegistration::endpoint)

@@ -1,6 +1,6 @@
 /**
- * Generations: their records and states, their publication, and the leader's work, which makes nodes hold the chunks
- * assigned to them.
+ * Generations, from their publication to their retirement. This package has what all parts of that work share: the
+ * state of the cluster, and a leader's surroundings and timings.
  */
 @NullMarked
 package org.morphogen.coordinator.generation;

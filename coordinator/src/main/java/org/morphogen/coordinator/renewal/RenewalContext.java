@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.epoch.TableLoad;
-import org.morphogen.coordinator.generation.LeaderCommands;
+import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.failure.MorphogenException;

@@ -9,7 +9,7 @@ import org.morphogen.coordinator.delta.DeltaPlanner;
 import org.morphogen.coordinator.delta.RowEdit;
 import org.morphogen.coordinator.delta.RowReader;
 import org.morphogen.coordinator.delta.TablePlanner;
-import org.morphogen.coordinator.feed.ContractCode;
+import org.morphogen.coordinator.feed.account.ContractCode;
 import org.morphogen.epoch.OverflowEntry;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.row.BytesN;

@@ -1,6 +1,6 @@
 package org.morphogen.coordinator.view;
 
-import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.protocol.v1.ClusterView;
 
 /**

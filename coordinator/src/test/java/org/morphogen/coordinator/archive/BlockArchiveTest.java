@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.feed.BlockChanges;
-import org.morphogen.coordinator.feed.BlockRecorder;
 import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.ForgetfulNode;
-import org.morphogen.coordinator.feed.RecordedFeed;
+import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.feed.recording.BlockRecorder;
+import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.snapshot.BlockInfo;
 
 class BlockArchiveTest {

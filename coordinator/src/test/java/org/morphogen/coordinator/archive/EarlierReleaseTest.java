@@ -13,8 +13,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.morphogen.coordinator.feed.BlockChanges;
-import org.morphogen.coordinator.feed.CompressedBlock;
+import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A coordinator reads the block archive of an earlier release, with its headers, access lists and repaired blocks. */

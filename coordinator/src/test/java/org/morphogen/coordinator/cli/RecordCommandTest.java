@@ -14,12 +14,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.coordinator.feed.BlockChanges;
 import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FakeEthereumNode;
 import org.morphogen.coordinator.feed.FeedStep;
-import org.morphogen.coordinator.feed.RecordedFeed;
+import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Runs {@code morphogen record} beside an Ethereum node, and replays its file as a party would. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.placement.AssignmentRecord;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;

@@ -12,12 +12,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.morphogen.coordinator.epoch.PlainState.Account;
-import org.morphogen.coordinator.feed.AccountAddress;
-import org.morphogen.coordinator.feed.AccountChange;
-import org.morphogen.coordinator.feed.BalanceCredit;
-import org.morphogen.coordinator.feed.BlockChanges;
-import org.morphogen.coordinator.feed.ContractCode;
-import org.morphogen.coordinator.feed.SlotChange;
+import org.morphogen.coordinator.feed.account.AccountAddress;
+import org.morphogen.coordinator.feed.account.AccountChange;
+import org.morphogen.coordinator.feed.account.BalanceCredit;
+import org.morphogen.coordinator.feed.account.ContractCode;
+import org.morphogen.coordinator.feed.account.SlotChange;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 

@@ -27,7 +27,7 @@ import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FeedStep;
-import org.morphogen.coordinator.feed.RecordedFeed;
+import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.deploy.ethereum.GenesisFileWriter;
 import org.morphogen.deploy.genesis.ContractBlocks;
 import org.morphogen.deploy.genesis.Genesis;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.morphogen.coordinator.feed.AccountValue;
-import org.morphogen.coordinator.feed.BlockChanges;
+import org.morphogen.coordinator.feed.account.AccountValue;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 

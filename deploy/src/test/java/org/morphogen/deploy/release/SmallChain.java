@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.morphogen.coordinator.feed.AccountValue;
+import org.morphogen.coordinator.feed.account.AccountValue;
 import org.morphogen.deploy.genesis.WorldState;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.feed;
 
 import java.util.Optional;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A place that keeps what blocks changed, and may lack some. Thread-safe. */

@@ -2,6 +2,7 @@ package org.morphogen.coordinator.feed;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 
 /**
  * Where a feed finds blocks beside the party's Ethereum nodes.

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.feed;
 
 import java.util.List;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 
 /** Which changes of a block the caller of a feed needs. */
 public enum ChangeScope {
@@ -22,7 +23,7 @@ public enum ChangeScope {
     CHECKED_STATE;
 
     /** Returns the part of a block's changes that belongs to this scope. */
-    BlockChanges select(BlockChanges all) {
+    public BlockChanges select(BlockChanges all) {
         return switch (this) {
             case ACCOUNTS ->
                 new BlockChanges(

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.feed;
 
 import java.util.OptionalLong;
+import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.snapshot.BlockInfo;
 
 /** What the caller of a {@link BlockFeed} has to do next. */

@@ -1,6 +1,6 @@
 /**
- * Supplies the party's leader with the blocks of the chain and what they changed, from an Ethereum node or from a file
- * of recorded blocks.
+ * Supplies the party's leader with the blocks of the chain and what they changed: what a feed is, and which of several
+ * sources is asked. The feeds themselves are in {@code live} and {@code recording}.
  */
 @NullMarked
 package org.morphogen.coordinator.feed;

@@ -6,10 +6,10 @@ import java.util.List;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Returns steps that a test has given, one after the other, and nothing after the last. */
-class ScriptedFeed implements BlockFeed {
+public class ScriptedFeed implements BlockFeed {
     private final List<FeedStep> steps;
 
-    ScriptedFeed(List<FeedStep> steps) {
+    public ScriptedFeed(List<FeedStep> steps) {
         this.steps = new ArrayList<>(steps);
     }
 

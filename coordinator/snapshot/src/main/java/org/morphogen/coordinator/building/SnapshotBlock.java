@@ -1,7 +1,7 @@
 package org.morphogen.coordinator.building;
 
 import java.util.Optional;
-import org.morphogen.coordinator.feed.StateLookup;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;

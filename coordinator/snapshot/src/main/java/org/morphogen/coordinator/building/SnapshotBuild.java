@@ -16,7 +16,7 @@ import org.morphogen.coordinator.building.table.TableBuilder.SortedTable;
 import org.morphogen.coordinator.building.table.TableLayout;
 import org.morphogen.coordinator.building.table.TableNeeds;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
-import org.morphogen.coordinator.feed.StateLookup;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.BlockInfo;

@@ -14,7 +14,7 @@ import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
-import org.morphogen.coordinator.feed.StateLookup;
+import org.morphogen.coordinator.feed.live.StateLookup;
 import org.morphogen.snapshot.TrieManifest;
 import org.morphogen.trie.TrieCounts;
 

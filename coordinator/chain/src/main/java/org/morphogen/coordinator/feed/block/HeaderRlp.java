@@ -1,0 +1,67 @@
+package org.morphogen.coordinator.feed.block;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.coordinator.feed.json.JsonHex;
+import org.morphogen.coordinator.feed.json.InvalidJsonException;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.rlp.Rlp;
+import org.morphogen.rlp.RlpException;
+import org.morphogen.rlp.RlpReader;
+import org.morphogen.server.ethereum.HeaderFields;
+
+/** The RLP of a block's header, whose hash is the block's. */
+public final class HeaderRlp {
+    static final String ACCESS_LIST_HASH = HeaderFields.ACCESS_LIST_HASH;
+    static final List<String> FIELDS = HeaderFields.NAMES;
+
+    private static final int FRONTIER_FIELDS = 15;
+
+    private HeaderRlp() {}
+
+    /** Whether these JSON fields are those of an Ethereum header, maybe of a fork that has more than we know. */
+    public static boolean isHeader(Map<String, String> fields) {
+        return fields.keySet().containsAll(FIELDS.subList(0, FRONTIER_FIELDS));
+    }
+
+    /** Encodes a header from its JSON fields; empty if the result does not have the block's hash. */
+    public static Optional<ByteString> encode(Map<String, String> fields, Bytes32 blockHash) {
+        List<byte[]> items = new ArrayList<>();
+        try {
+            for (String name : FIELDS) {
+                @Nullable String text = fields.get(name);
+                if (text != null) {
+                    items.add(
+                            HeaderFields.NUMBERS.contains(name)
+                                    ? Rlp.number(JsonHex.word(name, text).bytes())
+                                    : Rlp.string(JsonHex.bytes(name, text)));
+                }
+            }
+        } catch (InvalidJsonException e) {
+            return Optional.empty();
+        }
+        return Optional.of(ByteString.copyFrom(Rlp.list(items.toArray(byte[][]::new))))
+                .filter(rlp -> RawBlock.hash(rlp).equals(blockHash));
+    }
+
+    /** Returns the hash of the block access list that a header states; empty before Amsterdam. */
+    static Optional<Bytes32> accessListHash(ByteString header) {
+        try {
+            RlpReader fields = new RlpReader(header.toByteArray()).list();
+            for (int before = FIELDS.indexOf(ACCESS_LIST_HASH); before > 0 && fields.hasNext(); before--) {
+                fields.skip();
+            }
+            return fields.hasNext()
+                    ? Optional.of(fields.string())
+                            .filter(hash -> hash.length == Bytes32.LENGTH)
+                            .map(Bytes32::of)
+                    : Optional.empty();
+        } catch (RlpException e) {
+            return Optional.empty();
+        }
+    }
+}

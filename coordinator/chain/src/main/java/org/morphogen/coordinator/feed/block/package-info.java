@@ -1,0 +1,5 @@
+/** A block's header, and all that the block changed. */
+@NullMarked
+package org.morphogen.coordinator.feed.block;
+
+import org.jspecify.annotations.NullMarked;

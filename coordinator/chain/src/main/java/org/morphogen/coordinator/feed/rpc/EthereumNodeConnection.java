@@ -1,0 +1,147 @@
+package org.morphogen.coordinator.feed.rpc;
+
+import com.fasterxml.jackson.core.JacksonException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.coordinator.feed.FeedLimits;
+import org.morphogen.coordinator.feed.json.InvalidJsonException;
+import org.morphogen.coordinator.feed.json.Json;
+import org.morphogen.coordinator.feed.rpc.RpcReplyReader.ResultReader;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.ethereum.EthereumNodeUrl;
+import org.morphogen.server.ethereum.PrintableText;
+
+/**
+ * Sends JSON-RPC requests to an Ethereum node. Replies are parsed while they arrive, up to a size limit. Every failure
+ * has the reason UNAVAILABLE and states what to check.
+ */
+public final class EthereumNodeConnection implements AutoCloseable {
+    private static final int OK = 200;
+    private static final int FORBIDDEN = 403;
+    private static final String PORT_ADVICE =
+            "Check that it runs, and that the URL names its port for JSON-RPC, usually 8545.";
+
+    private final EthereumNodeUrl url;
+    private final FeedLimits limits;
+    private final HttpClient client;
+
+    public EthereumNodeConnection(EthereumNodeUrl url, FeedLimits limits) {
+        this.url = url;
+        this.limits = limits;
+        this.client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(limits.requestTime())
+                .build();
+    }
+
+    /**
+     * Sends several calls in one request; returns the answers in the order of the calls. All results must have the same
+     * type.
+     */
+    public <T> List<RpcAnswer<T>> ask(List<RpcCall> calls, ResultReader<T> results) throws InterruptedException {
+        // Sends the request on a thread of its own, because only an interrupt can end the reading of a reply that
+        // arrives slowly.
+        FutureTask<List<RpcAnswer<T>>> exchange = new FutureTask<>(() -> exchange(calls, results));
+        Thread.ofVirtual().name("feed-exchange").start(exchange);
+        try {
+            return exchange.get(limits.requestTime().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw unavailable("did not answer within " + limits.requestTime().toMillis() + " ms", e);
+        } catch (ExecutionException e) {
+            throw failure(e.getCause());
+        } finally {
+            exchange.cancel(true);
+        }
+    }
+
+    /** Sends one call. */
+    public <T> RpcAnswer<T> ask(RpcCall call, ResultReader<T> result) throws InterruptedException {
+        return ask(List.of(call), result).getFirst();
+    }
+
+    /** Creates a failure that states what the node did, and adds general advice on what to check. */
+    public MorphogenException unavailable(String did, @Nullable Throwable cause) {
+        return unavailable(
+                did,
+                "Check that it runs and can be reached, and that it accepts batches of "
+                        + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3, and a --rpc.batch-request-limit of "
+                        + RpcCall.MOST_IN_A_BATCH + " or more).",
+                cause);
+    }
+
+    /** Creates a failure that states what the node did, and adds this advice, which must be a full sentence. */
+    public MorphogenException unavailable(String did, String advice, @Nullable Throwable cause) {
+        return FailureReason.UNAVAILABLE
+                .because("execution client " + url + " " + did + ". " + advice)
+                .causedBy(cause);
+    }
+
+    /** Returns the node's address, without what may be secret. */
+    @Override
+    public String toString() {
+        return url.toString();
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+
+    private <T> List<RpcAnswer<T>> exchange(List<RpcCall> calls, ResultReader<T> results)
+            throws IOException, InterruptedException {
+        HttpResponse<InputStream> response = client.send(request(RpcCall.body(calls)), BodyHandlers.ofInputStream());
+        try (InputStream body = Json.bounded(response.body(), limits.replyBytes())) {
+            if (response.statusCode() == FORBIDDEN) {
+                throw unavailable(
+                        "answered with HTTP status " + FORBIDDEN,
+                        "geth does so to a host name that it was not told: add the name to its list, as in --http.vhosts localhost,"
+                                + url.target().getHost() + ".",
+                        null);
+            }
+            if (response.statusCode() != OK) {
+                throw unavailable("answered with HTTP status " + response.statusCode(), PORT_ADVICE, null);
+            }
+            return RpcReplyReader.read(body, calls.size(), results);
+        }
+    }
+
+    private HttpRequest request(String body) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(url.target()).header("Content-Type", "application/json");
+        url.authorization().ifPresent(value -> request.header("Authorization", value));
+        return request.POST(BodyPublishers.ofString(body)).build();
+    }
+
+    private MorphogenException failure(@Nullable Throwable failed) {
+        return switch (failed) {
+            case MorphogenException known -> known;
+            case InvalidJsonException bad -> unavailable("sent an unusable reply: " + bad.getMessage(), bad);
+            case JacksonException broken ->
+                unavailable("sent broken JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
+            case ConnectException refused ->
+                unavailable(
+                        "did not complete the request: there is no connection",
+                        "Check that it runs and can be reached at that host and port (geth: --http).",
+                        refused);
+            case IOException io -> unavailable("did not complete the request: " + reason(io), io);
+            case null, default -> unavailable("sent a reply that could not be processed", failed);
+        };
+    }
+
+    private static String reason(IOException io) {
+        String name = io.getClass().getSimpleName();
+        return io.getMessage() == null ? name : name + ", " + PrintableText.of(io.getMessage());
+    }
+}

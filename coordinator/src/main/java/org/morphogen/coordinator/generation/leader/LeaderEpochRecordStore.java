@@ -1,0 +1,106 @@
+package org.morphogen.coordinator.generation.leader;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.morphogen.coordinator.epoch.ChainFollowerStatus;
+import org.morphogen.coordinator.epoch.EpochRecordStore;
+import org.morphogen.coordinator.epoch.FollowedGeneration;
+import org.morphogen.coordinator.epoch.HeadPosition;
+import org.morphogen.coordinator.epoch.Stall;
+import org.morphogen.coordinator.epoch.TableLoad;
+import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.generation.ChainFollowerStatuses;
+import org.morphogen.coordinator.generation.records.EpochRecord;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.GenerationState;
+import org.morphogen.coordinator.generation.records.GenerationStore;
+import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.coordinator.view.CodeLimit;
+import org.morphogen.epoch.Epoch;
+
+/**
+ * Gives the threads that apply new blocks access to the leader's records. Each call runs on the leader's own thread,
+ * the only one that may use the records. Thread-safe.
+ */
+final class LeaderEpochRecordStore implements EpochRecordStore {
+    private final LeaderLoop loop;
+    private final GenerationStore store;
+    private final ChainFollowerStatuses statuses;
+    private final CodeLimit codeLimit;
+    private final Runnable windowChanged;
+
+    /** @param windowChanged runs on the leader's thread when the window of a generation has changed */
+    LeaderEpochRecordStore(
+            LeaderLoop loop,
+            GenerationStore store,
+            ChainFollowerStatuses statuses,
+            CodeLimit codeLimit,
+            Runnable windowChanged) {
+        this.codeLimit = codeLimit;
+        this.loop = loop;
+        this.store = store;
+        this.statuses = statuses;
+        this.windowChanged = windowChanged;
+    }
+
+    @Override
+    public Optional<FollowedGeneration> followed(long generation) {
+        return loop.ask(() -> store.record(generation)
+                .filter(_ -> isFollowed(generation))
+                .flatMap(record -> store.assignment(generation).map(placed -> followed(record, placed))));
+    }
+
+    private FollowedGeneration followed(GenerationRecord record, AssignmentRecord placed) {
+        return new FollowedGeneration(
+                record.generation(),
+                record.digest(),
+                store.window(record.generation()).stream()
+                        .map(EpochRecord::toEpoch)
+                        .toList(),
+                placed,
+                record.state() == GenerationState.STAGING);
+    }
+
+    @Override
+    public void publish(long generation, List<Epoch> window, Set<String> atHead) {
+        var _ = loop.ask(() -> {
+            if (isFollowed(generation)) {
+                statuses.put(generation, new ChainFollowerStatus(atHead, Stall.NONE, HeadPosition.ON_CHAIN));
+                store.advance(generation, window.stream().map(EpochRecord::of).toList());
+                windowChanged.run();
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void report(long generation, ChainFollowerStatus status) {
+        var _ = loop.ask(() -> {
+            if (isFollowed(generation)) {
+                statuses.put(generation, status);
+                store.stall(generation, status.stalled());
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void record(long generation, TableLoad load) {
+        var _ = loop.ask(() -> {
+            if (isFollowed(generation)) {
+                store.putLoad(generation, load);
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void announce(BlockChanges block) {
+        codeLimit.allowFor(block);
+    }
+
+    private boolean isFollowed(long generation) {
+        return !store.window(generation).isEmpty();
+    }
+}

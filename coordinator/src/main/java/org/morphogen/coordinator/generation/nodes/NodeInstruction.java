@@ -1,0 +1,28 @@
+package org.morphogen.coordinator.generation.nodes;
+
+import java.util.List;
+
+/** A command that the leader sends to a node: to hold or to drop a generation. */
+sealed interface NodeInstruction {
+    String nodeId();
+
+    /** Returns the generation that the node has to hold or drop. */
+    long generation();
+
+    /**
+     * Commands a node to hold chunks of a generation; {@code sources} are the addresses of coordinators from which it
+     * can copy them.
+     */
+    record Hold(String nodeId, NodeAssignment assignment, List<String> sources) implements NodeInstruction {
+        @Override
+        public long generation() {
+            return assignment.record().generation();
+        }
+    }
+
+    /**
+     * Commands a node to delete a generation from its memory and disk; {@code failed} if its publication has failed,
+     * and may be tried again.
+     */
+    record Drop(String nodeId, long generation, boolean failed) implements NodeInstruction {}
+}

@@ -1,0 +1,65 @@
+package org.morphogen.coordinator.generation.nodes;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.morphogen.coordinator.membership.NodeAdmission;
+import org.morphogen.coordinator.membership.NodeObservation;
+import org.morphogen.coordinator.placement.ShardRecord;
+import org.morphogen.failure.FailureReason;
+
+/**
+ * The party as its leader sees it at one moment.
+ *
+ * @param nanos that moment, on the clock of {@link System#nanoTime}
+ * @param nodes last known state of each registered node, by node id
+ * @param assignments the chunks that each node has to hold
+ * @param drained ids of nodes on which nothing new is placed
+ * @param admission which of the other nodes may get something
+ */
+public record PartyObservation(
+        long nanos,
+        Map<String, NodeObservation> nodes,
+        NodeAssignments assignments,
+        Set<String> drained,
+        NodeAdmission admission) {
+    /** Fails with REQUEST_INVALID if no registered node has this id, and none has to hold chunks. */
+    void requireNode(String nodeId) {
+        if (!nodes.containsKey(nodeId) && assignments.forNode(nodeId).isEmpty()) {
+            throw FailureReason.REQUEST_INVALID.because("node: this party has no node '" + nodeId + "'.");
+        }
+    }
+
+    /** Whether every registered node has been asked for its status. */
+    public boolean complete() {
+        return nodes.values().stream().allMatch(NodeObservation::polled);
+    }
+
+    /** Whether there is a node that answers but does not know yet all chunks that it has to hold. */
+    public boolean hasUninformedNode() {
+        return nodes.values().stream()
+                .anyMatch(observation -> observation.status().isPresent() && !knowsAssignments(observation));
+    }
+
+    /** Whether a node knows all chunks that it has to hold, so that the memory use that it reports includes them. */
+    boolean knowsAssignments(NodeObservation observation) {
+        return assignments.forNode(observation.registration().nodeId()).stream()
+                .allMatch(assignment -> observation
+                        .held(assignment.record().generation())
+                        .filter(assignment::isKnown)
+                        .isPresent());
+    }
+
+    /** Whether a node answers and has loaded all chunks of a shard that it has to hold. */
+    public boolean isLoaded(long generation, ShardRecord shard, String nodeId) {
+        return Optional.ofNullable(nodes.get(nodeId))
+                .filter(node -> assignments.isLoaded(generation, shard, node))
+                .isPresent();
+    }
+
+    /** Whether some node still holds a generation that it has to drop. */
+    public boolean hasSurplus() {
+        return nodes.values().stream()
+                .anyMatch(observation -> !assignments.unwanted(observation).isEmpty());
+    }
+}

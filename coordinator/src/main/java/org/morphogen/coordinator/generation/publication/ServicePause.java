@@ -1,0 +1,40 @@
+package org.morphogen.coordinator.generation.publication;
+
+import java.util.List;
+import org.morphogen.coordinator.generation.nodes.PartyObservation;
+import org.morphogen.coordinator.generation.records.GenerationRecord;
+import org.morphogen.coordinator.generation.records.GenerationStore;
+import org.morphogen.coordinator.placement.SizedChunk;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives up what the party serves, so that nodes have room for the next generation, where an administrator allows that and
+ * nothing less is enough. For the leader's thread only.
+ *
+ * @param generation number of the next generation
+ */
+record ServicePause(GenerationStore store, long generation, NodeChoice nodes) {
+    private static final Logger LOG = LoggerFactory.getLogger(ServicePause.class);
+
+    /**
+     * Gives up earlier generations, then the served one, as long as the next one has no room beside them.
+     *
+     * @return whether something was given up now, which nodes have to drop first
+     * @throws org.morphogen.failure.MorphogenException CAPACITY_LACKING if the next generation has no room even alone;
+     *     nothing is given up then
+     */
+    boolean makesRoom(PartyObservation now, List<SizedChunk> chunks) {
+        if (store.goal().pausing() != generation || store.served().isEmpty() || nodes.haveRoom(now, chunks)) {
+            return false;
+        }
+        nodes.requireRoomAlone(now, chunks);
+        List<GenerationRecord> earlier = store.superseded();
+        if (earlier.isEmpty()) {
+            LOG.warn("The party answers nothing from now on, until generation {} is loaded", generation);
+            store.endService();
+        }
+        earlier.forEach(store::retire);
+        return true;
+    }
+}

@@ -1,0 +1,85 @@
+package org.morphogen.coordinator.generation.records;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Optional;
+import org.morphogen.coordinator.epoch.TableLoad;
+import org.morphogen.hash.Bytes32;
+
+/**
+ * The record of a generation in ZooKeeper.
+ *
+ * @param generation counts from 1, never used twice
+ * @param state its current state
+ * @param snapshot name of the snapshot's folder under the coordinators' snapshot directory
+ * @param digest the snapshot's digest
+ * @param base the snapshot's epoch and its block
+ * @param began epoch 0 and its block, if the snapshot holds a later epoch, since it was saved from a running party
+ * @param attempt id that the administrator gave to the attempt to publish the generation; empty if there is none
+ * @param problem why the generation FAILED; empty otherwise
+ * @param load how full its tables were found last
+ */
+public record GenerationRecord(
+        long generation,
+        GenerationState state,
+        String snapshot,
+        Bytes32 digest,
+        EpochRecord base,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Optional<EpochRecord> began,
+
+        String attempt,
+        String problem,
+
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Optional<TableLoad> load) {
+    /** Largest length in characters of the id that an administrator gives to an attempt to publish. */
+    public static final int MAX_ATTEMPT_CHARS = 64;
+
+    public GenerationRecord {
+        if (generation < 1) {
+            throw new IllegalArgumentException("generation: counts from 1");
+        }
+        if ((state == GenerationState.FAILED) == problem.isEmpty()) {
+            throw new IllegalArgumentException("problem: required for a FAILED generation, and empty for all others");
+        }
+        if (attempt.length() > MAX_ATTEMPT_CHARS) {
+            throw new IllegalArgumentException("attempt: at most " + MAX_ATTEMPT_CHARS + " characters");
+        }
+    }
+
+    /**
+     * Returns epoch 0. Its digest is that of the snapshot with which the generation began, at this party or at another
+     * one; by it, clients see which generations of the two parties belong together.
+     */
+    public EpochRecord first() {
+        return began.orElse(base);
+    }
+
+    /**
+     * Returns a record of the same generation in state {@code next}; {@code why} explains a failure and is empty
+     * otherwise.
+     */
+    GenerationRecord become(GenerationState next, String why) {
+        if (!state.mayBecome(next)) {
+            throw new IllegalStateException("generation " + generation + " cannot go from " + state + " to " + next);
+        }
+        return new GenerationRecord(generation, next, snapshot, digest, base, began, attempt, why, load);
+    }
+
+    /** Returns a record of the same generation after a check of its tables. */
+    GenerationRecord with(TableLoad found) {
+        return new GenerationRecord(
+                generation,
+                state,
+                snapshot,
+                digest,
+                base,
+                began,
+                attempt,
+                problem,
+                Optional.of(load.map(found::after).orElse(found)));
+    }
+}
