@@ -86,12 +86,13 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>chain-fixtures</id>
+            <id>fixtures</id>
             <goals>
               <goal>add-test-source</goal>
             </goals>
             <configuration>
               <sources>
+                <source>src/fixtures/java</source>
                 <source>../coordinator/chain/src/fixtures/java</source>
               </sources>
             </configuration>

@@ -17,7 +17,6 @@ import org.morphogen.epoch.DeltaPieceBuilder;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.cuda.CudaEngine;
 import org.morphogen.node.cuda.GpuProperties;
-import org.morphogen.node.cuda.GpuSpeedMeter;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.memory.ChunkMemory;
 import org.morphogen.node.memory.ChunkRows;

@@ -90,7 +90,7 @@ public final class CudaEngine implements ScanEngine {
         return Math.max(0, facts.freeBytes() - OWN_BYTES);
     }
 
-    static byte[] kernels() {
+    public static byte[] kernels() {
         try (InputStream ptx = CudaEngine.class.getResourceAsStream(KERNELS)) {
             if (ptx == null) {
                 throw new IllegalStateException(KERNELS + " is missing from the build");

@@ -12,16 +12,16 @@ package org.morphogen.node.cuda;
  * @param gridY blocks for the words of a row
  * @param sharedBytes shared memory of a block
  */
-record ScanLaunchConfig(
+public record ScanLaunchConfig(
         String kernel, int blockWords, int tileHeight, int stretchTiles, int gridX, int gridY, int sharedBytes) {
     /** Maximum number of keys with which a GPU scans a segment at once. */
     static final int MAX_KEYS = 64;
 
     /** Number of threads of a block in every GPU kernel; see {@code platform.cuh}. */
-    static final int THREADS = 256;
+    public static final int THREADS = 256;
 
     /** Size of the AES lookup tables, which every block of GPU threads that expands keys needs in shared memory. */
-    static final int TABLE_BYTES = 64 << 10;
+    public static final int TABLE_BYTES = 64 << 10;
 
     private static final int NODE_BYTES = 16;
     /** Shared memory that CUDA itself takes for each block of threads. */
@@ -50,7 +50,7 @@ record ScanLaunchConfig(
      * @param height levels of the DPF tree from the segment's node to the leaves
      * @param leaves leaves of the segment that have rows, 1 to 2^height
      */
-    static ScanLaunchConfig of(GpuProperties gpu, int keys, int rowWords, int height, int leaves) {
+    public static ScanLaunchConfig of(GpuProperties gpu, int keys, int rowWords, int height, int leaves) {
         Variant variant = Variant.of(keys);
         int blocks = blocks(gpu, variant.blocks, keys, rowWords);
         int room = room(gpu, blocks);

@@ -1,16 +1,21 @@
-package org.morphogen.node.cuda;
+package org.morphogen.bench.gpu;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Random;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.SubtreeKey;
+import org.morphogen.node.cuda.CudaDriver;
+import org.morphogen.node.cuda.CudaEngine;
+import org.morphogen.node.cuda.GpuProperties;
+import org.morphogen.node.cuda.KernelArguments;
+import org.morphogen.node.cuda.ScanLaunchConfig;
 
 /**
  * Measures how fast a GPU copies, reads and encrypts, and how long parts of a scan take, for benchmarks. The GPU itself
  * measures the times. Not thread-safe.
  */
-public final class GpuSpeedMeter implements AutoCloseable {
+final class GpuSpeedMeter implements AutoCloseable {
     private static final int READ_BLOCKS = 8;
     private static final int RATE_BLOCKS = 3;
     private static final long SEED = 1;
@@ -31,12 +36,12 @@ public final class GpuSpeedMeter implements AutoCloseable {
     }
 
     /** Opens a GPU for measuring its speed. Fails with CudaFailure. */
-    public static GpuSpeedMeter open(GpuProperties facts) {
+    static GpuSpeedMeter open(GpuProperties facts) {
         return new GpuSpeedMeter(facts);
     }
 
     /** The two ways to compute AES on a GPU whose speeds are compared. */
-    public enum Aes {
+    enum Aes {
         /** AES with lookup tables in shared memory, as scans use it. */
         TABLES("rate_of_tables", ScanLaunchConfig.TABLE_BYTES),
         /** AES with logic on single bits, without tables. */
@@ -52,13 +57,13 @@ public final class GpuSpeedMeter implements AutoCloseable {
     }
 
     /** Returns how many milliseconds the GPU takes to copy that many bytes within its memory. */
-    public double copyMillis(long bytes) {
+    double copyMillis(long bytes) {
         return withMemory(
                 2 * bytes, address -> timed(() -> driver.copyOnDevice(address, address + bytes, bytes, stream)));
     }
 
     /** Returns how many milliseconds the GPU takes to read that many bytes of its memory. */
-    public double readMillis(long bytes) {
+    double readMillis(long bytes) {
         int blocks = facts.multiprocessors() * READ_BLOCKS;
         long foundBytes = (long) blocks * ScanLaunchConfig.THREADS * Integer.BYTES;
         return withMemory(
@@ -79,7 +84,7 @@ public final class GpuSpeedMeter implements AutoCloseable {
     }
 
     /** Returns how many milliseconds it takes to copy that many bytes from pinned host memory to the GPU. */
-    public double sendMillis(long bytes) {
+    double sendMillis(long bytes) {
         MemorySegment pinned = driver.allocatePinned(bytes);
         try {
             return withMemory(bytes, address -> timed(() -> driver.copyToDevice(address, pinned, stream)));
@@ -92,7 +97,7 @@ public final class GpuSpeedMeter implements AutoCloseable {
      * Returns how many AES blocks the GPU encrypts in a millisecond when each thread encrypts {@code blocksOfThread} of
      * them one after the other.
      */
-    public double aesPerMilli(Aes way, int blocksOfThread) {
+    double aesPerMilli(Aes way, int blocksOfThread) {
         int blocks = facts.multiprocessors() * RATE_BLOCKS;
         long threads = (long) blocks * ScanLaunchConfig.THREADS;
         double millis = withMemory(
@@ -115,7 +120,7 @@ public final class GpuSpeedMeter implements AutoCloseable {
      * @param bytes size of the rows, which fill a power of two of leaves
      * @param reading false to expand the keys without reading the rows
      */
-    public double passMillis(int keys, int rowBytes, long bytes, boolean reading) {
+    double passMillis(int keys, int rowBytes, long bytes, boolean reading) {
         int leaves = (int) (bytes / rowBytes / DpfDomain.ROWS_PER_LEAF);
         int height = Integer.numberOfTrailingZeros(leaves);
         int rowWords = rowBytes / Integer.BYTES;
@@ -152,12 +157,15 @@ public final class GpuSpeedMeter implements AutoCloseable {
      */
     private void fillRandomly(long address, long bytes) {
         Random random = new Random(SEED);
-        try (TransferBuffer buffer = new TransferBuffer(driver, bytes)) {
+        MemorySegment pinned = driver.allocatePinned(bytes);
+        try {
             for (long at = 0; at < bytes; at += Long.BYTES) {
-                buffer.pinned().set(ValueLayout.JAVA_LONG, at, random.nextLong());
+                pinned.set(ValueLayout.JAVA_LONG, at, random.nextLong());
             }
-            driver.copyToDevice(address, buffer.pinned(), stream);
+            driver.copyToDevice(address, pinned, stream);
             driver.await(stream);
+        } finally {
+            driver.freePinned(pinned);
         }
     }
 
