@@ -90,6 +90,7 @@ public final class CudaEngine implements ScanEngine {
         return Math.max(0, facts.freeBytes() - OWN_BYTES);
     }
 
+    /** Returns the PTX of all kernels. */
     public static byte[] kernels() {
         try (InputStream ptx = CudaEngine.class.getResourceAsStream(KERNELS)) {
             if (ptx == null) {
