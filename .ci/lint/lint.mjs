@@ -14,6 +14,7 @@ const JAVASCRIPT = /\.[cm]?js$/;
 const NOT_SHIPPED = /(^|\/)(test|bench)\//;
 const C_FAMILY = /\.(c|h|cc|cpp|hpp|cu|cuh)$/;
 const CPP = /\.(cc|cpp|hpp|cu|cuh)$/;
+const MISNAMED_LIMIT = /\bMOST(_\w*)?\b/;
 
 const options = process.argv.slice(2);
 if (options.some((option) => option !== '--fix')) {
@@ -76,6 +77,20 @@ async function checkExemptions() {
   const present = new Set(files);
   const stale = [...exempt].filter((entry) => !present.has(entry));
   return stale.map((entry) => `${EXEMPT}: ${entry} names no file\n`).join('');
+}
+
+/** Searches the text, comments and strings too, since no one tool parses all these languages. */
+async function checkNames() {
+  const sources = linted.filter(
+    (file) => file.endsWith('.java') || SCRIPT.test(file) || C_FAMILY.test(file) || isShell(file),
+  );
+  const faults = sources.flatMap((file) =>
+    linesOf(file).flatMap((line, index) => {
+      const name = MISNAMED_LIMIT.exec(line)?.[0];
+      return name === undefined ? [] : [`${file}:${index + 1}: ${name}: begin the name of an upper limit with MAX_\n`];
+    }),
+  );
+  return faults.join('');
 }
 
 function checkScripts() {
@@ -146,9 +161,12 @@ function projectOf(paths) {
   };
 }
 
+/** @param {string} file */
+function isShell(file) {
+  return /\.(sh|bash)$/.test(file) || /^#!.*\b(ba|da|k)?sh\b/.test(readFileSync(file).toString('latin1', 0, 200));
+}
+
 function checkShell() {
-  const isShell = (/** @type {string} */ file) =>
-    /\.(sh|bash)$/.test(file) || /^#!.*\b(ba|da|k)?sh\b/.test(readFileSync(file).toString('latin1', 0, 200));
   const flags = ['--external-sources', '--source-path=SCRIPTDIR', '--format=gcc'];
   return run('shellcheck', flags, linted.filter(isShell), 'Install it (Debian: apt-get install shellcheck).');
 }
@@ -192,6 +210,7 @@ if (options.includes('--fix')) {
 }
 const checks = Object.entries({
   exemptions: checkExemptions(),
+  names: checkNames(),
   oxlint: checkScripts(),
   prettier: checkFormat(),
   links: checkLinks(),

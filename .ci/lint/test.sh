@@ -9,7 +9,9 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 
 for folder in .ci/lint $client; do
-    if [ ! -d "$folder/node_modules" ]; then
+    # As in run.sh, which must install nothing in the copy: npm would empty the folder behind the link.
+    installed=$folder/node_modules/.package-lock.json
+    if [ ! -f "$installed" ] || [ -n "$(find "$folder/package-lock.json" -newer "$installed")" ]; then
         echo "Run ./morphogen lint first." >&2
         exit 1
     fi
@@ -41,12 +43,16 @@ reported() {
     grep -Eq -- "$1" report || fail "the report lacks $1"
 }
 
+# In two parts, or the lint would refuse this file.
+most=$(printf 'MO%s' ST)
+
 plant .gitignore report ignored/
 plant .ci/lint/exempt.txt old.sh old.mjs c/old.c
 plant old.sh '#!/bin/sh' 'cd nowhere'
-plant old.mjs 'debugger'
+plant old.mjs 'debugger' "const ${most}_KEYS = 1"
 plant c/old.c 'int old(int unused) { return 0; }'
 plant ignored/script.sh '#!/bin/sh' 'cd nowhere'
+plant java/Sound.java "enum Sound { AT_$most, AL$most, ${most}LY }"
 plant $client/src/sound.ts 'export const sound = 1;'
 plant $client/test/sound.test.ts "import { test } from 'node:test';" '' "test('nothing', () => {});"
 cp "$root/$client/test/tsconfig.json" $client/test
@@ -69,6 +75,11 @@ plant c/warning.c 'int warning(int unused) { return 0; }'
 plant c/warning.cpp 'int warning(int unused) { return 0; }'
 plant c/warning.h 'int header(int unused) { return 0; }'
 plant c/old.c '#include "warning.h"'
+plant java/Limit.java "class Limit { static final int $most = 1; }"
+plant $client/src/limit.ts "export const ${most}_KEYS = 1;"
+plant tools/limit.mjs "export const ${most}_KEYS = 1;"
+plant tools/limit '#!/bin/sh' "export ${most}_KEYS=1"
+plant c/limit.c "const int ${most}_KEYS = 1;"
 plant docs/faults.md '[a](gone.md)' '[b](page.md#no-heading)' '[c](../README.md)'
 echo moved.sh >>.ci/lint/exempt.txt
 if sh .ci/lint/run.sh >report 2>&1; then
@@ -86,9 +97,14 @@ reported 'shebang:2:.*SC2164'
 reported 'warning\.c:1:.*unused-parameter'
 reported 'warning\.cpp:1:.*unused-parameter'
 reported 'warning\.h:1:.*unused-parameter'
+reported 'Limit\.java:1:.*MAX_'
+reported 'limit\.ts:1:.*MAX_'
+reported 'limit\.mjs:1:.*MAX_'
+reported 'tools/limit:2:.*MAX_'
+reported 'limit\.c:1:.*MAX_'
 reported 'gone\.md.*missing-file'
 reported 'no-heading.*missing-heading-in-file'
 reported 'README\.md. leaves docs/'
 reported 'moved\.sh names no file'
-reported '^lint: faults found by exemptions, oxlint, prettier, links, types, shellcheck, compiler$'
+reported '^lint: faults found by exemptions, names, oxlint, prettier, links, types, shellcheck, compiler$'
 echo "lint: every planted fault is reported"

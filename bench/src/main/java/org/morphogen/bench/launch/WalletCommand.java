@@ -32,11 +32,11 @@ final class WalletCommand implements Callable<Integer> {
     private static final int WAYS = 3;
     private static final int ROW_BYTES = 4096;
     /** Far more than any cache. A pass scans it several times, since the parties take most of the memory. */
-    private static final long MOST_MATRIX_BYTES = 2L << 30;
+    private static final long MAX_MATRIX_BYTES = 2L << 30;
 
     private static final int PASSES = 3;
     private static final int LEAST_LEAVES = 50_000;
-    private static final int MOST_MINUTES = 600;
+    private static final int MAX_MINUTES = 600;
 
     @Option(
             names = "--leaves",
@@ -60,7 +60,7 @@ final class WalletCommand implements Callable<Integer> {
             names = "--against-minutes",
             paramLabel = "N",
             description = "Stop the other build's session after N minutes, and count its last refresh for the rest.")
-    private int againstMinutes = MOST_MINUTES;
+    private int againstMinutes = MAX_MINUTES;
 
     @Option(
             names = "--keep",
@@ -73,9 +73,9 @@ final class WalletCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (leaves < LEAST_LEAVES || minutes < 1 || minutes > MOST_MINUTES) {
+        if (leaves < LEAST_LEAVES || minutes < 1 || minutes > MAX_MINUTES) {
             throw new IllegalArgumentException(
-                    "--leaves must be at least " + LEAST_LEAVES + ", and --minutes 1 to " + MOST_MINUTES + ".");
+                    "--leaves must be at least " + LEAST_LEAVES + ", and --minutes 1 to " + MAX_MINUTES + ".");
         }
         Path folder = Files.createTempDirectory("morphogen-bench-");
         WalletBench.Costs own = new WalletBench.Costs(ClusterPlan.ownLauncher());
@@ -105,7 +105,7 @@ final class WalletCommand implements Callable<Integer> {
         int threads = Runtime.getRuntime().availableProcessors();
         ScanEngine engine = EngineChoice.AUTO.open(0);
         CarouselBench.Load load =
-                new CarouselBench.Load(WAYS, ROW_BYTES, 1, Math.min(MOST_MATRIX_BYTES, bench.passBytes()), threads, 1);
+                new CarouselBench.Load(WAYS, ROW_BYTES, 1, Math.min(MAX_MATRIX_BYTES, bench.passBytes()), threads, 1);
         try (RandomMatrix matrix = load.matrix(engine);
                 CarouselBench.SingleQueryScans bare =
                         new CarouselBench.SingleQueryScans(matrix, load, threads, engine)) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * background, so that no change has to wait for its record; what cannot be written stands in the log alone. Thread-safe.
  */
 public final class ChangeHistory implements AutoCloseable {
-    private static final int MOST = 500;
+    private static final int MAX_CHANGES = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeHistory.class);
     private static final Duration LAST_WRITES = Duration.ofSeconds(2);
@@ -32,18 +32,18 @@ public final class ChangeHistory implements AutoCloseable {
     private final int most;
     /**
      * Has one thread, so that the outcome of a call is written after its beginning. While ZooKeeper is away, up to
-     * {@value #MOST} writes wait.
+     * {@value #MAX_CHANGES} writes wait.
      */
     private final ExecutorService writing = new ThreadPoolExecutor(
             1,
             1,
             0,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MOST),
+            new ArrayBlockingQueue<>(MAX_CHANGES),
             Thread.ofVirtual().name("changes").factory());
 
     public ChangeHistory(CuratorFramework client, ZooKeeperMirror mirror, ClusterPaths paths) {
-        this(client, mirror, paths, MOST);
+        this(client, mirror, paths, MAX_CHANGES);
     }
 
     ChangeHistory(CuratorFramework client, ZooKeeperMirror mirror, ClusterPaths paths, int most) {

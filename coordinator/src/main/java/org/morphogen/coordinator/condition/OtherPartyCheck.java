@@ -20,9 +20,9 @@ import org.morphogen.protocol.v1.ServedGeneration;
 /** Compares the views of both parties as a client does, since every lookup needs both. */
 record OtherPartyCheck(ObservedParty party) {
     /** Of a party's view, clients consider the served generation and four earlier ones. */
-    private static final int MOST_GENERATIONS = 5;
+    private static final int MAX_GENERATIONS = 5;
 
-    private static final int MOST_QUOTED_CHARS = 200;
+    private static final int MAX_QUOTED_CHARS = 200;
     private static final int DIGEST_BYTES_SHOWN = 6;
 
     /** A generation of each party. */
@@ -98,7 +98,7 @@ record OtherPartyCheck(ObservedParty party) {
         return Stream.concat(
                         Stream.of(view.getServing()).filter(_ -> view.hasServing()), view.getEarlierList().stream())
                 .filter(generation -> generation.getWindowCount() > 0)
-                .limit(MOST_GENERATIONS)
+                .limit(MAX_GENERATIONS)
                 .toList();
     }
 
@@ -178,7 +178,7 @@ record OtherPartyCheck(ObservedParty party) {
         return theirs.isEmpty()
                 ? ""
                 : " It says: \""
-                        + FailureText.printable(theirs.substring(0, Math.min(theirs.length(), MOST_QUOTED_CHARS)))
+                        + FailureText.printable(theirs.substring(0, Math.min(theirs.length(), MAX_QUOTED_CHARS)))
                         + "\"";
     }
 

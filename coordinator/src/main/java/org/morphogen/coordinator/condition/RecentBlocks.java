@@ -11,9 +11,9 @@ import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.server.metrics.Latency;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The last {@value #MOST} blocks that this coordinator has taken in as the leader, and how long each took. Thread-safe. */
+/** The last {@value #MAX_BLOCKS} blocks that this coordinator has taken in as the leader, and how long each took. Thread-safe. */
 public final class RecentBlocks implements ChainStepListener {
-    private static final int MOST = 20;
+    private static final int MAX_BLOCKS = 20;
 
     private final ChainStepListener next;
     private final Timer times;
@@ -43,7 +43,7 @@ public final class RecentBlocks implements ChainStepListener {
         times.record(took);
         synchronized (this) {
             blocks.addFirst(new TakenBlock(block.number(), generation, Instant.now(), took));
-            if (blocks.size() > MOST) {
+            if (blocks.size() > MAX_BLOCKS) {
                 blocks.removeLast();
             }
         }

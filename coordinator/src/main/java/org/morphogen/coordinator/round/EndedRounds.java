@@ -10,7 +10,7 @@ import org.morphogen.round.RoundId;
  * @param ids as they are stored in ZooKeeper, one after the other
  */
 record EndedRounds(ByteString ids) {
-    static final int MOST = 4_096;
+    static final int MAX_ROUNDS = 4_096;
 
     boolean contains(RoundId id) {
         ByteString wanted = ByteString.copyFrom(id.bytes());
@@ -23,7 +23,7 @@ record EndedRounds(ByteString ids) {
     }
 
     EndedRounds with(RoundId id) {
-        ByteString kept = ids.substring(Math.max(0, ids.size() - (MOST - 1) * RoundId.BYTES));
+        ByteString kept = ids.substring(Math.max(0, ids.size() - (MAX_ROUNDS - 1) * RoundId.BYTES));
         return new EndedRounds(
                 ByteString.copyFrom(kept.concat(ByteString.copyFrom(id.bytes())).toByteArray()));
     }

@@ -17,7 +17,7 @@ import org.morphogen.server.zookeeper.ClusterPaths;
 
 @Tag("slow")
 class ChangeHistoryTest {
-    private static final int MOST = 10;
+    private static final int MAX_CHANGES = 10;
     private static final int MORE = 5;
 
     @TempDir
@@ -29,21 +29,21 @@ class ChangeHistoryTest {
         try (TestZooKeeper zooKeeper = new TestZooKeeper(folder);
                 CuratorFramework client = zooKeeper.connect();
                 ZooKeeperMirror mirror = new ZooKeeperMirror(client, paths);
-                ChangeHistory history = new ChangeHistory(client, mirror, paths, MOST)) {
+                ChangeHistory history = new ChangeHistory(client, mirror, paths, MAX_CHANGES)) {
             mirror.start();
-            for (int second = 0; second < MOST + MORE; second++) {
+            for (int second = 0; second < MAX_CHANGES + MORE; second++) {
                 history.put(change(second, ""));
             }
-            history.put(change(MOST, "done"));
-            history.remove(change(MOST + MORE - 1, ""));
+            history.put(change(MAX_CHANGES, "done"));
+            history.remove(change(MAX_CHANGES + MORE - 1, ""));
 
             TestParty.awaitThat(
                     "all to be written",
                     () -> Optional.of(history.newest())
-                            .filter(all -> all.size() == MOST - 1
+                            .filter(all -> all.size() == MAX_CHANGES - 1
                                     && all.get(MORE - 2).outcome().equals("done")));
             List<ChangeRecord> newest = history.newest();
-            assertThat(newest.getFirst()).isEqualTo(change(MOST + MORE - 2, ""));
+            assertThat(newest.getFirst()).isEqualTo(change(MAX_CHANGES + MORE - 2, ""));
             assertThat(newest.getLast()).isEqualTo(change(MORE, ""));
         }
     }

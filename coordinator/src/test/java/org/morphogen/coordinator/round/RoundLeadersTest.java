@@ -212,13 +212,13 @@ class RoundLeadersTest {
     @Test
     void theOldestTombstoneGoesFirst() {
         EndedRounds ended = new EndedRounds(ByteString.EMPTY);
-        for (int i = 0; i <= EndedRounds.MOST; i++) {
+        for (int i = 0; i <= EndedRounds.MAX_ROUNDS; i++) {
             ended = ended.with(new RoundId(i, i));
         }
 
         assertThat(ended.contains(new RoundId(0, 0))).isFalse();
         assertThat(ended.contains(new RoundId(1, 1))).isTrue();
-        assertThat(ended.contains(new RoundId(EndedRounds.MOST, EndedRounds.MOST)))
+        assertThat(ended.contains(new RoundId(EndedRounds.MAX_ROUNDS, EndedRounds.MAX_ROUNDS)))
                 .isTrue();
     }
 

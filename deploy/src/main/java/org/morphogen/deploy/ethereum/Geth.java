@@ -30,7 +30,7 @@ public final class Geth implements AutoCloseable {
 
     static final long GAS_LIMIT = 200_000_000;
 
-    private static final int MOST_IN_A_BLOCK = 20_000;
+    private static final int MAX_BLOCK_TRANSACTIONS = 20_000;
 
     /** High enough for the base fee after a row of full blocks. */
     private static final String MAX_FEE = "0x" + BigInteger.TWO.pow(70).toString(16);
@@ -107,9 +107,9 @@ public final class Geth implements AutoCloseable {
                 "--http.api=eth,debug,web3,dev",
                 "--miner.gaslimit=" + GAS_LIMIT,
                 "--rpc.txfeecap=0",
-                "--txpool.accountqueue=" + MOST_IN_A_BLOCK,
-                "--txpool.globalqueue=" + MOST_IN_A_BLOCK,
-                "--txpool.globalslots=" + MOST_IN_A_BLOCK));
+                "--txpool.accountqueue=" + MAX_BLOCK_TRANSACTIONS,
+                "--txpool.globalqueue=" + MAX_BLOCK_TRANSACTIONS,
+                "--txpool.globalslots=" + MAX_BLOCK_TRANSACTIONS));
         arguments.addAll(List.of(options));
         Geth geth = new Geth(
                 ExecutionClientProcess.start("geth", program, arguments, folder.resolve("geth.log")),

@@ -16,7 +16,7 @@ public final class GethInstaller {
     /** The same as in {@code .ci/geth.sh}, which builds it into the same folder. */
     static final String VERSION = "v1.17.11";
 
-    private static final Duration MOST_TIME = Duration.ofMinutes(30);
+    private static final Duration MAX_BUILD_TIME = Duration.ofMinutes(30);
 
     private final Map<String, String> environment;
 
@@ -71,7 +71,7 @@ public final class GethInstaller {
             command.environment().put("GOBIN", folder.toString());
             Process process = command.start();
             try {
-                if (!process.waitFor(MOST_TIME) || process.exitValue() != 0) {
+                if (!process.waitFor(MAX_BUILD_TIME) || process.exitValue() != 0) {
                     throw FailureReason.UNAVAILABLE.because("Go could not build geth; see " + log);
                 }
             } finally {

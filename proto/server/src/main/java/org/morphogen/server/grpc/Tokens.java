@@ -30,7 +30,7 @@ import org.morphogen.transport.ReloadingFiles;
  * wherever they call. The file is read again when it changes. Thread-safe.
  */
 public final class Tokens implements ServerInterceptor {
-    private static final int MOST_MEBIBYTES = 32;
+    private static final int MAX_MEBIBYTES = 32;
     private static final int LEAST_CHARACTERS = 16;
     private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(\\S{" + LEAST_CHARACTERS + ",})");
     private static final int ADDRESS_BYTES = 16;
@@ -46,7 +46,7 @@ public final class Tokens implements ServerInterceptor {
     private static Map<String, Peer> read(Path file) {
         Map<String, Peer> holders = new HashMap<>();
         try {
-            List<String> lines = TextFile.read(file, MOST_MEBIBYTES).lines().toList();
+            List<String> lines = TextFile.read(file, MAX_MEBIBYTES).lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i).strip();
                 if (line.isEmpty() || line.startsWith("#")) {

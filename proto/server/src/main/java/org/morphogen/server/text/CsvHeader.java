@@ -19,12 +19,12 @@ import org.morphogen.server.ethereum.PrintableText;
  */
 public record CsvHeader(long line, String text, char delimiter, List<String> names) {
     private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
-    private static final int MOST_LINES = 32;
+    private static final int MAX_LINES = 32;
 
     /** Reads up to the first line that names all required columns, if one of the first lines does. */
     public static Optional<CsvHeader> find(BufferedReader in, CsvColumns columns) throws IOException {
         List<String> above = new ArrayList<>();
-        for (String text; above.size() < MOST_LINES && (text = in.readLine()) != null; above.add(text)) {
+        for (String text; above.size() < MAX_LINES && (text = in.readLine()) != null; above.add(text)) {
             for (char delimiter : DELIMITERS) {
                 List<String> names = new ArrayList<>(cells(text, delimiter));
                 names.replaceAll(FieldNames::normal);

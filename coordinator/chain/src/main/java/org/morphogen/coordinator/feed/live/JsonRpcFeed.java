@@ -137,7 +137,7 @@ public final class JsonRpcFeed implements NodeFeed {
 
     private Map<Bytes32, ByteString> raw(List<Long> numbers, RawPart part) throws InterruptedException {
         Map<Bytes32, ByteString> raw = new HashMap<>();
-        for (List<Long> batch : Lists.partition(numbers, RpcCall.MOST_IN_A_BATCH)) {
+        for (List<Long> batch : Lists.partition(numbers, RpcCall.MAX_BATCH_CALLS)) {
             for (BlockHeader header : chain.headers(batch).values()) {
                 part.of(header).ifPresent(rlp -> raw.put(header.block().hash(), rlp));
             }

@@ -162,7 +162,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
         }
 
         private void batches() throws InterruptedException {
-            List<RpcCall> calls = Collections.nCopies(RpcCall.MOST_IN_A_BATCH, RpcCall.of("eth_chainId"));
+            List<RpcCall> calls = Collections.nCopies(RpcCall.MAX_BATCH_CALLS, RpcCall.of("eth_chainId"));
             boolean served;
             try {
                 served = node.ask(calls, ExecutionClientProbe::skip).stream()

@@ -78,7 +78,7 @@ public final class EthereumNodeConnection implements AutoCloseable {
                 did,
                 "Check that it runs and can be reached, and that it accepts batches of "
                         + "JSON-RPC and serves debug_traceBlockByHash or debug_traceBlockByNumber (geth: --http.api eth,debug,web3, and a --rpc.batch-request-limit of "
-                        + RpcCall.MOST_IN_A_BATCH + " or more).",
+                        + RpcCall.MAX_BATCH_CALLS + " or more).",
                 cause);
     }
 

@@ -16,7 +16,7 @@ import org.morphogen.hash.Bytes32;
  */
 public record RpcCall(String method, String params) {
     /** Most calls in one request; clients limit their batches. */
-    public static final int MOST_IN_A_BATCH = 32;
+    public static final int MAX_BATCH_CALLS = 32;
 
     /** The tracers' option without which geth allows 5 s for a transaction. */
     public static final String TIMEOUT = "\"timeout\":\"60s\"";

@@ -43,7 +43,7 @@ record AuthorityReader(EthereumNodeConnection node) {
                 .result()
                 .orElse(List.of());
         Set<AccountAddress> signers = new HashSet<>();
-        for (List<RpcCall> batch : Lists.partition(calls, RpcCall.MOST_IN_A_BATCH)) {
+        for (List<RpcCall> batch : Lists.partition(calls, RpcCall.MAX_BATCH_CALLS)) {
             for (RpcAnswer<Optional<ByteString>> answer :
                     node.ask(batch, parser -> JsonHex.optionalBytes("signer", parser))) {
                 answer.result()

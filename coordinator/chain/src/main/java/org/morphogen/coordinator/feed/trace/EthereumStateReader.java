@@ -76,7 +76,7 @@ final class EthereumStateReader {
             throws InterruptedException {
         Map<AccountAddress, AccountValue> values = new HashMap<>();
         Set<ContractCode> codes = new HashSet<>();
-        for (List<AccountAddress> batch : Iterables.partition(accounts, RpcCall.MOST_IN_A_BATCH / CALLS_FOR_ACCOUNT)) {
+        for (List<AccountAddress> batch : Iterables.partition(accounts, RpcCall.MAX_BATCH_CALLS / CALLS_FOR_ACCOUNT)) {
             Iterator<String> texts = accountTexts(header, batch, CALLS_FOR_ACCOUNT);
             for (AccountAddress address : batch) {
                 String balance = texts.next();
@@ -102,7 +102,7 @@ final class EthereumStateReader {
             throws InterruptedException {
         List<AccountAddress> changed = new ArrayList<>();
         for (List<AccountAddress> batch :
-                Iterables.partition(before.keySet(), RpcCall.MOST_IN_A_BATCH / CALLS_WITHOUT_CODE)) {
+                Iterables.partition(before.keySet(), RpcCall.MAX_BATCH_CALLS / CALLS_WITHOUT_CODE)) {
             Iterator<String> texts = accountTexts(header, batch, CALLS_WITHOUT_CODE);
             for (AccountAddress address : batch) {
                 AccountValue old = before.getOrDefault(address, AccountValue.NONE);
@@ -158,7 +158,7 @@ final class EthereumStateReader {
 
     private Map<SlotKey, Bytes32> words(BlockHeader header, Collection<SlotKey> slots) throws InterruptedException {
         Map<SlotKey, Bytes32> words = new HashMap<>();
-        for (List<SlotKey> part : Iterables.partition(slots, RpcCall.MOST_IN_A_BATCH)) {
+        for (List<SlotKey> part : Iterables.partition(slots, RpcCall.MAX_BATCH_CALLS)) {
             List<RpcCall> calls =
                     part.stream().map(slot -> RpcCall.storage(header, slot)).toList();
             List<String> texts = texts(header, "storage", STORAGE_ADVICE, calls);

@@ -33,7 +33,7 @@ public final class TraceReader {
      * Up to this much gas, a trace includes code, which spares further calls. A diff repeats the code of each changed
      * contract, so a full block can have gigabytes of it.
      */
-    private static final long MOST_GAS_WITH_CODE = 1_000_000;
+    private static final long MAX_GAS_WITH_CODE = 1_000_000;
 
     private final EthereumNodeConnection node;
     private final BlockTracing tracing;
@@ -85,7 +85,7 @@ public final class TraceReader {
     }
 
     private static boolean isSmall(BlockHeader header) {
-        return header.gasUsed() <= MOST_GAS_WITH_CODE;
+        return header.gasUsed() <= MAX_GAS_WITH_CODE;
     }
 
     /** Returns the accounts whose values or new code the diffs do not tell. */
