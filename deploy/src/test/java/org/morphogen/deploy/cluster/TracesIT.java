@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.cli.ExitCode;
@@ -20,6 +21,7 @@ import org.morphogen.deploy.launch.Launched;
 import org.morphogen.settings.ByteSize;
 
 /** A node, a coordinator and the clients run with OpenTelemetry's agent, started as the operators' guide says. */
+@Tag("long")
 class TracesIT {
     private static final Pattern OPTIONS = Pattern.compile("MORPHOGEN_JAVA_OPTS=\"(-javaagent[^\"]+)\"");
 
