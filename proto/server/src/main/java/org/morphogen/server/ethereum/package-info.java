@@ -1,4 +1,4 @@
-/** An execution client's URL and replies, made fit for logs and messages. */
+/** An Ethereum node's URL, the HTTP exchange with it, and its replies made fit for logs and messages. */
 @NullMarked
 package org.morphogen.server.ethereum;
 

@@ -1,0 +1,112 @@
+package org.morphogen.server.ethereum;
+
+import com.google.common.base.Throwables;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPInputStream;
+import org.morphogen.server.disk.MeteredInputStream;
+
+/**
+ * Exchanges JSON with an Ethereum node over HTTP, with basic authorization and gzip. A reply is read while it arrives.
+ *
+ * <p>An exchange fails with {@link HttpTimeoutException} unless it has ended by the deadline, with {@link
+ * ReplyTooLargeException} if the reply has too many bytes before or after decompression, and with whatever its reader throws.
+ * Thread-safe.
+ */
+public final class EthereumNodeHttp implements AutoCloseable {
+    private static final String JSON = "application/json";
+    private static final int GZIP_BUFFER_BYTES = 16 << 10;
+
+    private final EthereumNodeUrl url;
+    private final Duration deadline;
+    private final HttpClient client;
+
+    /** Reads a reply of any status. It runs on a thread of its own, which is interrupted when the caller stops waiting. */
+    public interface ReplyReader<T> {
+        T read(int status, InputStream body) throws IOException;
+    }
+
+    /** @param deadline for a whole exchange, from connecting until the reader returns */
+    public EthereumNodeHttp(EthereumNodeUrl url, Duration deadline) {
+        this.url = url;
+        this.deadline = deadline;
+        this.client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(deadline)
+                .build();
+    }
+
+    /** Posts JSON to the node's URL. */
+    public <T> T post(String json, long maxBytes, ReplyReader<T> reader) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(url.target())
+                .header("Content-Type", JSON)
+                .POST(BodyPublishers.ofString(json));
+        return exchange(request, maxBytes, reader);
+    }
+
+    /** Gets a path below the node's URL. The path begins with a slash. */
+    public <T> T get(String path, long maxBytes, ReplyReader<T> reader) throws IOException, InterruptedException {
+        URI below = URI.create(url.target().toString().replaceFirst("/*(\\?|$)", path + "$1"));
+        return exchange(HttpRequest.newBuilder(below).header("Accept", JSON), maxBytes, reader);
+    }
+
+    private <T> T exchange(HttpRequest.Builder request, long maxBytes, ReplyReader<T> reader)
+            throws IOException, InterruptedException {
+        request.header("Accept-Encoding", "gzip");
+        url.authorization().ifPresent(value -> request.header("Authorization", value));
+        // A request's own timeout ends with the headers. Only an interrupt ends the reading of a body that arrives slowly.
+        FutureTask<T> exchange = new FutureTask<>(() -> send(request.build(), maxBytes, reader));
+        Thread.ofVirtual().name("node-exchange").start(exchange);
+        try {
+            return exchange.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new HttpTimeoutException("no answer within " + deadline.toMillis() + " ms");
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            Throwables.throwIfInstanceOf(cause, IOException.class);
+            Throwables.throwIfInstanceOf(cause, RuntimeException.class);
+            // GZIPInputStream recurses for each empty member, so a reply can overflow that thread's stack.
+            throw new IOException("the reply could not be read", cause);
+        } finally {
+            exchange.cancel(true);
+        }
+    }
+
+    private <T> T send(HttpRequest request, long maxBytes, ReplyReader<T> reader)
+            throws IOException, InterruptedException {
+        HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
+        boolean isCompressed =
+                response.headers().firstValue("Content-Encoding").orElse("").equalsIgnoreCase("gzip");
+        try (InputStream sent = bounded(response.body(), maxBytes);
+                InputStream body =
+                        isCompressed ? bounded(new GZIPInputStream(sent, GZIP_BUFFER_BYTES), maxBytes) : sent) {
+            return reader.read(response.statusCode(), body);
+        }
+    }
+
+    private static InputStream bounded(InputStream in, long maxBytes) {
+        return new MeteredInputStream(in, bytes -> {
+            if (bytes > maxBytes) {
+                throw new ReplyTooLargeException("the reply is longer than " + maxBytes + " bytes");
+            }
+        });
+    }
+
+    /** Aborts the exchanges that are under way. */
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+}
