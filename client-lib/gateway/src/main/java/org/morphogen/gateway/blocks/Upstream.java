@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.Hex;
@@ -30,6 +31,11 @@ public final class Upstream {
     /** Answers JSON-RPC; fails with a MorphogenException. */
     public interface Node {
         JsonNode call(String method, Object... parameters);
+
+        /** Returns what a reader makes of a call's result. A node that bounds memory counts the result until then. */
+        default <T> T read(Function<JsonNode, T> reader, String method, Object... parameters) {
+            return reader.apply(call(method, parameters));
+        }
     }
 
     /** Something to do for each of several blocks. */
@@ -45,9 +51,14 @@ public final class Upstream {
 
     /** Returns a result that the caller must check. */
     public JsonNode call(String method, Object... parameters) throws InterruptedException {
+        return read(Function.identity(), method, parameters);
+    }
+
+    /** The reader runs within the call's turn, so that no more results are in memory than there are turns. */
+    private <T> T read(Function<JsonNode, T> reader, String method, Object... parameters) throws InterruptedException {
         free.acquire();
         try {
-            return node.call(method, parameters);
+            return node.read(reader, method, parameters);
         } catch (MorphogenException e) {
             throw RpcError.failed("--upstream: " + e.getMessage() + " Check that it runs and can be reached.");
         } finally {
@@ -57,57 +68,56 @@ public final class Upstream {
 
     /** Returns what the node says is the header with this number. Only its hash can tell whether it is. */
     Optional<BlockHeader> header(long number) throws InterruptedException {
-        return HeaderJson.parse(call("eth_getBlockByNumber", Hex.of(number), false));
+        return read(HeaderJson::parse, "eth_getBlockByNumber", Hex.of(number), false);
     }
 
     /** Returns the header with this hash; empty if the node says that there is none. */
     public Optional<BlockHeader> header(Bytes32 hash) throws InterruptedException {
-        return verified(hash, call("eth_getBlockByHash", hash.toString(), false));
+        return find(sent -> verified(hash, sent), "eth_getBlockByHash", hash.toString(), false);
     }
 
     /** Returns the header of a block that the node may get soon. */
     Optional<BlockHeader> awaitHeader(Bytes32 hash) throws InterruptedException {
-        return verified(hash, await("eth_getBlockByHash", hash.toString(), false));
+        return await(sent -> verified(hash, sent), "eth_getBlockByHash", hash.toString(), false);
     }
 
-    private static Optional<BlockHeader> verified(Bytes32 hash, JsonNode sent) {
-        if (sent.isNull()) {
-            return Optional.empty();
-        }
-        return Optional.of(HeaderJson.parse(sent)
+    private static BlockHeader verified(Bytes32 hash, JsonNode sent) {
+        return HeaderJson.parse(sent)
                 .filter(header -> header.block().hash().equals(hash))
-                .orElseThrow(() -> unusable("a header", "it has another hash than was asked for")));
+                .orElseThrow(() -> unusable("a header", "it has another hash than was asked for"));
     }
 
     VerifiedBlock block(BlockHeader header) throws InterruptedException {
-        JsonNode sent = await("eth_getBlockByHash", header.block().hash().toString(), true);
-        if (sent.isNull()) {
-            throw lacks(header.block().number());
-        }
+        long number = header.block().number();
         try {
-            return new VerifiedBlock(header, sent);
+            return await(sent -> new VerifiedBlock(header, sent), "eth_getBlockByHash", header.block().hash().toString(), true)
+                    .orElseThrow(() -> lacks(number));
         } catch (IllegalArgumentException | RlpException e) {
-            throw unusable("block " + header.block().number(), String.valueOf(e.getMessage()));
+            throw unusable("block " + number, String.valueOf(e.getMessage()));
         }
     }
 
     BlockReceipts receipts(VerifiedBlock block) throws InterruptedException {
-        JsonNode sent = await("eth_getBlockReceipts", block.hash().toString());
-        if (sent.isNull()) {
-            throw lacks(block.number());
-        }
         try {
-            return new BlockReceipts(block, sent);
+            return await(sent -> new BlockReceipts(block, sent), "eth_getBlockReceipts", block.hash().toString())
+                    .orElseThrow(() -> lacks(block.number()));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("the receipts of block " + block.number(), String.valueOf(e.getMessage()));
         }
     }
 
-    private JsonNode await(String method, Object... parameters) throws InterruptedException {
+    /** Returns the verified result; empty if it is null. */
+    private <T> Optional<T> find(Function<JsonNode, T> verifier, String method, Object... parameters)
+            throws InterruptedException {
+        return read(sent -> sent.isNull() ? Optional.empty() : Optional.of(verifier.apply(sent)), method, parameters);
+    }
+
+    private <T> Optional<T> await(Function<JsonNode, T> verifier, String method, Object... parameters)
+            throws InterruptedException {
         for (long left = timeout.dividedBy(PAUSE); ; left--) {
-            JsonNode sent = call(method, parameters);
-            if (!sent.isNull() || left == 0) {
-                return sent;
+            Optional<T> found = find(verifier, method, parameters);
+            if (found.isPresent() || left == 0) {
+                return found;
             }
             Thread.sleep(PAUSE);
         }

@@ -1,49 +1,46 @@
 package org.morphogen.gateway.ethereum;
 
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.io.ByteStreams;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.zip.GZIPInputStream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.server.ethereum.EthereumNodeHttp;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.server.ethereum.ReplyTooLargeException;
 
-/** Sends JSON-RPC calls to an Ethereum node. Answers have at most {@value #MAX_BYTES} bytes. Thread-safe. */
-public final class EthereumNodeClient implements AutoCloseable {
+/**
+ * Sends JSON-RPC calls to an Ethereum node. A reply has at most {@value #MAX_BYTES} bytes, and {@link ReplyMemory} bounds its
+ * tree. Thread-safe.
+ */
+public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
+    /** A relay answers with a hash, or with the reason for its refusal. */
+    private static final long MAX_RELAY_BYTES = 32 << 10;
     /** Enough for a gateway's whole advice. */
     private static final int MAX_REASON_CHARS = 1000;
 
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private final EthereumNodeUrl url;
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(DEADLINE)
-            .build();
+    private final EthereumNodeHttp http;
 
     /**
      * Creates a client for the node whose JSON-RPC interface has this address; user and password in it are sent as basic
-     * authorization. Fails with SETTINGS_INVALID if that is no http
-     * or https URL; the message does not contain it, because it may be secret.
+     * authorization. Fails with SETTINGS_INVALID if that is no http or https URL; the message does not contain it, because it
+     * may be secret.
      */
     public EthereumNodeClient(URI url) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
@@ -51,56 +48,64 @@ public final class EthereumNodeClient implements AutoCloseable {
                     "An execution client must be named by a URL such as http://127.0.0.1:8545.");
         }
         this.url = EthereumNodeUrl.of(url);
+        this.http = new EthereumNodeHttp(this.url, DEADLINE);
     }
 
     /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */
+    @Override
     public JsonNode call(String method, Object... params) {
-        JsonNode reply = reply(method, params);
-        if (!reply.has("result")) {
-            throw failed(method, reply.path("error").path("message").asText(), null);
+        return read(Function.identity(), method, params);
+    }
+
+    @Override
+    public <T> T read(Function<JsonNode, T> reader, String method, Object... params) {
+        try (ReplyMemory memory = new ReplyMemory()) {
+            JsonNode reply = exchange(memory, method, params);
+            if (!reply.has("result")) {
+                throw failed(method, reply.path("error").path("message").asText(), null);
+            }
+            return reader.apply(reply.get("result"));
         }
-        return reply.get("result");
     }
 
     /** Returns the node's whole reply, with a result or an error; fails with UNAVAILABLE if there is none. */
     public JsonNode reply(String method, Object... params) {
-        ObjectNode request = JSON.createObjectNode();
-        request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
-        HttpRequest.Builder post = HttpRequest.newBuilder(url.target())
-                .header("Content-Type", "application/json")
-                .header("Accept-Encoding", "gzip")
-                .POST(BodyPublishers.ofString(request.toString()));
-        url.authorization().ifPresent(value -> post.header("Authorization", value));
-        CompletableFuture<HttpResponse<byte[]>> exchange =
-                client.sendAsync(post.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES));
-        try {
-            // A request's own timeout would end with the headers, not with the body.
-            return parse(method, exchange.get(DEADLINE.toSeconds(), TimeUnit.SECONDS));
-        } catch (TimeoutException e) {
-            throw failed(method, "no answer within " + DEADLINE.toSeconds() + " s", e);
-        } catch (ExecutionException e) {
-            throw failed(method, String.valueOf(e.getCause()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw failed(method, "interrupted", e);
-        } finally {
-            exchange.cancel(true);
+        try (ReplyMemory memory = new ReplyMemory()) {
+            return exchange(memory, method, params);
         }
     }
 
-    private JsonNode parse(String method, HttpResponse<byte[]> response) {
-        String status = "no result, HTTP status " + response.statusCode();
-        boolean isCompressed =
-                response.headers().firstValue("Content-Encoding").orElse("").equalsIgnoreCase("gzip");
-        InputStream bytes = new ByteArrayInputStream(response.body());
-        try (InputStream body = isCompressed ? new GZIPInputStream(bytes) : bytes) {
-            JsonNode reply = JSON.readTree(ByteStreams.limit(body, MAX_BYTES));
+    private JsonNode exchange(ReplyMemory memory, String method, Object... params) {
+        ObjectNode request = JSON.createObjectNode();
+        request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
+        long maxBytes = method.equals("eth_sendRawTransaction") ? MAX_RELAY_BYTES : MAX_BYTES;
+        try {
+            return http.post(request.toString(), maxBytes, (status, body) -> parse(memory, method, status, body));
+        } catch (HttpTimeoutException e) {
+            throw failed(method, "no answer within " + DEADLINE.toSeconds() + " s", e);
+        } catch (ReplyTooLargeException e) {
+            throw failed(method, String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw failed(method, e.toString(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw failed(method, "interrupted", e);
+        }
+    }
+
+    /** The parser's exceptions are not kept as causes: they quote the reply, which may quote the request. */
+    private JsonNode parse(ReplyMemory memory, String method, int status, InputStream body) throws IOException {
+        String noResult = "no result, HTTP status " + status;
+        try {
+            JsonNode reply = memory.read(body);
             if (!reply.has("result") && !reply.path("error").has("message")) {
-                throw failed(method, status, null);
+                throw failed(method, noResult, null);
             }
             return reply;
-        } catch (IOException e) {
-            throw failed(method, status, e);
+        } catch (StreamConstraintsException _) {
+            throw failed(method, "the reply is nested too deeply, or has too many values or too long a one", null);
+        } catch (JacksonException _) {
+            throw failed(method, noResult, null);
         }
     }
 
@@ -113,6 +118,6 @@ public final class EthereumNodeClient implements AutoCloseable {
 
     @Override
     public void close() {
-        client.shutdownNow();
+        http.close();
     }
 }

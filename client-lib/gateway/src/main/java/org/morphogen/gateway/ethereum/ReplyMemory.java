@@ -1,0 +1,96 @@
+package org.morphogen.gateway.ethereum;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
+import org.morphogen.gateway.rpc.BoundedJson;
+import org.morphogen.server.disk.MeteredInputStream;
+import org.morphogen.server.ethereum.ReplyTooLargeException;
+
+/**
+ * Reads one reply into a tree, and bounds that tree's memory while it grows. A reply may take a 64th of the heap freely. Beyond
+ * that it waits for the process's one turn for large replies, with which it may take two fifths. Closing ends the turn.
+ *
+ * <p>One thread reads; another may close meanwhile.
+ */
+final class ReplyMemory implements AutoCloseable {
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long MAX_BYTES_WITHOUT_TURN = HEAP_BYTES / 64;
+    private static final long MAX_BYTES = HEAP_BYTES / 5 * 2;
+    /** One character beyond Latin-1 makes a string take two bytes for each. */
+    private static final int CHAR_BYTES = 2;
+    /** The parser copies a string three times before it is in the tree. */
+    private static final int COPIED_CHAR_BYTES = 3 * CHAR_BYTES;
+
+    private static final ObjectMapper JSON = BoundedJson.mapper(MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
+    private static final Semaphore TURN = new Semaphore(1, true);
+
+    private volatile boolean hasTurn;
+    private boolean isClosed;
+
+    /** Returns the reply, or a missing node if it is empty. */
+    JsonNode read(InputStream body) throws IOException {
+        Estimate estimate = new Estimate();
+        try (JsonParser parser = JSON.createParser(new MeteredInputStream(body, estimate))) {
+            estimate.tokens = parser::currentTokenCount;
+            JsonNode reply = JSON.readTree(parser);
+            return reply == null ? JSON.missingNode() : reply;
+        }
+    }
+
+    /** Hears of each buffer that the parser fills, which is every few kilobytes. */
+    private final class Estimate implements MeteredInputStream.Meter {
+        private LongSupplier tokens = () -> 0;
+        private long lastTokens;
+        private long bytesAtLastToken;
+        private long longestToken;
+
+        @Override
+        public void reached(long bytes) throws IOException {
+            if (tokens.getAsLong() != lastTokens) {
+                lastTokens = tokens.getAsLong();
+                bytesAtLastToken = bytes;
+            }
+            longestToken = Math.max(longestToken, bytes - bytesAtLastToken);
+            grow(lastTokens * BoundedJson.TOKEN_BYTES + bytes * CHAR_BYTES + longestToken * COPIED_CHAR_BYTES);
+        }
+    }
+
+    private void grow(long bytes) throws IOException {
+        if (bytes > MAX_BYTES) {
+            throw new ReplyTooLargeException("the reply would take more than " + (MAX_BYTES >> 20)
+                    + " MiB of memory, two fifths of the Java heap");
+        }
+        if (bytes > MAX_BYTES_WITHOUT_TURN && !hasTurn) {
+            try {
+                TURN.acquire();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("nobody waits for the reply");
+            }
+            keepTurn();
+        }
+    }
+
+    private synchronized void keepTurn() throws InterruptedIOException {
+        if (isClosed) {
+            TURN.release();
+            throw new InterruptedIOException("nobody waits for the reply");
+        }
+        hasTurn = true;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (hasTurn) {
+            hasTurn = false;
+            TURN.release();
+        }
+    }
+}
