@@ -21,7 +21,8 @@ import { FeedMethods } from './methods/filter-methods.js';
 import { NamedBlocks } from './head/named-blocks.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
-import { requestsOf, requireValid, type WalletSettings } from './settings.js';
+import { requestsOf } from './rpc/node-requests.js';
+import { requireValid, type WalletSettings } from './settings.js';
 import { privateMethods } from './methods/state-methods.js';
 import { Transactions } from './history/transaction-queries.js';
 

@@ -3,7 +3,6 @@ import type { Fork } from './evm/forks.js';
 import { MorphogenError } from '../failure.js';
 import type { Requests } from '../view/headers.js';
 import type { Events } from '../provider.js';
-import { ProviderError } from './rpc/rpc-error.js';
 import { isExposed } from '../transport/separation.js';
 
 export interface WalletSettings extends Settings {
@@ -27,8 +26,6 @@ export interface WalletSettings extends Settings {
   readonly fork?: Fork | undefined;
 }
 
-const DEADLINE_MILLIS = 30_000;
-
 export function requireValid({ parties, chainId = 1, searchBlocks = 1, historyBlocks = 1 }: WalletSettings): void {
   if (parties.flat().some(isExposed)) {
     throw new MorphogenError(
@@ -41,29 +38,4 @@ export function requireValid({ parties, chainId = 1, searchBlocks = 1, historyBl
       throw new MorphogenError('REQUEST_INVALID', `${name}: must be a whole number above 0.`);
     }
   }
-}
-
-/** Returns what sends requests to a node, if that is named by its URL. */
-export function requestsOf<T extends Requests>(node: T | string | undefined): T | Requests | undefined {
-  if (typeof node !== 'string') {
-    return node;
-  }
-  if (!URL.canParse(node) || !/^https?:/i.test(node)) {
-    throw new MorphogenError('REQUEST_INVALID', 'A node must be named by a URL such as http://127.0.0.1:8545.');
-  }
-  return {
-    async request({ method, params }) {
-      const response = await fetch(node, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
-        signal: AbortSignal.timeout(DEADLINE_MILLIS),
-      });
-      const { result, error } = (await response.json()) as { result?: unknown; error?: ProviderError };
-      if (error) {
-        throw new ProviderError(error.code, error.message, error.data);
-      }
-      return result;
-    },
-  };
 }

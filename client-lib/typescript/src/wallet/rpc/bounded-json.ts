@@ -1,0 +1,98 @@
+import { Turns } from '../../turns.js';
+
+/** The receipts of a block that spends 60 million gas on empty logs have 3.5 million names and values. */
+const MAX_VALUES = 5_000_000;
+const MAX_DEPTH = 64;
+/** A reply that is longer waits with its rest until no other such reply is read. */
+const LARGE_BYTES = 4 << 20;
+const largeReplies = new Turns(1);
+
+const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = new TextEncoder().encode(
+  '"\\,:[]{}',
+);
+
+/**
+ * Parses a reply once it is known to be within bounds, and fails with a RangeError otherwise. Its length alone does not bound
+ * its memory: parsed, `{}` takes twenty times as much.
+ */
+export async function boundedJson(response: Response, maxBytes: number): Promise<unknown> {
+  const text = new BoundedText(maxBytes);
+  // The fetch of some platforms, such as React Native, has no streams.
+  const reader = response.body?.getReader();
+  if (reader === undefined) {
+    text.add(new Uint8Array(await response.arrayBuffer()));
+    return text.parse();
+  }
+  const endsWithin = async (bytes: number): Promise<boolean> => {
+    while (text.bytes <= bytes) {
+      const { done, value } = await reader.read();
+      if (done) {
+        return true;
+      }
+      text.add(value);
+    }
+    return false;
+  };
+  try {
+    if (await endsWithin(LARGE_BYTES)) {
+      return text.parse();
+    }
+    return await largeReplies.run(() => endsWithin(maxBytes).then(() => text.parse()));
+  } finally {
+    reader.cancel().catch(() => undefined);
+  }
+}
+
+/** Collects JSON, and counts its bytes, values and levels as they come. */
+class BoundedText {
+  bytes = 0;
+  private readonly decoder = new TextDecoder();
+  private text = '';
+  private values = 0;
+  private depth = 0;
+  private isInString = false;
+  private isEscaped = false;
+
+  constructor(private readonly maxBytes: number) {}
+
+  add(piece: Uint8Array): void {
+    this.bytes += piece.length;
+    if (this.bytes > this.maxBytes) {
+      throw new RangeError(`The node's reply is longer than ${this.maxBytes} bytes.`);
+    }
+    for (const byte of piece) {
+      this.count(byte);
+    }
+    if (this.values > MAX_VALUES) {
+      throw new RangeError(`The node's reply has more than ${MAX_VALUES} values.`);
+    }
+    this.text += this.decoder.decode(piece, { stream: true });
+  }
+
+  private count(byte: number): void {
+    if (this.isInString) {
+      this.isInString = this.isEscaped || byte !== QUOTE;
+      this.isEscaped = !this.isEscaped && byte === BACKSLASH;
+    } else if (byte === QUOTE) {
+      this.isInString = true;
+    } else if (byte === COMMA || byte === COLON) {
+      this.values++;
+    } else if (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT) {
+      this.depth--;
+    } else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) {
+      this.values++;
+      if (++this.depth > MAX_DEPTH) {
+        throw new RangeError(`The node's reply is nested more than ${MAX_DEPTH} levels deep.`);
+      }
+    }
+  }
+
+  /** Returns nothing for what is no JSON. The parser's error would quote the reply, which may quote the request. */
+  parse(): unknown {
+    try {
+      return JSON.parse(this.text + this.decoder.decode());
+    } catch {
+      return undefined;
+    }
+  }
+}
