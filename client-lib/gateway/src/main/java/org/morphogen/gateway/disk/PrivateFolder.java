@@ -1,6 +1,7 @@
 package org.morphogen.gateway.disk;
 
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -8,19 +9,54 @@ import org.morphogen.server.disk.DurableFile;
 
 /** Makes folders that only their owner can open: even the names of their files tell what the user has done. */
 public final class PrivateFolder {
+    private static final String OWNER_ALONE = "rwx------";
+
     private PrivateFolder() {}
 
     /** Creates the folder, or closes one that is there to others. */
     public static Path create(Path folder) throws IOException {
-        Files.createDirectories(folder);
-        if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+        createIfMissing(folder);
+        if (hasModes(folder)) {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(OWNER_ALONE));
         }
         return folder;
     }
 
-    /** Writes a file in such a folder, whole or not at all, for its owner alone. */
+    /** Creates the folder and those above it. Any that is there keeps its mode: the user may have named it. */
+    public static Path createIfMissing(Path folder) throws IOException {
+        return hasModes(folder)
+                ? Files.createDirectories(
+                        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ALONE)))
+                : Files.createDirectories(folder);
+    }
+
+    private static boolean hasModes(Path folder) {
+        return folder.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /**
+     * Writes a file in such a folder, whole or not at all, for its owner alone. An interrupt, as at shutdown, does not end the
+     * write; the thread is still interrupted afterwards.
+     */
     public static void write(Path file, byte[] bytes) throws IOException {
+        boolean wasInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    writeOnce(file, bytes);
+                    return;
+                } catch (ClosedByInterruptException _) {
+                    wasInterrupted |= Thread.interrupted();
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private static void writeOnce(Path file, byte[] bytes) throws IOException {
         Path written = Files.createTempFile(create(file.toAbsolutePath().resolveSibling("")), "new", ".tmp");
         try {
             DurableFile.commit(Files.write(written, bytes), file);

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.disk.OwnFiles;
+import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.gateway.npm.Npm;
 import org.morphogen.hash.Sha256;
 import org.morphogen.server.disk.DurableFile;
@@ -23,7 +25,8 @@ public final class EvmBundle {
     private EvmBundle() {}
 
     /**
-     * Returns the script. Fails with UNAVAILABLE if it has to be made and cannot be.
+     * Returns the script. Fails with UNAVAILABLE if it has to be made and cannot be, and with SETTINGS_INVALID if another
+     * user could have changed it. That of a release is as safe as the jars beside it, and is not checked.
      *
      * @param launcher the script that started this program
      * @param folder where a clone keeps it, for as long as its sources stay the same
@@ -34,16 +37,22 @@ public final class EvmBundle {
             return launcher.toAbsolutePath().resolveSibling("../lib/" + FILE).normalize();
         }
         try {
+            OwnFiles.requireFolder(PrivateFolder.createIfMissing(folder));
             Path made = folder.toAbsolutePath().resolve("evm-" + digest(sources).substring(0, 16) + ".mjs");
             if (Files.notExists(made)) {
                 make(sources.resolve("gateway/build.sh"), made);
             }
+            OwnFiles.require(made);
             return made;
-        } catch (IOException | MorphogenException e) {
-            throw FailureReason.UNAVAILABLE
-                    .because("In a clone it is made with npm and Node.js 20 or newer: " + e.getMessage() + ".")
-                    .causedBy(e);
+        } catch (IOException e) {
+            throw notMade(e);
         }
+    }
+
+    private static MorphogenException notMade(Exception cause) {
+        return FailureReason.UNAVAILABLE
+                .because("In a clone it is made with npm and Node.js 20 or newer: " + cause.getMessage() + ".")
+                .causedBy(cause);
     }
 
     private static String digest(Path sources) throws IOException {
@@ -59,10 +68,14 @@ public final class EvmBundle {
     }
 
     private static void make(Path script, Path made) throws IOException {
-        Path work = Files.createTempDirectory(Files.createDirectories(made.resolveSibling("")), "making-");
+        Path work = Files.createTempDirectory(made.resolveSibling(""), "making-");
         try (Npm npm = new Npm("npm")) {
             npm.run("its packages", work, MAX_TIME, List.of("sh", script.toString(), work.toString()));
-            DurableFile.commit(work.resolve(FILE), made);
+            // A temporary file is its owner's alone, whatever the umask.
+            Path own = Files.createTempFile(work, "evm", ".mjs");
+            DurableFile.commit(Files.write(own, Files.readAllBytes(work.resolve(FILE))), made);
+        } catch (MorphogenException e) {
+            throw notMade(e);
         } finally {
             WorkFolder.remove(work);
         }

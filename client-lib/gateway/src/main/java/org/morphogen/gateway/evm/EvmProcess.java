@@ -50,7 +50,7 @@ public final class EvmProcess implements AutoCloseable {
             if (Files.notExists(file)) {
                 throw FailureReason.UNAVAILABLE.because("Its file " + file + " is missing. Install Morphogen again.");
             }
-            return new NodeScript.Launch(file.resolveSibling(""), List.of(HEAP_LIMIT, file.toString()), settings);
+            return new NodeScript.Launch(file, file, /* usesNetwork= */ false, List.of(HEAP_LIMIT), settings);
         });
     }
 

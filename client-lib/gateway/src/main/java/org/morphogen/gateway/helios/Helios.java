@@ -29,8 +29,10 @@ public final class Helios implements TrustedSource, AutoCloseable {
         this.script = NodeScript.start("Helios", () -> {
             HeliosInstallation.install(folder);
             return new NodeScript.Launch(
+                    folder.resolve("helios.mjs"),
                     folder,
-                    List.of("helios.mjs"),
+                    /* usesNetwork= */ true,
+                    List.of(),
                     JsonNodeFactory.instance
                             .objectNode()
                             .put("consensusRpc", settings.consensus().toString())
@@ -42,7 +44,7 @@ public final class Helios implements TrustedSource, AutoCloseable {
     /**
      * Installs Helios in a folder if it is not there, and starts it, both in the background.
      *
-     * @throws MorphogenException SETTINGS_INVALID for a chain that it does not know, or without a recent checkpoint
+     * @throws MorphogenException SETTINGS_INVALID for a chain that it cannot follow, or if the user's checkpoint is too old
      */
     public static Helios start(HeliosSettings settings, long chainId, Path folder) throws InterruptedException {
         Network network = Network.of(chainId);
@@ -60,6 +62,11 @@ public final class Helios implements TrustedSource, AutoCloseable {
     @Override
     public String name() {
         return "the light client Helios (--consensus)";
+    }
+
+    /** Returns a warning for the user once Helios has begun with a checkpoint on the consensus client's word. */
+    public Optional<String> caveat() {
+        return checkpoints.caveat();
     }
 
     @Override

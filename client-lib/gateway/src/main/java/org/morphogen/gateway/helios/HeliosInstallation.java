@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.disk.OwnFiles;
+import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.gateway.npm.Npm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +24,23 @@ final class HeliosInstallation {
 
     private HeliosInstallation() {}
 
-    /** Installs Helios in a folder unless it is there. Fails with SETTINGS_INVALID if this machine lacks Node.js. */
+    /**
+     * Installs Helios in a folder unless it is there. Fails with SETTINGS_INVALID if this machine lacks Node.js, or if another user
+     * could have changed the files.
+     */
     static void install(Path folder) {
         try {
-            Files.createDirectories(folder);
+            OwnFiles.requireTree(PrivateFolder.createIfMissing(folder));
+            // Closes a folder of an earlier release, in which npm would leave files open by the umask.
+            PrivateFolder.create(folder);
+        } catch (IOException e) {
+            throw failed(folder, String.valueOf(e.getMessage()), e);
+        }
+        update(folder);
+    }
+
+    private static void update(Path folder) {
+        try {
             boolean changed = false;
             for (String name : FILES) {
                 changed |= write(folder.resolve(name), resource(name));

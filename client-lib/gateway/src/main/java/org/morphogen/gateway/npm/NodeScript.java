@@ -18,7 +18,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.server.ethereum.PrintableText;
@@ -49,8 +48,14 @@ public final class NodeScript implements AutoCloseable {
     private volatile Optional<String> problem;
     private volatile boolean isClosed;
 
-    /** What to run: the arguments of {@code node}, in a folder, and the first line of input. */
-    public record Launch(Path folder, List<String> arguments, JsonNode settings) {}
+    /**
+     * What to run, and what it may do. It may write no file and start no process.
+     *
+     * @param readable the script itself, or the folder with all that it imports
+     * @param options of {@code node}
+     * @param settings the first line of input
+     */
+    public record Launch(Path script, Path readable, boolean usesNetwork, List<String> options, JsonNode settings) {}
 
     /** Makes what a start needs. Fails with a MorphogenException that says what to do. */
     public interface Preparation {
@@ -152,9 +157,8 @@ public final class NodeScript implements AutoCloseable {
     private String runOnce() throws InterruptedException {
         try {
             Launch launch = preparation.prepare();
-            Process running = new ProcessBuilder(Stream.concat(Stream.of("node"), launch.arguments().stream())
-                            .toList())
-                    .directory(launch.folder().toFile())
+            Process running = NodeRuntime.find("node", launch.script().resolveSibling(""))
+                    .command(launch, System.getenv())
                     // A stack trace there may hold what a wallet has asked for.
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
@@ -168,7 +172,7 @@ public final class NodeScript implements AutoCloseable {
         } catch (MorphogenException e) {
             return name + " does not run. " + e.getMessage();
         } catch (IOException e) {
-            return name + " does not run: the program node cannot be started. Install Node.js 20 or newer.";
+            return name + " does not run: the program node cannot be started, or is too old. Install Node.js 20 or newer.";
         }
     }
 

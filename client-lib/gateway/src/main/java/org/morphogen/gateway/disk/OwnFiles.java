@@ -1,0 +1,98 @@
+package org.morphogen.gateway.disk;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.morphogen.failure.FailureReason;
+
+/**
+ * Checks that no other user can have put a program into the gateway's folder. Files and folders must belong to the user or to root,
+ * and nobody else may write to them. A group that is named after the owner is taken to have no other member: systems with such
+ * groups set the umask to 002.
+ *
+ * <p>All checks fail with SETTINGS_INVALID and say what to do. A file system without owners passes them.
+ */
+public final class OwnFiles {
+    private static final int ROOT = 0;
+
+    private OwnFiles() {}
+
+    /** Checks a file or folder, and the folder in which it is. For a link, it also checks the target and the target's folder. */
+    public static void require(Path path) throws IOException {
+        if (hasOwners(path)) {
+            Path real = path.toRealPath();
+            for (Path one : List.of(path.toAbsolutePath().resolveSibling("").toRealPath(), real.resolveSibling(""), real)) {
+                requireOwner(one);
+                requireNoOtherWriter(one);
+            }
+            requireOwner(path);
+        }
+    }
+
+    /** Checks a folder as {@link #require} does, and all that is in it. */
+    public static void requireTree(Path folder) throws IOException {
+        if (!hasOwners(folder)) {
+            return;
+        }
+        require(folder);
+        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(folder);
+        // What npm has made by the umask does not matter in a folder that others cannot enter.
+        boolean isOpen =
+                mode.contains(PosixFilePermission.GROUP_EXECUTE) || mode.contains(PosixFilePermission.OTHERS_EXECUTE);
+        try (Stream<Path> inside = Files.walk(folder.toRealPath())) {
+            for (Path one : inside.toList()) {
+                requireOwner(one);
+                if (isOpen && !Files.isSymbolicLink(one)) {
+                    requireNoOtherWriter(one);
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** Checks a folder alone, before a program is put into it. */
+    public static void requireFolder(Path folder) throws IOException {
+        if (hasOwners(folder)) {
+            requireOwner(folder.toRealPath());
+            requireNoOtherWriter(folder.toRealPath());
+        }
+    }
+
+    private static boolean hasOwners(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
+    }
+
+    private static void requireOwner(Path path) throws IOException {
+        int owner = (Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+        if (owner != ROOT && owner != user()) {
+            throw FailureReason.SETTINGS_INVALID.because(path
+                    + " belongs to another user, who could change what runs. Name a folder of your own with --folder.");
+        }
+    }
+
+    /** Linux tells the id even of a user without a name or a home, as containers have them. */
+    private static int user() throws IOException {
+        Path process = Path.of("/proc/self");
+        return (Integer)
+                Files.getAttribute(Files.exists(process) ? process : Path.of(System.getProperty("user.home")), "unix:uid");
+    }
+
+    private static void requireNoOtherWriter(Path path) throws IOException {
+        PosixFileAttributes file = Files.readAttributes(path, PosixFileAttributes.class);
+        boolean hasPrivateGroup = file.group().getName().equals(file.owner().getName());
+        if (file.permissions().contains(PosixFilePermission.OTHERS_WRITE)
+                || (file.permissions().contains(PosixFilePermission.GROUP_WRITE) && !hasPrivateGroup)) {
+            throw FailureReason.SETTINGS_INVALID.because("Other users can write to " + path
+                    + ", and so change what runs. Name a folder of your own with --folder; or, if this one is yours and"
+                    + " nobody has changed it, run chmod -R go-w on it.");
+        }
+    }
+}

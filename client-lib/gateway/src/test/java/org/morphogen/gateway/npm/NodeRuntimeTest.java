@@ -1,0 +1,116 @@
+package org.morphogen.gateway.npm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeRuntimeTest {
+    private static final Map<String, String> ENVIRONMENT = Map.of(
+            "PRIVATE_KEY", "0x01",
+            "https_proxy", "http://127.0.0.1:3128",
+            "SSL_CERT_DIR", "/certificates",
+            "NODE_OPTIONS", "--allow-child-process --use-openssl-ca");
+
+    private static final String SCRIPT = """
+            import { execFileSync } from 'node:child_process';
+            import { readFileSync, writeFileSync } from 'node:fs';
+            const may = (deed) => { try { deed(); return true; } catch (error) { return error.code; } };
+            console.log(JSON.stringify({
+              itself: may(() => readFileSync('script.mjs')),
+              beside: may(() => readFileSync('beside')),
+              above: may(() => readFileSync('../url-secret')),
+              write: may(() => writeFileSync('beside', '')),
+              start: may(() => execFileSync(process.execPath, ['--version'])),
+              variables: Object.keys(process.env).filter((name) => !name.startsWith('__')).sort().join(),
+            }));
+            """;
+    private static final String DENIED = "ERR_ACCESS_DENIED";
+
+    @TempDir
+    private Path folder;
+
+    private Path script;
+
+    @BeforeEach
+    void write() throws IOException {
+        script = Files.writeString(Files.createDirectory(folder.resolve("own")).resolve("script.mjs"), SCRIPT);
+        Files.createFile(script.resolveSibling("beside"));
+        Files.createFile(folder.resolve("url-secret"));
+    }
+
+    @Test
+    void aScriptBehindALinkReadsItselfAloneAndHasNoEnvironment() throws Exception {
+        Path link = Files.createSymbolicLink(folder.resolve("link.mjs"), script);
+
+        JsonNode said = run(installed(), launch(link, link, /* usesNetwork= */ false));
+
+        assertThat(said.valueStream().map(JsonNode::asText)).containsExactly("true", DENIED, DENIED, DENIED, DENIED, "");
+    }
+
+    @Test
+    void aScriptThatUsesTheNetworkKeepsProxyAndCertificates() throws Exception {
+        JsonNode said = run(installed(), launch(script, script.resolveSibling(""), /* usesNetwork= */ true));
+
+        assertThat(said.valueStream().map(JsonNode::asText))
+                .containsExactly("true", "true", DENIED, DENIED, DENIED, "SSL_CERT_DIR,https_proxy");
+    }
+
+    @Test
+    void aVersionManagersShimIsPassedOver() throws Exception {
+        NodeRuntime real = installed();
+        Path shim = Files.writeString(folder.resolve("node"), "#!/bin/sh\necho Using a version\nexec node \"$@\"\n");
+        Files.setPosixFilePermissions(shim, PosixFilePermissions.fromString("rwx------"));
+
+        assertThat(NodeRuntime.find(shim.toString(), folder)).isEqualTo(real);
+    }
+
+    @Test
+    void eachVersionGetsTheFlagsThatItKnows() throws IOException {
+        NodeRuntime old = new NodeRuntime("node", Set.of("--experimental-permission"));
+        NodeRuntime recent = new NodeRuntime("node", Set.of("--experimental-permission", "--permission", "--allow-net"));
+        NodeScript.Launch online = launch(script, script, /* usesNetwork= */ true);
+
+        assertThat(old.command(online, ENVIRONMENT).command())
+                .contains("--experimental-permission", "--use-openssl-ca")
+                .doesNotContain("--allow-net");
+        assertThat(recent.command(online, ENVIRONMENT).command()).contains("--permission", "--allow-net");
+        assertThat(recent.command(launch(script, script, /* usesNetwork= */ false), ENVIRONMENT).command())
+                .doesNotContain("--allow-net");
+    }
+
+    private NodeRuntime installed() throws IOException, InterruptedException {
+        Assumptions.assumeTrue(
+                Pattern.compile(":")
+                        .splitAsStream(System.getenv().getOrDefault("PATH", ""))
+                        .anyMatch(bin -> Files.isExecutable(Path.of(bin, "node"))),
+                "needs Node.js");
+        return NodeRuntime.find("node", folder);
+    }
+
+    private static NodeScript.Launch launch(Path script, Path readable, boolean usesNetwork) {
+        return new NodeScript.Launch(script, readable, usesNetwork, List.of(), NullNode.getInstance());
+    }
+
+    private static JsonNode run(NodeRuntime node, NodeScript.Launch launch) throws IOException {
+        Process process = node.command(launch, ENVIRONMENT).start();
+        try {
+            return new ObjectMapper().readTree(process.getInputStream().readAllBytes());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}
