@@ -12,6 +12,7 @@ const FORK_VERSION = Buffer.from('06000000', 'hex');
 const SYNC_COMMITTEE_DOMAIN = Buffer.from('07000000', 'hex');
 const SEATS = 512;
 const SLOT_SECONDS = 12;
+const EPOCH_SLOTS = 32;
 // Where the parts that light clients need stand in the state's Merkle tree, and the payload in that of a block's body.
 const STATE_LEAVES = 64;
 const FINALIZED_CHECKPOINT = 20;
@@ -129,6 +130,10 @@ export async function startConsensus(ethereumNode, checkpointAge = 3) {
     if (path.includes('/light_client/bootstrap/')) {
       const currentSyncCommitteeBranch = first.state.branch(CURRENT_COMMITTEE);
       return LightClientBootstrap.toJson({ header: first.header, currentSyncCommittee: committee, currentSyncCommitteeBranch });
+    }
+    if (last === 'finality_checkpoints') {
+      const finalized = { epoch: `${Math.floor(first.block.slot / EPOCH_SLOTS)}`, root: '0x' + checkpoint.toString('hex') };
+      return { previous_justified: finalized, current_justified: finalized, finalized };
     }
     if (last === 'finality_update') {
       return LightClientFinalityUpdate.toJson(await update());

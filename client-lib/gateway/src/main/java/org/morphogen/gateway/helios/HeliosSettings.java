@@ -8,6 +8,7 @@ import org.morphogen.hash.Bytes32;
  * From where the light client Helios learns which block is the newest.
  *
  * @param consensus a consensus client with the light client API
- * @param checkpoint root of a recent consensus block to begin with; by default the one that was finalized at the last run
+ * @param checkpoint a recent finalized checkpoint root to begin with; by default that of the last run, or else the consensus
+ *     client's
  */
 public record HeliosSettings(URI consensus, Optional<Bytes32> checkpoint) {}

@@ -2,8 +2,6 @@ package org.morphogen.gateway.helios;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
-import java.util.Optional;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -13,15 +11,19 @@ import org.morphogen.failure.FailureReason;
  */
 record Network(String name, Instant genesis) {
     private static final Duration SLOT = Duration.ofSeconds(12);
-    private static final Map<Long, Network> BY_CHAIN_ID = Map.of(
-            1L, new Network("mainnet", Instant.ofEpochSecond(1_606_824_023)),
-            11_155_111L, new Network("sepolia", Instant.ofEpochSecond(1_655_733_600)));
+    private static final Network MAINNET = new Network("mainnet", Instant.ofEpochSecond(1_606_824_023));
+    private static final long SEPOLIA_ID = 11_155_111;
 
-    /** Fails with SETTINGS_INVALID for any other chain. */
+    /** Fails with SETTINGS_INVALID for any chain but mainnet. */
     static Network of(long chainId) {
-        return Optional.ofNullable(BY_CHAIN_ID.get(chainId))
-                .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because("--consensus: Helios knows mainnet and"
-                        + " Sepolia, not chain " + chainId + ". Name an execution client of your own with --headers."));
+        if (chainId == 1) {
+            return MAINNET;
+        }
+        String why = chainId == SEPOLIA_ID
+                ? "Helios cannot follow Sepolia since its fork Gloas"
+                : "Helios follows mainnet, not chain " + chainId;
+        throw FailureReason.SETTINGS_INVALID.because(
+                "--consensus: " + why + ". Name an execution client of your own with --headers instead.");
     }
 
     Instant timeOf(long slot) {
