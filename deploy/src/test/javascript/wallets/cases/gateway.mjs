@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { pad } from 'viem';
 import { startConsensus } from '../../consensus.mjs';
 import { expect, expectError } from '../lib/context.mjs';
-import { accountOf, ask, rpc, until } from '../lib/util.mjs';
+import { accountOf, ask, post, rpc, show, until } from '../lib/util.mjs';
 import { TOKENS } from '../lib/world.mjs';
 import { payment } from './history.mjs';
 
@@ -80,7 +80,16 @@ export const alone = {
     await gateway.stop();
     const again = c.stopAtEnd(await gateway.again({ flags: [`--consensus=${consensus.url}`] }));
     await c.settled(again.url);
+    expect('a warning', /was trusted/.test(again.printed()), false);
     await heliosInFront(c, consensus, (await c.another({ flags: ['--no-evm'] })).url);
+  },
+  async 'gateway-helios-without-a-checkpoint'(c) {
+    const consensus = c.stopAtEnd(await startConsensus(c.node));
+    const gateway = await c.another({ flags: [`--consensus=${consensus.url}`] });
+    const warning = new RegExp(`checkpoint ${consensus.checkpoint}, which was trusted`);
+    await until('the warning', () => warning.test(gateway.printed()));
+    expect('the warning on the page', warning.test(await (await fetch(gateway.url)).text()), true);
+    await c.sameAt(gateway.url, 'eth_call', c.tokenCall('balanceOf', alice), 'latest');
   },
   async 'gateway-helios-on-another-chain'(c) {
     const other = await c.proxy((_method, _params, block) => ({ ...block, hash: pad('0x07'), stateRoot: pad('0x08') }));
@@ -98,16 +107,48 @@ export const alone = {
     const old = c.stopAtEnd(await startConsensus(c.node, 15 * 7200));
     for (const [flags, words] of [
       [consensusFlags(old), /too old to be safe/],
-      [[`--consensus=${old.url}`], /needs a checkpoint/],
+      [[...consensusFlags(old), '--chain-id=11155111'], /Sepolia.*--headers/],
       [[...consensusFlags(old), '--chain-id=560048'], /not chain 560048/],
     ]) {
       const refusal = await c.another({ flags }).catch((error) => error.message);
       expect(refusal, words.test(refusal), true);
     }
+    await complains(await c.another({ flags: [`--consensus=${old.url}`] }), /too old to be safe.*in sync/);
     await old.stop();
     const gateway = await c.another({ flags: consensusFlags(old) });
     await complains(gateway, /Helios does not run. The consensus client/);
     expectError('a balance', await ask(gateway.url, 'eth_getBalance', alice), /Helios does not run/);
+  },
+  async 'gateway-admits-named-origins'(c) {
+    const { url } = await c.another({
+      flags: ['--no-evm', '--allow-origin=HTTP://localhost:3000/', '--allow-origin=https://app.example:443'],
+    });
+    const body = show({ jsonrpc: '2.0', id: 1, method: 'eth_chainId' });
+    const from = async (origin) => {
+      const headers = { origin, 'content-type': 'application/json' };
+      const response = await fetch(url, { method: 'POST', headers, body });
+      await response.text();
+      return [response.status, response.headers.get('access-control-allow-origin')];
+    };
+    for (const origin of ['http://localhost:3000', 'https://app.example']) {
+      expect(origin, await from(origin), [200, origin]);
+    }
+    expect('another origin', await from('http://localhost:3001'), [403, null]);
+    const refusal = await c.another({ flags: ['--allow-origin=*'] }).catch((error) => error.message);
+    expect(refusal, /--allow-origin: .*Name each origin/.test(refusal), true);
+  },
+  async 'gateway-answers-a-batch-of-a-thousand'(c) {
+    const holders = Array.from({ length: 150 }, (_, i) => accountOf(i).address);
+    const calls = Array.from({ length: 1000 }, (_, id) => ({
+      jsonrpc: '2.0',
+      id,
+      method: 'eth_getBalance',
+      params: [holders[id % holders.length], 'latest'],
+    }));
+    await c.settled(c.url);
+    const answers = async (url) => (await post(url, calls)).map(({ id, result, error }) => [id, result ?? error]);
+    expect('a thousand balances', await answers(c.url), await answers(c.node));
+    expectError('one more', await post(c.url, [...calls, calls[0]]), /1 to 1000 calls/, -32600);
   },
   async 'gateway-with-the-parties-alone'(c) {
     const gateway = await c.another({ upstream: null, relay: null });

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -19,9 +20,12 @@ import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.morphogen.client.ClientMetrics;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.http.AccessPolicy;
 import org.morphogen.gateway.http.BrowserPages;
 import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.gateway.http.HttpHandler;
+import org.morphogen.gateway.http.RequestMemory;
+import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.http.WebSocketHandler;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.JsonRpc;
@@ -48,27 +52,28 @@ public final class Gateway implements AutoCloseable {
     /** What a gateway serves. */
     record Services(RpcMethods methods, Subscriptions.Source feeds, GatewayStatus status, Runnable closing) {}
 
-    private Gateway(Services services, PrometheusMeterRegistry registry, Endpoint listen, Optional<String> secret) {
+    private Gateway(Services services, PrometheusMeterRegistry registry, int port, AccessPolicy access) {
         this.status = services.status();
         this.closing = services.closing();
-        this.path = secret.map(one -> "/" + one).orElse("");
+        this.path = access.path();
         new JvmMemoryMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         connector = new ServerConnector(server, new HttpConnectionFactory(http));
-        connector.setHost(listen.host());
-        connector.setPort(listen.port());
+        connector.setHost(access.host());
+        connector.setPort(port);
         connector.setIdleTimeout(SILENCE.toMillis());
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
         JsonRpc rpc = new JsonRpc(new RpcCounts(services.methods(), registry));
+        RequestMemory memory = new RequestMemory();
         server.setHandler(new HttpHandler(
                 rpc,
                 new BrowserPages(status, this::url, registry),
-                listen.host(),
-                path,
-                WebSocketHandler.handler(server, rpc, services.feeds(), HttpHandler.MAX_BYTES)));
+                access,
+                memory,
+                WebSocketHandler.handler(server, rpc, memory, services.feeds())));
     }
 
     /**
@@ -94,7 +99,8 @@ public final class Gateway implements AutoCloseable {
                 new Services(node.methods(), node::subscribe, node, node::close),
                 registry,
                 settings.listen(),
-                settings.secret());
+                settings.secret(),
+                settings.origins());
         try {
             node.start();
             return gateway;
@@ -105,8 +111,13 @@ public final class Gateway implements AutoCloseable {
     }
 
     static Gateway start(
-            Services services, PrometheusMeterRegistry registry, Endpoint listen, Optional<String> secret) {
-        Gateway gateway = new Gateway(services, registry, listen, secret);
+            Services services,
+            PrometheusMeterRegistry registry,
+            Endpoint listen,
+            Optional<String> secret,
+            Set<WebOrigin> origins) {
+        Gateway gateway =
+                new Gateway(services, registry, listen.port(), new AccessPolicy(listen.host(), secret, origins));
         try {
             gateway.server.start();
             return gateway;

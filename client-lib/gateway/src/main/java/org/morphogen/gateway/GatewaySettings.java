@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.transport.Endpoint;
 
 /**
@@ -16,16 +18,18 @@ import org.morphogen.transport.Endpoint;
  *
  * @param listen where it listens
  * @param secret the path of its URL, if only those who know it may call
+ * @param origins whose web pages may call
  * @param chainId the id of the chain that the parties follow
  * @param peers whom it asks beside the parties
  * @param evm runs contracts
- * @param folder keeps contracts' code, relayed transactions, and Helios
- * @param remembers whether the folder also keeps which leaves were read
+ * @param folder keeps relayed transactions, the EVM and Helios
+ * @param remembers whether the folder also keeps contracts' code, and which leaves were read
  * @param roundPause the client's; the time between two waves is a multiple of it
  */
 public record GatewaySettings(
         Endpoint listen,
         Optional<String> secret,
+        Set<WebOrigin> origins,
         long chainId,
         Peers peers,
         Optional<Evm> evm,
@@ -69,6 +73,7 @@ public record GatewaySettings(
         return new GatewaySettings(
                 listen,
                 Optional.empty(),
+                Set.of(),
                 chainId,
                 peers,
                 Optional.of(new Evm(launcher, Optional.empty())),

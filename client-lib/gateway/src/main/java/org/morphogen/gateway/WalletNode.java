@@ -72,7 +72,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
         try {
             this.parties = parts.add(new PartyConnection(connect));
             Optional<Upstream> upstream = client(settings.peers().upstream())
-                    .map(node -> new Upstream(node::call, settings.head().timeout()));
+                    .map(node -> new Upstream(node, settings.head().timeout()));
             Optional<EthereumNodeClient> relayNode = client(settings.peers().relay());
             this.trust = new HeaderTrust(sources());
             HeaderChain chain = new HeaderChain(upstream, trust);
@@ -105,7 +105,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
 
     private List<TrustedSource> sources() throws InterruptedException {
         List<TrustedSource> sources = new ArrayList<>();
-        client(settings.peers().headers()).ifPresent(node -> sources.add(new TrustedNode(node::call)));
+        client(settings.peers().headers()).ifPresent(node -> sources.add(new TrustedNode(node)));
         if (settings.peers().helios().isPresent()) {
             sources.add(parts.add(Helios.start(
                     settings.peers().helios().get(),
@@ -221,7 +221,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
     }
 
     @Override
-    public boolean isPaused() {
+    public boolean isBackingOff() {
         return state.isPaused();
     }
 

@@ -6,8 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
@@ -29,17 +31,21 @@ final class FakeServices {
         }
 
         @Override
-        public boolean isPaused() {
-            return problems.containsKey("paused");
+        public boolean isBackingOff() {
+            return problems.containsKey("backing off");
         }
 
         @Override
         public void resume() {
-            problems.remove("paused");
+            problems.remove("backing off");
         }
     }
 
     static Gateway start(RpcMethods methods, Optional<String> secret, String... problems) {
+        return start(methods, secret, Set.of(), problems);
+    }
+
+    static Gateway start(RpcMethods methods, Optional<String> secret, Set<WebOrigin> origins, String... problems) {
         SequencedMap<String, String> byTopic = new LinkedHashMap<>();
         Stream.of(problems).forEach(problem -> byTopic.put(problem, problem));
         Subscriptions.Source feeds = _ -> {
@@ -49,6 +55,7 @@ final class FakeServices {
                 new Gateway.Services(methods, feeds, new Status(byTopic), () -> {}),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 Endpoint.parse("127.0.0.1:0"),
-                secret);
+                secret,
+                origins);
     }
 }

@@ -3,6 +3,7 @@ package org.morphogen.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -54,7 +55,7 @@ class GatewayTest {
                 if (method.equals("eth_refused")) {
                     throw RpcError.refused(method, "no");
                 }
-                if (method.equals("eth_long")) {
+                if (method.equals("eth_long") || method.equals("eth_getCode")) {
                     longAnswers.incrementAndGet();
                     return TextNode.valueOf("x".repeat(1 << 20));
                 }
@@ -92,23 +93,23 @@ class GatewayTest {
     }
 
     @Test
-    void onlyThePagesOwnButtonEndsAPause() throws Exception {
-        try (Gateway paused = FakeServices.start((_, _) -> TextNode.valueOf(""), Optional.empty(), "paused")) {
+    void onlyThePagesOwnButtonEndsABackOff() throws Exception {
+        try (Gateway waiting = FakeServices.start((_, _) -> TextNode.valueOf(""), Optional.empty(), "backing off")) {
             for (String origin : List.of(
                     "https://example.org",
                     "http://127.0.0.1:1",
                     "null",
-                    paused.url().toString())) {
-                assertThat(page(paused, "/").body()).contains("<button>");
-                HttpRequest click = HttpRequest.newBuilder(paused.url())
+                    waiting.url().toString())) {
+                assertThat(page(waiting, "/").body()).contains("<button>");
+                HttpRequest click = HttpRequest.newBuilder(waiting.url())
                         .headers("Origin", origin, "Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.noBody())
                         .build();
                 assertThat(http.send(click, HttpResponse.BodyHandlers.discarding())
                                 .statusCode())
-                        .isEqualTo(origin.equals(paused.url().toString()) ? 303 : 403);
+                        .isEqualTo(origin.equals(waiting.url().toString()) ? 303 : 403);
             }
-            assertThat(page(paused, "/").body()).doesNotContain("<button>");
+            assertThat(page(waiting, "/").body()).doesNotContain("<button>");
         }
     }
 
@@ -145,17 +146,44 @@ class GatewayTest {
     @Test
     void deepNestingAndLongBatchesGetAnError() throws Exception {
         assertThat(answer("[".repeat(100_000))).contains("-32700");
-        assertThat(answer(Collections.nCopies(101, CALL.formatted("1", "one")).toString()))
-                .contains("1 to 100 calls");
+        assertThat(answer(Collections.nCopies(1001, CALL.formatted("1", "one")).toString()))
+                .contains("1 to 1000 calls");
+        assertThat(answer("[" + "{},".repeat(1_000_000) + "{}]")).contains("-32700", "tokens");
     }
 
     @Test
-    void aBatchEndsWhenItsAnswersAreTooLong() throws Exception {
-        String answer =
-                answer(Collections.nCopies(100, CALL.formatted("1", "long")).toString());
+    void answersABatchOfAThousandCallsAndFiveMiB() throws Exception {
+        assertThat(new ObjectMapper().readTree(answer(largestBatch())).findValuesAsText("result"))
+                .isEqualTo(Collections.nCopies(1000, "eth_getBalance"));
+    }
 
-        assertThat(answer.length()).isBetween(4 << 20, 6 << 20);
-        assertThat(answer).endsWith("Send fewer calls.\"}}]");
+    @Test
+    void answersSuchABatchOverAWebSocketAndRefusesALongerOne() throws Exception {
+        BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+        WebSocket socket = webSocket(gateway, "chrome-extension://wallet", answers);
+
+        socket.sendText(largestBatch(), true).get();
+        assertThat(new ObjectMapper().readTree(answers.take()).findValuesAsText("result")).hasSize(1000);
+
+        socket.sendText(largestBatch() + " ", true).get();
+        assertThat(answers.take()).contains("-32600", "5 MiB");
+        assertThat(answers.take()).isEqualTo("closed 1009");
+    }
+
+    private static String largestBatch() {
+        String batch = json(Collections.nCopies(1000, CALL.formatted("1", "getBalance")).toString());
+        return " ".repeat((5 << 20) - batch.length()) + batch;
+    }
+
+    /** Reads of state are answered side by side, other calls in turn. */
+    @ParameterizedTest
+    @ValueSource(strings = {"long", "getCode"})
+    void aBatchEndsWhenItsAnswersAreTooLong(String method) throws Exception {
+        String answer =
+                answer(Collections.nCopies(100, CALL.formatted("1", method)).toString());
+
+        assertThat(answer.length()).isBetween(25_000_000, 27_000_000);
+        assertThat(answer.contains("Send fewer calls.")).isTrue();
         assertThat(longAnswers)
                 .as("calls that were asked, whatever the length of answers")
                 .hasValue(100);
@@ -163,7 +191,11 @@ class GatewayTest {
 
     @Test
     void aRequestThatIsTooLongIsRefused() throws Exception {
-        assertThat(post("x".repeat((1 << 20) + 1), "").statusCode()).isEqualTo(413);
+        HttpResponse<String> response = post("x".repeat((5 << 20) + 1), "");
+
+        assertThat(response.statusCode()).isEqualTo(413);
+        assertThat(response.headers().firstValue("Content-Type")).contains("application/json");
+        assertThat(response.body()).startsWith(json("{'jsonrpc':'2.0','id':null,'error':{'code':-32600,"));
     }
 
     /** An answer that came before the end of the request would be lost when the connection is closed. */
@@ -234,16 +266,7 @@ class GatewayTest {
     @Test
     void answersOverAWebSocketManyCallsAtATime() throws Exception {
         BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-        WebSocket socket = http.newWebSocketBuilder()
-                .buildAsync(URI.create("ws://127.0.0.1:" + gateway.port()), new WebSocket.Listener() {
-                    @Override
-                    public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
-                        answers.add(text.toString());
-                        from.request(1);
-                        return CompletableFuture.completedFuture(null);
-                    }
-                })
-                .get();
+        WebSocket socket = webSocket(gateway, "chrome-extension://wallet", answers);
         Set<String> expected = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             socket.sendText(json(CALL.formatted(i, "one")), true).get();
@@ -281,6 +304,21 @@ class GatewayTest {
 
         assertThat(page.statusCode()).isEqualTo(OK);
         assertThat(page.body()).contains(text).doesNotContain("eth_one");
+    }
+
+    @Test
+    void thePageCannotBeFramed() throws Exception {
+        HttpResponse<String> page = page(gateway, "/");
+
+        assertThat(page.headers().firstValue("Content-Security-Policy")).contains("frame-ancestors 'none'");
+        assertThat(page.headers().firstValue("X-Frame-Options")).contains("DENY");
+    }
+
+    @Test
+    void thePageSaysWhatWalletsTellTheirMakersBeforeHowToConnect() throws Exception {
+        assertThat(page(gateway, "/").body())
+                .containsSubsequence("MetaMask", "Basic functionality", "Rabby", gateway.url().toString(), "maker")
+                .doesNotContain("Nobody learns");
     }
 
     @Test
@@ -323,9 +361,39 @@ class GatewayTest {
             assertThat(page(closed, "/" + secret).body()).contains(closed.url().toString());
             assertThat(Stream.of("/", "//", "/x/..", "/readyz", "/metrics"))
                     .allSatisfy(path -> assertThat(page(closed, path).body()).doesNotContain(secret));
-            assertThat(page(closed, "/readyz").statusCode()).isEqualTo(OK);
+            assertThat(Stream.of("/livez", "/readyz", "/startupz", "/" + secret + "/readyz"))
+                    .allSatisfy(path -> assertThat(page(closed, path).statusCode()).isEqualTo(OK));
+            assertThat(Stream.of("/metrics", "/livez/../metrics", "/" + secret + "x/metrics"))
+                    .allSatisfy(path -> assertThat(page(closed, path).statusCode()).isEqualTo(403));
+            assertThat(page(closed, "/" + secret + "/metrics").body()).contains("calls_total");
         }
         assertThat(UrlSecret.in(folder)).isEqualTo(secret);
+    }
+
+    /** Opens a WebSocket whose messages, and then its end, go to a queue. */
+    private WebSocket webSocket(Gateway to, String origin, BlockingQueue<String> answers) throws Exception {
+        StringBuilder message = new StringBuilder();
+        return http.newWebSocketBuilder()
+                .header("Origin", origin)
+                .buildAsync(URI.create(to.url().toString().replace("http:", "ws:")), new WebSocket.Listener() {
+                    @Override
+                    public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+                        message.append(text);
+                        if (last) {
+                            answers.add(message.toString());
+                            message.setLength(0);
+                        }
+                        from.request(1);
+                        return CompletableFuture.completedFuture(null);
+                    }
+
+                    @Override
+                    public CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+                        answers.add("closed " + status);
+                        return CompletableFuture.completedFuture(null);
+                    }
+                })
+                .get();
     }
 
     private HttpResponse<String> page(Gateway of, String path) throws IOException, InterruptedException {

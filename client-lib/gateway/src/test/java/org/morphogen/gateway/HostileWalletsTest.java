@@ -108,7 +108,7 @@ class HostileWalletsTest {
             case 4 -> new Attack(post("[".repeat(1 + random.nextInt(20_000))), 200, "-32700");
             case 5 -> new Attack(post(CALL.substring(0, random.nextInt(1, CALL.length()))), 200, "-32700");
             case 6 ->
-                new Attack(post("[" + (CALL + ",").repeat(100 + random.nextInt(500)) + CALL + "]"), 200, "-32600");
+                new Attack(post("[" + (CALL + ",").repeat(1000 + random.nextInt(500)) + CALL + "]"), 200, "-32600");
             default -> {
                 byte[] bytes = new byte[1 + random.nextInt(5_000)];
                 random.nextBytes(bytes);

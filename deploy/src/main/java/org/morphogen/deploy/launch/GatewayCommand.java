@@ -3,9 +3,12 @@ package org.morphogen.deploy.launch;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
@@ -19,6 +22,7 @@ import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.ArgGroup;
@@ -83,14 +87,15 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--consensus",
             paramLabel = "URL",
-            description = "Consensus client for the light client Helios. Only blocks that Helios has verified count.")
+            description =
+                    "Consensus client for the light client Helios, on mainnet. Only blocks that Helios has verified count.")
     private @Nullable URI consensus;
 
     @Option(
             names = "--checkpoint",
-            paramLabel = "0xHASH",
-            description = "Consensus block of the last two weeks for Helios to begin with; by default, the last"
-                    + " finalized one of the run before.")
+            paramLabel = "0xROOT",
+            description = "Finalized checkpoint root of the last two weeks for Helios to begin with. By default, that of"
+                    + " the run before; or else the consensus client's own, which is then trusted.")
     private @Nullable String checkpoint;
 
     @Option(
@@ -127,6 +132,9 @@ final class GatewayCommand implements Callable<Integer> {
                     "How far back blocks are verified by their parents' hashes (${DEFAULT-VALUE}). With --headers, any.")
     private int historyBlocks = HistoryLimits.USUAL.historyBlocks();
 
+    @Option(names = "--null-receipts", description = "A transaction hash that is not found is null, not an error.")
+    private boolean nullReceipts;
+
     @Option(
             names = "--fork",
             paramLabel = "NAME",
@@ -139,13 +147,21 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-remember",
-            description = "Do not keep on disk what was read. After a restart, a wallet then opens more slowly.")
+            description = "Keep nothing that was read on disk, code included, and delete what an earlier run kept of it."
+                    + " After a restart, a wallet then opens more slowly.")
     private boolean noRemember;
 
     @Option(
             names = "--secret-url",
-            description = "Answer only at a URL with a secret, which keeps other users and extensions out.")
+            description = "Answer only at a URL with a secret, which keeps other users and extensions out."
+                    + " Metrics are then at that URL too.")
     private boolean secretUrl;
+
+    @Option(
+            names = "--allow-origin",
+            paramLabel = "ORIGIN",
+            description = "Answer calls from the web pages of this origin, such as http://localhost:3000. Repeatable.")
+    private List<String> origins = new ArrayList<>();
 
     @Mixin
     private ServerProcess process = new ServerProcess();
@@ -183,6 +199,7 @@ final class GatewayCommand implements Callable<Integer> {
         return new GatewaySettings(
                 Endpoint.parse(listen),
                 secretUrl ? Optional.of(UrlSecret.in(folder)) : Optional.empty(),
+                origins.stream().map(WebOrigin::new).collect(Collectors.toUnmodifiableSet()),
                 chainId,
                 new GatewaySettings.Peers(
                         Optional.ofNullable(upstream),
@@ -196,8 +213,8 @@ final class GatewayCommand implements Callable<Integer> {
                 !noRemember,
                 client.roundPause(),
                 new HeadSettings(
-                        Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.patience()),
-                new HistoryLimits(searchBlocks, historyBlocks));
+                        Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout()),
+                new HistoryLimits(searchBlocks, historyBlocks, nullReceipts));
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -40,6 +40,11 @@ public final class BrowserPages {
         };
     }
 
+    /** Returns whether a path is that of a health probe. Unlike the metrics, these do not tell when a wallet calls. */
+    boolean isProbe(String path) {
+        return health.pages().containsKey(path);
+    }
+
     /** Does what the page's button says. */
     public void resume() {
         status.resume();
@@ -63,12 +68,23 @@ public final class BrowserPages {
                   .state.problem { border-color: #d4442e; }
                 </style>
                 <h1>Morphogen gateway</h1>
-                <p>Wallets on this computer read Ethereum here. Nobody learns which accounts and tokens they look at.</p>
+                <p>Wallets on this computer read Ethereum here. Unless the two parties collude, neither learns which accounts and
+                tokens are read through this gateway. It cannot hide what a wallet sends elsewhere.</p>
                 <div class="state %s">
                 <p><strong>%s</strong> %s</p>
                 %s
                 </div>
                 %s
+                <h2>First, check what your wallet tells its maker</h2>
+                <p>On mainnet, MetaMask and Rabby send your addresses to their makers, whatever the RPC URL. The balances that they
+                show then come from there, without a proof.</p>
+                <ul>
+                <li>In MetaMask, turn off "Basic functionality", the simulation of transactions, security alerts and Smart
+                Transactions, and remove all other networks. Users have reported requests to the maker even then.</li>
+                <li>For Rabby, no such switch is known: balances and simulations come from its maker. Only the reads of dapps
+                become private.</li>
+                <li>Programs such as viem and cast send their calls to the URL that you give them.</li>
+                </ul>
                 <h2>Use it</h2>
                 <p>In your wallet, add a network or change the RPC URL of this chain to <code>%s</code>.</p>
                 <h2>Who learns what</h2>
@@ -76,6 +92,8 @@ public final class BrowserPages {
                 <li>Each party: your IP address, when you read, and roughly how much. Not what.</li>
                 <li>The upstream: which ranges of blocks you look at.</li>
                 <li>The relay: your transactions.</li>
+                <li>Your wallet's maker: whatever the wallet sends it, which can be your addresses, your transactions and your IP
+                address.</li>
                 </ul>
                 </html>
                 """.formatted(
@@ -83,7 +101,7 @@ public final class BrowserPages {
                         problems.isEmpty() ? "Ready. Both parties answer." : "Not ready.",
                         escaped(status.progress()),
                         paragraphs(problems)
-                                + (status.isPaused() ? "<form method=\"post\"><button>Go on now</button></form>" : ""),
+                                + (status.isBackingOff() ? "<form method=\"post\"><button>Go on now</button></form>" : ""),
                         paragraphs(status.description()),
                         escaped(url.get().toString()));
     }

@@ -14,9 +14,9 @@ public interface GatewayStatus {
     /** Returns what is wrong, by topics that stay the same while it lasts. */
     SequencedMap<String, String> problems();
 
-    /** Returns whether lookups wait because a seal was wrong. */
-    boolean isPaused();
+    /** Returns whether lookups wait in the back-off after a wrong seal. */
+    boolean isBackingOff();
 
-    /** Ends that pause, because the user says so. */
+    /** Ends that back-off, because the user says so. */
     void resume();
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.websocket.api.Callback;
@@ -23,22 +24,27 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final Duration SILENCE = Duration.ofMinutes(10);
 
     private final JsonRpc rpc;
+    private final RequestMemory memory;
     private final Subscriptions subscriptions;
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
-    private volatile Optional<Session> session = Optional.empty();
+    /** The message that is arriving. */
+    private final AtomicReference<Optional<RequestMemory.Share>> arriving = new AtomicReference<>(Optional.empty());
 
-    private WebSocketHandler(JsonRpc rpc, Subscriptions.Source feeds) {
+    private volatile Optional<Session> session = Optional.empty();
+    private volatile boolean hasEnded;
+
+    private WebSocketHandler(JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
         this.rpc = rpc;
+        this.memory = memory;
         this.subscriptions =
                 new Subscriptions(feeds, message -> send(message.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns a handler that turns requests for a WebSocket into one, and passes all others on. */
-    public static Handler.Wrapper handler(Server server, JsonRpc rpc, Subscriptions.Source feeds, int mostBytes) {
+    public static Handler.Wrapper handler(Server server, JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
         return WebSocketUpgradeHandler.from(server, container -> {
-            container.setMaxTextMessageSize(mostBytes);
             container.setIdleTimeout(SILENCE);
-            container.addMapping("/*", (request, response, callback) -> new WebSocketHandler(rpc, feeds));
+            container.addMapping("/*", (request, response, callback) -> new WebSocketHandler(rpc, memory, feeds));
         });
     }
 
@@ -49,24 +55,63 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
 
     @Override
     public void onWebSocketClose(int status, String reason, Callback callback) {
-        subscriptions.close();
+        end();
         callback.succeed();
     }
 
     @Override
     public void onWebSocketError(Throwable cause) {
-        subscriptions.close();
+        end();
     }
 
-    /** The next message is read once this returns, so a connection with too many calls has to wait. */
+    private void end() {
+        hasEnded = true;
+        subscriptions.close();
+        dropArriving();
+    }
+
+    private void dropArriving() {
+        arriving.getAndSet(Optional.empty()).ifPresent(RequestMemory.Share::close);
+    }
+
+    /**
+     * Takes a message in pieces, so that a large one waits for memory before it is read. The next piece is read once this returns,
+     * so a connection with too many calls has to wait too.
+     */
     @Override
-    public void onWebSocketText(String message) {
+    public void onWebSocketPartialText(String piece, boolean isLast) {
+        if (hasEnded) {
+            return;
+        }
+        RequestMemory.Share share = arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
+        try {
+            byte[] bytes = piece.getBytes(StandardCharsets.UTF_8);
+            share.add(bytes, bytes.length);
+            if (isLast) {
+                begin(share.request(), share);
+                return;
+            }
+            arriving.set(Optional.of(share));
+            if (hasEnded) {
+                dropArriving();
+            }
+        } catch (RefusedException e) {
+            share.close();
+            refuse(e);
+        } catch (InterruptedException e) {
+            share.close();
+            session.ifPresent(Session::disconnect);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void begin(byte[] request, RequestMemory.Share share) {
         free.acquireUninterruptibly();
         Thread.ofVirtual().name("websocket-call").start(() -> {
             CountDownLatch answered = new CountDownLatch(1);
-            try {
+            try (share) {
                 new JsonRpc(subscriptions.around(rpc.methods(), answered))
-                        .answer(message.getBytes(StandardCharsets.UTF_8))
+                        .answer(request, share::holdsAnswer)
                         .ifPresent(this::send);
             } catch (InterruptedException | JsonProcessingException e) {
                 session.ifPresent(Session::disconnect);
@@ -75,6 +120,17 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
                 free.release();
             }
         });
+    }
+
+    /** The error has no id, so only the end of the connection tells a library that its call gets no answer. */
+    private void refuse(RefusedException refusal) {
+        end();
+        try {
+            send(refusal.answer());
+            session.ifPresent(open -> open.close(refusal.closeCode(), refusal.getMessage(), Callback.NOOP));
+        } catch (JsonProcessingException e) {
+            session.ifPresent(Session::disconnect);
+        }
     }
 
     private void send(byte[] answer) {

@@ -1,12 +1,14 @@
 package org.morphogen.gateway.rpc;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,16 +16,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.IntPredicate;
 import org.morphogen.failure.MorphogenException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers requests of JSON-RPC 2.0, single ones and batches. Thread-safe. */
 public final class JsonRpc {
+    /** The limits on a request, a batch and its answers are geth's. */
+    public static final int MAX_REQUEST_BYTES = 5 << 20;
+
+    public static final int MAX_BATCH_ANSWER_BYTES = 25_000_000;
+    private static final int MAX_BATCH_CALLS = 1000;
+    /** Three times as many as a request of the largest size has that lists storage slots. */
+    public static final int MAX_REQUEST_TOKENS = 250_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(JsonRpc.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int MAX_BATCH_CALLS = 100;
-    private static final int MAX_ANSWER_BYTES = 4 << 20;
+    private static final ObjectMapper JSON = BoundedJson.mapper(MAX_REQUEST_TOKENS);
     private static final Duration MAX_TIME = Duration.ofMinutes(1);
 
     /** The methods that may wait for a wave. */
@@ -50,19 +59,29 @@ public final class JsonRpc {
 
     /** Returns the answer to a request; empty for one that wants none. */
     public Optional<byte[]> answer(byte[] request) throws InterruptedException, JsonProcessingException {
-        Optional<JsonNode> calls = parse(request);
-        if (calls.isEmpty()) {
-            return Optional.of(error(RpcError.unreadable()));
-        }
-        return calls.get().isArray() ? batch(calls.get()) : one(calls.get());
+        return answer(request, _ -> true);
     }
 
-    private static Optional<JsonNode> parse(byte[] request) {
+    /**
+     * Returns the answer to a request; empty for one that wants none.
+     *
+     * @param holds takes memory for so many more bytes of a batch's answers, and tells whether there was any
+     */
+    public Optional<byte[]> answer(byte[] request, IntPredicate holds)
+            throws InterruptedException, JsonProcessingException {
+        JsonNode calls;
         try {
-            return Optional.ofNullable(JSON.readTree(request)).filter(node -> !node.isMissingNode());
+            calls = JSON.readTree(request);
+        } catch (StreamConstraintsException e) {
+            return Optional.of(error(RpcError.unreadable("A request has at most " + MAX_REQUEST_TOKENS + " JSON tokens in "
+                    + BoundedJson.MAX_DEPTH + " levels, and no overlong name or number.")));
         } catch (IOException e) {
-            return Optional.empty();
+            return Optional.of(error(RpcError.unreadable()));
         }
+        if (calls.isMissingNode()) {
+            return Optional.of(error(RpcError.unreadable()));
+        }
+        return calls.isArray() ? batch(calls, new BatchAnswers(holds)) : one(calls);
     }
 
     /**
@@ -70,41 +89,52 @@ public final class JsonRpc {
      * too long answers, get an error. The latter are asked all the same, because the length of answers depends on what was
      * found.
      */
-    private Optional<byte[]> batch(JsonNode calls) throws InterruptedException, JsonProcessingException {
+    private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
+            throws InterruptedException, JsonProcessingException {
         if (calls.isEmpty() || calls.size() > MAX_BATCH_CALLS) {
             return Optional.of(error(RpcError.noRequest("A batch has 1 to " + MAX_BATCH_CALLS + " calls.")));
         }
         long begin = System.nanoTime();
-        ByteArrayOutputStream answers = new ByteArrayOutputStream();
+        List<byte[]> answers = new ArrayList<>();
         Map<Integer, FutureTask<Optional<byte[]>>> begun = new HashMap<>();
         for (int i = 0; i < calls.size(); i++) {
             JsonNode call = calls.get(i);
             boolean late = System.nanoTime() - begin > MAX_TIME.toNanos();
             if (!late && (i == 0 || isSending(calls.get(i - 1)))) {
-                beginReads(calls, i, begun);
+                beginReads(calls, i, begun, kept);
             }
             FutureTask<Optional<byte[]>> read = begun.remove(i);
-            Optional<byte[]> answer = read != null ? await(read) : late ? tooMuch(call) : one(call);
-            Optional<byte[]> kept = answers.size() > MAX_ANSWER_BYTES ? tooMuch(call) : answer;
-            kept.ifPresent(bytes -> {
-                answers.write(answers.size() == 0 ? '[' : ',');
-                answers.writeBytes(bytes);
-            });
+            Optional<byte[]> answer = read != null ? await(read) : late ? tooMuch(call) : inBatch(call, kept);
+            answer.ifPresent(answers::add);
         }
-        answers.write(']');
-        return answers.size() > 1 ? Optional.of(answers.toByteArray()) : Optional.empty();
+        return answers.isEmpty() ? Optional.empty() : Optional.of(array(answers));
+    }
+
+    private static byte[] array(List<byte[]> values) {
+        ByteBuffer array = ByteBuffer.allocate(
+                1 + values.stream().mapToInt(value -> value.length + 1).sum());
+        values.forEach(value -> array.put((byte) (array.position() == 0 ? '[' : ',')).put(value));
+        return array.put((byte) ']').array();
     }
 
     /** Begins the reads up to the next transaction, after which the pending nonce is another. */
-    private void beginReads(JsonNode calls, int first, Map<Integer, FutureTask<Optional<byte[]>>> begun) {
+    private void beginReads(
+            JsonNode calls, int first, Map<Integer, FutureTask<Optional<byte[]>>> begun, BatchAnswers kept) {
         for (int i = first; i < calls.size() && !isSending(calls.get(i)); i++) {
             JsonNode call = calls.get(i);
             if (STATE_METHODS.contains(call.path("method").asText())) {
-                FutureTask<Optional<byte[]>> read = new FutureTask<>(() -> one(call));
+                FutureTask<Optional<byte[]>> read = new FutureTask<>(() -> inBatch(call, kept));
                 begun.put(i, read);
                 Thread.ofVirtual().name("batch-read").start(read);
             }
         }
+    }
+
+    /** An answer that is too much is dropped at once, not when its turn comes: a thousand reads may end before the first. */
+    private Optional<byte[]> inBatch(JsonNode call, BatchAnswers kept)
+            throws InterruptedException, JsonProcessingException {
+        Optional<byte[]> answer = one(call);
+        return answer.isEmpty() || kept.keeps(answer.get()) ? answer : tooMuch(call);
     }
 
     private static boolean isSending(JsonNode call) {
@@ -121,7 +151,7 @@ public final class JsonRpc {
 
     private static Optional<byte[]> tooMuch(JsonNode call) throws JsonProcessingException {
         ObjectNode reply = failed(
-                reply(id(call)), RpcError.failed("The batch takes too long, or its answers do. Send fewer calls."));
+                reply(id(call)), RpcError.failed("The batch takes too long, or its answers are too large. Send fewer calls."));
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }
 
@@ -145,7 +175,8 @@ public final class JsonRpc {
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }
 
-    private static byte[] error(RpcError error) throws JsonProcessingException {
+    /** Returns the answer to a request whose id is not known. */
+    public static byte[] error(RpcError error) throws JsonProcessingException {
         return JSON.writeValueAsBytes(failed(reply(JSON.nullNode()), error));
     }
 

@@ -28,7 +28,12 @@ public final class RpcError extends RuntimeException {
 
     /** Returns the error for text that is no JSON. */
     public static RpcError unreadable() {
-        return new RpcError(PARSE, "The request is no JSON.", Optional.empty());
+        return unreadable("The request is no JSON.");
+    }
+
+    /** Returns the error for text that is not parsed. */
+    static RpcError unreadable(String why) {
+        return new RpcError(PARSE, why, Optional.empty());
     }
 
     /** Returns the error for JSON that is no request. */

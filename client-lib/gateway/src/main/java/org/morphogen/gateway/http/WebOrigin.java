@@ -1,0 +1,47 @@
+package org.morphogen.gateway.http;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+
+/** The origin of a web page, kept as browsers write it in the header {@code Origin} (RFC 6454). */
+public record WebOrigin(String text) {
+    private static final Map<String, Integer> DEFAULT_PORTS = Map.of("http", 80, "https", 443);
+    private static final int MAX_PORT = 65_535;
+
+    /** Takes upper case, a default port and a trailing slash too. Fails with SETTINGS_INVALID for what is no origin. */
+    public WebOrigin {
+        URI url = parse(text.toLowerCase(Locale.ROOT));
+        Integer defaultPort = DEFAULT_PORTS.get(String.valueOf(url.getScheme()));
+        if (defaultPort == null || url.getHost() == null || url.getPort() > MAX_PORT) {
+            throw invalid("it needs http:// or https://, a host, and perhaps a port");
+        }
+        if (!url.getRawPath().matches("/?")
+                || url.getRawQuery() != null
+                || url.getRawFragment() != null
+                || url.getRawUserInfo() != null) {
+            throw invalid("an origin has no path, query or user, and covers all pages of its host and port");
+        }
+        boolean hasDefaultPort = url.getPort() < 0 || url.getPort() == defaultPort;
+        text = url.getScheme() + "://" + url.getHost() + (hasDefaultPort ? "" : ":" + url.getPort());
+    }
+
+    private static URI parse(String text) {
+        if (text.contains("*") || text.equals("null")) {
+            throw invalid("* and null would let the pages of others use the gateway");
+        }
+        try {
+            return new URI(text);
+        } catch (URISyntaxException _) {
+            throw invalid("it is no URL");
+        }
+    }
+
+    private static MorphogenException invalid(String why) {
+        return FailureReason.SETTINGS_INVALID.because(
+                "--allow-origin: " + why + ". Name each origin exactly, as in http://localhost:3000.");
+    }
+}
