@@ -6,7 +6,8 @@ import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
 import { Evm } from './evm/evm.js';
 import { partiesOf } from './head/party-connection.js';
-import { requestsOf, requireValid, type WalletSettings } from './settings.js';
+import { requestsOf } from './rpc/node-requests.js';
+import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
 
 /**

@@ -20,6 +20,7 @@ import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.HeadChanges;
+import org.morphogen.gateway.head.HeaderTrust;
 import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
@@ -53,7 +54,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         this.settings = settings;
         try {
             this.parties = parts.add(new PartyConnection(connect));
-            Optional<Upstream.Node> upstream = client(settings.peers().upstream()).map(client -> client::call);
+            Optional<Upstream.Node> upstream = client(settings.peers().upstream()).map(Upstream.Node.class::cast);
             Optional<Relay.Node> relay = client(settings.peers().relay()).map(client -> client::reply);
             List<TrustedSource> sources = sources();
             this.evm = settings.evm()
@@ -76,7 +77,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
 
     private List<TrustedSource> sources() throws InterruptedException {
         List<TrustedSource> sources = new ArrayList<>();
-        client(settings.peers().headers()).ifPresent(client -> sources.add(new TrustedNode(client::call)));
+        client(settings.peers().headers()).ifPresent(client -> sources.add(new TrustedNode(client)));
         if (settings.peers().helios().isPresent()) {
             sources.add(parts.add(Helios.start(
                     settings.peers().helios().get(),
@@ -131,9 +132,12 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     public List<String> description() {
         long id = settings.chainId();
         String chain = CHAINS.containsKey(id) ? CHAINS.get(id) + " (id " + id + ")" : "the one with id " + id;
-        return Stream.concat(
-                        Stream.of("The chain is " + chain + ". Answers rest on the word of " + node.trust().whose() + "."),
-                        settings.lacks().stream())
+        HeaderTrust trust = node.trust();
+        return Stream.of(
+                        List.of("The chain is " + chain + ". Answers rest on the word of " + trust.whose() + "."),
+                        trust.caveats(),
+                        settings.lacks())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -162,7 +166,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     }
 
     @Override
-    public boolean isPaused() {
+    public boolean isBackingOff() {
         return node.state().isBackingOff();
     }
 

@@ -47,6 +47,11 @@ public final class HeaderTrust implements HeaderChain.Anchors {
                 : sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));
     }
 
+    /** Returns what the user should know of how far the sources can be trusted; a sentence each. */
+    public List<String> caveats() {
+        return sources.stream().flatMap(source -> source.caveat().stream()).toList();
+    }
+
     /** Returns why sources cannot be asked, by their names. */
     SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = new LinkedHashMap<>();

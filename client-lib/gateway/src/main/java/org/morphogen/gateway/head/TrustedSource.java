@@ -29,6 +29,11 @@ public interface TrustedSource {
         return Optional.empty();
     }
 
+    /** Returns what the user should know of how far this source can be trusted. */
+    default Optional<String> caveat() {
+        return Optional.empty();
+    }
+
     /** Returns why the source cannot be asked, if that is known without asking. */
     default Optional<String> problem() {
         return Optional.empty();
