@@ -2,27 +2,19 @@ package org.morphogen.coordinator.feed.rpc;
 
 import com.fasterxml.jackson.core.JacksonException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
-import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.coordinator.feed.rpc.RpcReplyReader.ResultReader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.ethereum.EthereumNodeHttp;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.server.ethereum.PrintableText;
+import org.morphogen.server.ethereum.ReplyTooLargeException;
 
 /**
  * Sends JSON-RPC requests to an Ethereum node. Replies are parsed while they arrive, up to a size limit. Every failure
@@ -36,15 +28,12 @@ public final class EthereumNodeConnection implements AutoCloseable {
 
     private final EthereumNodeUrl url;
     private final FeedLimits limits;
-    private final HttpClient client;
+    private final EthereumNodeHttp http;
 
     public EthereumNodeConnection(EthereumNodeUrl url, FeedLimits limits) {
         this.url = url;
         this.limits = limits;
-        this.client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(limits.requestTime())
-                .build();
+        this.http = new EthereumNodeHttp(url, limits.requestTime(), EthereumNodeHttp.Encoding.IDENTITY);
     }
 
     /**
@@ -52,18 +41,13 @@ public final class EthereumNodeConnection implements AutoCloseable {
      * type.
      */
     public <T> List<RpcAnswer<T>> ask(List<RpcCall> calls, ResultReader<T> results) throws InterruptedException {
-        // Sends the request on a thread of its own, because only an interrupt can end the reading of a reply that
-        // arrives slowly.
-        FutureTask<List<RpcAnswer<T>>> exchange = new FutureTask<>(() -> exchange(calls, results));
-        Thread.ofVirtual().name("feed-exchange").start(exchange);
         try {
-            return exchange.get(limits.requestTime().toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            throw unavailable("did not answer within " + limits.requestTime().toMillis() + " ms", e);
-        } catch (ExecutionException e) {
-            throw failure(e.getCause());
-        } finally {
-            exchange.cancel(true);
+            return http.post(RpcCall.body(calls), limits.replyBytes(), (status, body) -> {
+                requireOk(status);
+                return RpcReplyReader.read(body, calls.size(), results);
+            });
+        } catch (IOException | RuntimeException e) {
+            throw failure(e);
         }
     }
 
@@ -97,36 +81,28 @@ public final class EthereumNodeConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        client.shutdownNow();
+        http.close();
     }
 
-    private <T> List<RpcAnswer<T>> exchange(List<RpcCall> calls, ResultReader<T> results)
-            throws IOException, InterruptedException {
-        HttpResponse<InputStream> response = client.send(request(RpcCall.body(calls)), BodyHandlers.ofInputStream());
-        try (InputStream body = Json.bounded(response.body(), limits.replyBytes())) {
-            if (response.statusCode() == FORBIDDEN) {
-                throw unavailable(
-                        "answered with HTTP status " + FORBIDDEN,
-                        "geth does so to a host name that it was not told: add the name to its list, as in --http.vhosts localhost,"
-                                + url.target().getHost() + ".",
-                        null);
-            }
-            if (response.statusCode() != OK) {
-                throw unavailable("answered with HTTP status " + response.statusCode(), PORT_ADVICE, null);
-            }
-            return RpcReplyReader.read(body, calls.size(), results);
+    private void requireOk(int status) {
+        if (status == FORBIDDEN) {
+            throw unavailable(
+                    "answered with HTTP status " + FORBIDDEN,
+                    "geth does so to a host name that it was not told: add the name to its list, as in --http.vhosts localhost,"
+                            + url.target().getHost() + ".",
+                    null);
+        }
+        if (status != OK) {
+            throw unavailable("answered with HTTP status " + status, PORT_ADVICE, null);
         }
     }
 
-    private HttpRequest request(String body) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(url.target()).header("Content-Type", "application/json");
-        url.authorization().ifPresent(value -> request.header("Authorization", value));
-        return request.POST(BodyPublishers.ofString(body)).build();
-    }
-
-    private MorphogenException failure(@Nullable Throwable failed) {
+    private MorphogenException failure(Exception failed) {
         return switch (failed) {
             case MorphogenException known -> known;
+            case HttpTimeoutException late ->
+                unavailable("did not answer within " + limits.requestTime().toMillis() + " ms", late);
+            case ReplyTooLargeException large -> unavailable("sent an unusable reply: " + large.getMessage(), large);
             case InvalidJsonException bad -> unavailable("sent an unusable reply: " + bad.getMessage(), bad);
             case JacksonException broken ->
                 unavailable("sent broken JSON: " + PrintableText.of(broken.getOriginalMessage()), PORT_ADVICE, broken);
@@ -136,7 +112,7 @@ public final class EthereumNodeConnection implements AutoCloseable {
                         "Check that it runs and can be reached at that host and port (geth: --http).",
                         refused);
             case IOException io -> unavailable("did not complete the request: " + reason(io), io);
-            case null, default -> unavailable("sent a reply that could not be processed", failed);
+            default -> unavailable("sent a reply that could not be processed", failed);
         };
     }
 
