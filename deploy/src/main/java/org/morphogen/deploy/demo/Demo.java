@@ -79,6 +79,11 @@ final class Demo implements AutoCloseable {
                 cluster.party(1).coordinator().toString());
     }
 
+    /** Returns the URLs at which the TypeScript client reaches party 0 and party 1. */
+    List<String> webUrls() {
+        return List.of(webUrl(cluster.party(0).web()), webUrl(cluster.party(1).web()));
+    }
+
     DemoReport run() {
         long startNanos = System.nanoTime();
         story.printTitle();
@@ -156,9 +161,7 @@ final class Demo implements AutoCloseable {
                 PageFiles.find(plan.launcher(), plan.folder().resolve("page")),
                 cluster.freeEndpoint(),
                 new DemoPage.Questions(
-                        List.of(
-                                List.of(webUrl(cluster.party(0).web())),
-                                List.of(webUrl(cluster.party(1).web()))),
+                        webUrls().stream().map(List::of).toList(),
                         List.of(webUrl(lying.web())),
                         DemoAccount.ALL.stream()
                                 .map(account -> new DemoPage.Named(account.description(), account.address()))

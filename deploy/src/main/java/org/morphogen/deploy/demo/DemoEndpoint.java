@@ -5,12 +5,16 @@ import java.util.Optional;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.transport.Endpoint;
 
 /** The gateway that a demo which keeps running leaves for wallets. */
 final class DemoEndpoint implements AutoCloseable {
+    /** Where the examples of the manual expect it. */
+    private static final Endpoint USUAL = new Endpoint("127.0.0.1", 8545);
+
     private final Gateway gateway;
 
     /**
@@ -18,11 +22,26 @@ final class DemoEndpoint implements AutoCloseable {
      *
      * @param settings how to reach both parties
      * @param chain its node, if there is one, vouches for headers and answers what the parties cannot
+     * @param spare where it listens if another program has the usual port
      */
-    DemoEndpoint(ClientSettings settings, DemoChain chain, ClusterPlan plan, Endpoint listen)
+    DemoEndpoint(ClientSettings settings, DemoChain chain, ClusterPlan plan, Endpoint spare)
+            throws InterruptedException {
+        this.gateway = start(settings, chain, plan, spare);
+    }
+
+    private static Gateway start(ClientSettings settings, DemoChain chain, ClusterPlan plan, Endpoint spare)
+            throws InterruptedException {
+        try {
+            return startAt(settings, chain, plan, USUAL);
+        } catch (MorphogenException e) {
+            return startAt(settings, chain, plan, spare);
+        }
+    }
+
+    private static Gateway startAt(ClientSettings settings, DemoChain chain, ClusterPlan plan, Endpoint listen)
             throws InterruptedException {
         Optional<URI> node = chain.node().map(live -> URI.create(live.url()));
-        this.gateway = Gateway.start(
+        return Gateway.start(
                 () -> MorphogenClient.connect(settings),
                 GatewaySettings.forTestChain(
                         listen,

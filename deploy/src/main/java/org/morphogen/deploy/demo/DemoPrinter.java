@@ -162,6 +162,7 @@ final class DemoPrinter {
     void printCommands(
             Path clientSettings,
             List<String> coordinators,
+            List<String> webUrls,
             DemoReport report,
             URI endpoint,
             Optional<DemoWallet> wallet) {
@@ -175,6 +176,8 @@ final class DemoPrinter {
                             "Its chain is a test that begins with mainnet's first block: take the URL out of the wallet afterwards.");
                     say("To send from a wallet, install geth or Go, and run the demo with --keep alone.");
                 });
+        say("The TypeScript provider needs no gateway, but the URLs of the two parties:");
+        say("   %s", String.join(" ", webUrls));
         say("Try these commands in another terminal:");
         say("   ./morphogen query --config %s 0x3282791d6fd713f1e94f4bfd565eaa78b3a0599d", clientSettings);
         say("   ./morphogen admin --coordinator %s status", coordinators.getFirst());

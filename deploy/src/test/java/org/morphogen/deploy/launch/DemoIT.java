@@ -88,6 +88,7 @@ class DemoIT {
                     .as(story + Files.readString(folder.resolve("err")))
                     .isTrue();
             assertThat(story).contains("execution client, geth").doesNotContain("WRONG");
+            requireReadmeExample(told.group(1));
             Process wallet = new ProcessBuilder(
                             "node", "demo.mjs", told.group(1), told.group(2), told.group(3), told.group(4))
                     .directory(new File("src/test/javascript/wallets"))
@@ -169,6 +170,20 @@ class DemoIT {
         } finally {
             demo.destroyForcibly();
         }
+    }
+
+    /** Runs the README's lines of viem. Only the port may be another, since a demo of another test may have the usual one. */
+    private static void requireReadmeExample(String url) throws IOException {
+        Matcher example = Pattern.compile("```js\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("../README.md")));
+        assertThat(example.find()).isTrue();
+        assertThat(example.group(1)).contains("http://127.0.0.1:8545");
+        Process node = new ProcessBuilder(
+                        "node", "--input-type=module", "--eval", example.group(1).replace("http://127.0.0.1:8545", url))
+                .directory(new File("src/test/javascript"))
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(node.getInputStream()).asString(StandardCharsets.UTF_8).matches("119\\d{23}n\\s*");
     }
 
     /** Asks the endpoint for wallets for a balance that the story tells too. */
