@@ -1,4 +1,5 @@
 // Blocks, receipts, logs, filters, and the user's own transactions.
+import { JsonRpcProvider, Transaction } from 'ethers';
 import { WebSocket } from 'ws';
 import { commitmentsToVersionedHashes, keccak256, pad, toHex } from 'viem';
 import { expect, expectError } from '../lib/context.mjs';
@@ -37,6 +38,7 @@ export const reads = {
     const head = await c.chain.head();
     for (const method of ['eth_gasPrice', 'eth_maxPriorityFeePerGas', 'eth_blobBaseFee']) await c.same(method);
     await c.same('eth_feeHistory', '0x5', 'latest', [10, 50]);
+    await c.same('eth_feeHistory', '0x0', 'latest', []);
     await c.same('eth_feeHistory', 20, '0x10', []);
     for (const number of [head, ...Array(16).keys()]) await sameBlock(c, number);
     await c.same('eth_getBlockByNumber', hex(head + 1), false);
@@ -161,6 +163,30 @@ export const alone = {
     c.atEnd(c.chain.tick(1000));
     expect('status', (await waiting).status, 'success');
   },
+  async 'sent-elsewhere-and-at-hand'(c) {
+    await c.mine(Math.max(1, 200 - (await c.chain.head())));
+    const upstream = await c.proxy();
+    const { url } = await c.another({ searchBlocks: 64, nullReceipts: true, upstream: upstream.url });
+    await c.settled(url);
+
+    const { blockHash } = await rpc(c.node, 'eth_getTransactionReceipt', c.oldTransaction);
+    expect('beyond the search', await rpc(url, 'eth_getTransactionReceipt', c.oldTransaction), null);
+    await c.sameAt(url, 'eth_getBlockByHash', blockHash, false);
+    const blocks = upstream.asked.filter((request) => request.startsWith('["eth_getBlockByHash"'));
+    expect('the header by its hash', blocks.some((request) => request.includes(`${blockHash}",false`)), false);
+    await c.sameAt(url, 'eth_getTransactionReceipt', c.oldTransaction);
+
+    const raw = await payment(c, await c.user());
+    const { hash } = Transaction.from(raw);
+    const ethers = new JsonRpcProvider(url, 1, { staticNetwork: true, pollingInterval: 200 });
+    c.atEnd(() => ethers.destroy());
+    await rpc(c.node, 'eth_sendRawTransaction', raw);
+    const pending = ethers._wrapTransactionResponse(await rpc(c.node, 'eth_getTransactionByHash', hash), await ethers.getNetwork());
+    expect('pending', await ethers.getTransactionReceipt(hash), null);
+    c.atEnd(c.chain.tick(1000));
+    expect('status', (await pending.wait()).status, 1);
+  },
+
   async reorg(c) {
     const filter = { address: TOKENS[0], topics: [keccak256(toHex('Transfer(address,address,uint256)'))] };
     const [logs, blocks] = [await rpc(c.url, 'eth_newFilter', filter), await rpc(c.url, 'eth_newBlockFilter')];

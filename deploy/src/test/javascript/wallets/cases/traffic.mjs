@@ -76,13 +76,33 @@ export const alone = {
     const { result } = await c.sameAt(endpoint.url, 'eth_getProof', TOKENS[0], [balanceSlot(user.address)], 'latest');
     expect('a change', BigInt(result.storageProof[0].value) < HOLDING, true);
   },
+  async 'first-calls-look-alike-while-blocks-come'(c) {
+    const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
+    writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 100ms\n`);
+    for (const to of [TOKENS[1], BEHIND_BEACON]) {
+      const { url, waves, stop } = await c.another({ clientSettings, roundPause: 100 });
+      await rpc(url, 'eth_call', { data: '0x00' }, 'latest');
+      const before = await waves();
+      const stopBlocks = c.chain.tick(300);
+      await rpc(url, 'eth_call', { ...c.tokenCall('balanceOf', alice), to }, 'latest');
+      const held = await rpc(url, 'eth_blockNumber');
+      const seen = await rpc(url, 'eth_call', c.probeCall('blockNumber'), 'latest');
+      await stopBlocks();
+      expect('the block of the second call', Number(seen), Number(held));
+      expect('blocks have come', (await c.chain.head()) > Number(held), true);
+      expect('waves', (await waves()) - before, 16);
+      await c.settled(url);
+      await stop();
+    }
+  },
+
   async 'first-calls-look-alike'(c) {
     // Long gaps, so that calls run ahead in time on a busy machine too.
     const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
     writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 100ms\n`);
     const seen = [];
     for (const to of [ABSENT, TOKENS[1], TOKENS[3], BEHIND_BEACON]) {
-      const endpoint = await c.another({ clientSettings });
+      const endpoint = await c.another({ clientSettings, roundPause: 100 });
       await c.settled(endpoint.url);
       await c.sameAt(endpoint.url, 'eth_call', { data: '0x00' }, 'latest');
       const before = await endpoint.waves();

@@ -45,6 +45,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
       `--folder=${folder}`,
       `--exit-with=${process.pid}`,
       ...all.map(([name, value]) => `--${name}=${value}`),
+      ...(options.nullReceipts ? ['--null-receipts'] : []),
       ...flags,
     ],
     { env: { ...process.env, MORPHOGEN_NO_BUILD: '1', ...env } },
@@ -131,6 +132,8 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     maxAgeSeconds,
     searchBlocks,
     historyBlocks,
+    nullReceipts: options.nullReceipts,
+    roundPause: options.roundPause,
   });
   let waves = 0;
   const wave = ethereum.client.wave.bind(ethereum.client);

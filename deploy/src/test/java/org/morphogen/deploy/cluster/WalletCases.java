@@ -86,6 +86,11 @@ final class WalletCases implements AutoCloseable {
         assertThat(report).containsPattern("[1-9][0-9]* passed, 0 failed");
     }
 
+    /** Records what gateway and provider keep. */
+    void record(Path file) throws IOException, InterruptedException {
+        node(stack.resolveSibling(""), "record-release.mjs", stack.toString(), file.toAbsolutePath().toString());
+    }
+
     private static String node(Path folder, String... arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile(Files.createDirectories(folder), "node", ".out");
         Process node = new ProcessBuilder(

@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,16 @@ class WalletsIT {
     void allCases(String fork, @TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, fork)) {
             cases.run();
+        }
+    }
+
+    /** Records this version's folder and notes. CONTRIBUTING.md says when. */
+    @Test
+    @EnabledIfSystemProperty(named = "record.release", matches = ".+")
+    @Tag("long")
+    void record(@TempDir Path folder) throws Exception {
+        try (WalletCases cases = new WalletCases(folder, "amsterdam")) {
+            cases.record(Path.of("../proto/src/test/resources/releases", System.getProperty("record.release") + "-wallets.json"));
         }
     }
 }
