@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import { WebSocket } from 'ws';
 import { consensusOn, skip } from './party/consensus.js';
 import { TwoParties } from './party/parties.js';
@@ -46,6 +47,14 @@ async function printedBy(t: TestContext, index: number, given: object = {}): Pro
 test('viem and ethers take the provider', async (t) => {
   assert.equal(EXAMPLES.length, 3);
   assert.deepEqual(await printedBy(t, 0), [balance, `0x${WORD.toString(16).padStart(64, '0')}`]);
+});
+
+test('the example for the demo runs as it is pasted', async () => {
+  const [, example] = /```js\n(.*?)```/s.exec(readFileSync('README.md', 'utf8'))!;
+  writeFileSync(`${FOLDER}/balance.mjs`, example);
+  const urls = both.parties.map(({ url }) => url);
+  const { stdout } = await promisify(execFile)(process.execPath, [`${FOLDER}/balance.mjs`, ...urls]);
+  assert.equal(stdout, '0n\n');
 });
 
 test('Helios vouches for blocks', { skip }, async (t) => {

@@ -20,6 +20,7 @@ Architecture: amd64
 Maintainer: Morphogen authors <security@morphogen.example>
 Installed-Size: $(du -sk "$deb/usr" | cut -f 1)
 Depends: temurin-25-jdk | temurin-25-jre | openjdk-25-jre-headless
+Recommends: nodejs (>= 20)
 Section: net
 Priority: optional
 Description: private reads of Ethereum's state

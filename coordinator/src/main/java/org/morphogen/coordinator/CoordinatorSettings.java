@@ -129,7 +129,7 @@ public record CoordinatorSettings(
 
         @Setting(
                 value =
-                        "Whether blocks that have an access list (EIP-7928) are read from it. If not, all are traced, and the last release can read this coordinator's archive.",
+                        "Whether blocks that have an access list (EIP-7928) are read from it. If not, all are traced, and release 0.3.0 can read this coordinator's archive.",
                 byDefault = "true")
         boolean accessLists,
 
