@@ -86,15 +86,16 @@ public final class BlockLookups {
         holders.forEach(holder -> wanted.add(new AccountSlots(holder, List.of())));
         tokens.forEach(token -> wanted.add(token.balancesOf(holders)));
         List<ProvenAccount> found = accounts(wanted);
+        List<List<BigInteger>> byToken = new ArrayList<>();
+        for (int i = 0; i < tokens.size(); i++) {
+            byToken.add(tokens.get(i).balancesIn(found.get(holders.size() + i)));
+        }
         List<Holdings> holdings = new ArrayList<>();
         for (int i = 0; i < holders.size(); i++) {
             int holder = i;
             holdings.add(new Holdings(
                     found.get(i),
-                    found.subList(holders.size(), found.size()).stream()
-                            .map(token -> new BigInteger(
-                                    1, token.slots().get(holder).value().bytes()))
-                            .toList()));
+                    byToken.stream().map(balances -> balances.get(holder)).toList()));
         }
         return holdings;
     }

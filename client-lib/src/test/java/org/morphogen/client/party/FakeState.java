@@ -77,6 +77,13 @@ public record FakeState(
         return builder.state();
     }
 
+    /** Returns such a state with one more contract, which has these words in its storage. */
+    public static FakeState withContract(long seed, Address contract, Map<Bytes32, Bytes32> words) {
+        Builder builder = new Builder(new Random(seed), seed, 2 * PAGE_BYTES + 77);
+        builder.addContract(contract, words);
+        return builder.state();
+    }
+
     /** Returns the words in a contract's storage, by slot. */
     public Map<Bytes32, Bytes32> words(Address contract) {
         return Objects.requireNonNull(slots.get(contract));
@@ -239,14 +246,19 @@ public record FakeState(
         private void addContract(int slotCount) {
             Address address = FakeSnapshot.randomAddress(random);
             Map<Bytes32, Bytes32> words = new LinkedHashMap<>();
-            Map<Bytes32, byte[]> leaves = byKey();
             for (int i = 0; i < slotCount; i++) {
                 BigInteger word = BigInteger.valueOf(1 + random.nextInt(1 << (1 + i % 30)));
                 Bytes32 slot = Bytes32.of(FakeSnapshot.randomBytes(random, Bytes32.LENGTH));
                 words.put(slot, Bytes32.parse("%064x".formatted(word)));
-                leaves.put(Keccak256.of(slot.bytes()), Rlp.string(significant(word)));
             }
-            if (slotCount == DEEP_SLOTS) {
+            addContract(address, words);
+        }
+
+        private void addContract(Address address, Map<Bytes32, Bytes32> words) {
+            Map<Bytes32, byte[]> leaves = byKey();
+            words.forEach((slot, word) ->
+                    leaves.put(Keccak256.of(slot.bytes()), Rlp.string(significant(new BigInteger(1, word.bytes())))));
+            if (words.size() == DEEP_SLOTS) {
                 List.copyOf(leaves.keySet()).forEach(key -> crowd(key, leaves));
             }
             Bytes32 root = build(TrieId.storageOf(Bytes32.of(address.secretBytes())), leaves);

@@ -45,7 +45,8 @@ final class StateQuery {
             paramLabel = "NAME|CONTRACT:SLOT",
             description = {
                 "Also read the accounts' balance of this token. Repeat it for more.",
-                "USDC, USDT, DAI, WETH, WBTC, LINK and UNI are known; 'morphogen tokens find' finds others."
+                "USDC, USDT, DAI, WETH, WBTC, LINK and UNI are known; 'morphogen tokens find' finds others.",
+                "Add :vyper for a contract in Vyper, and then :BITS if a balance is narrower than its word."
             })
     private List<String> tokens = new ArrayList<>();
 
@@ -54,7 +55,7 @@ final class StateQuery {
             paramLabel = "URL",
             description = {
                 "URL of a gateway. The tokens' contracts run there too, and must say the same",
-                "balances. Do this once for each token: where they keep balances was not checked against the chain."
+                "balances. Do this once for each token: only USDC's and WETH's slots were checked against the chain."
             })
     private @Nullable URI check;
 
@@ -149,7 +150,7 @@ final class StateQuery {
         List<ProvenAccount> found = answers.found().get();
         List<ProvenAccount> contracts = found.subList(addresses.size(), found.size());
         if (check != null) {
-            BalanceCheck.requireEqual(answers.said(), balances(contracts, addresses.size()));
+            BalanceCheck.requireEqual(answers.said(), balances(named, contracts));
         }
         List<AccountLine> lines = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
@@ -174,16 +175,10 @@ final class StateQuery {
         }
     }
 
-    private static List<List<BigInteger>> balances(List<ProvenAccount> contracts, int holders) {
-        return contracts.stream()
-                .map(contract -> IntStream.range(0, holders)
-                        .mapToObj(holder -> balance(contract, holder))
-                        .toList())
+    private static List<List<BigInteger>> balances(List<NamedToken> named, List<ProvenAccount> contracts) {
+        return IntStream.range(0, named.size())
+                .mapToObj(i -> named.get(i).token().balancesIn(contracts.get(i)))
                 .toList();
-    }
-
-    private static BigInteger balance(ProvenAccount contract, int holder) {
-        return new BigInteger(1, contract.slots().get(holder).value().bytes());
     }
 
     /** Returns a holder's balances, which are slots of the tokens' contracts, in the order of the holders. */
@@ -192,9 +187,10 @@ final class StateQuery {
         for (int i = 0; i < named.size(); i++) {
             ProvenAccount contract = contracts.get(i);
             boolean isContract = !contract.codeHash().equals(AccountLeaf.NO_CODE);
-            amounts.put(
-                    named.get(i).name(),
-                    isContract ? named.get(i).amount(balance(contract, holder)) : "there is no such contract");
+            NamedToken one = named.get(i);
+            BigInteger balance =
+                    one.token().balances().balanceIn(contract.slots().get(holder).value());
+            amounts.put(one.name(), isContract ? one.amount(balance) : "there is no such contract");
         }
         return amounts;
     }

@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.client.tokens.BalanceMapping;
-import org.morphogen.client.tokens.BalanceMapping.Language;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.tokens.BalanceSearch;
+import org.morphogen.gateway.tokens.NamedToken;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -53,8 +53,7 @@ final class TokensCommand {
             Optional<BalanceMapping> found = new BalanceSearch(client, contract.toLowerCase(Locale.ROOT)).find(named);
             spec.commandLine()
                     .getOut()
-                    .println(found.map(mapping -> contract + ":" + mapping.slot()
-                                    + (mapping.language() == Language.VYPER ? ":vyper" : ""))
+                    .println(found.map(mapping -> NamedToken.format(contract, mapping))
                             .orElse("The contract keeps balances in another way."));
             spec.commandLine().getOut().flush();
             return found.isPresent() ? ExitCode.OK : ExitCode.FAILED;

@@ -1,6 +1,7 @@
 package org.morphogen.gateway.tokens;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,7 +14,9 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.BalanceMapping.Language;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.rpc.Hex;
 
 /**
  * Finds out where a token's contract keeps balances: it compares what the contract says of holders with the slots where a
@@ -25,16 +28,26 @@ public final class BalanceSearch {
     /** A gateway searches no more. */
     private static final int BLOCKS = 99;
 
+    /**
+     * The width of a balance whose word has a flag in its highest bit, as USDC's for a frozen account. No other width is guessed:
+     * where a number shares the word, a few holders do not show at which bit it begins.
+     */
+    private static final int FLAGGED_BITS = 255;
+
     private static final int ADDRESS_DIGITS = 40;
     private static final String BALANCE_OF = "0x70a08231";
     /** Hash of {@code Transfer(address,address,uint256)}. */
     private static final String TRANSFER = "0xddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef";
 
-    private final EthereumNodeClient node;
+    private final Upstream.Node node;
     private final String token;
 
     /** Prepares a search for the token with this contract, or this proxy. */
     public BalanceSearch(EthereumNodeClient node, String token) {
+        this(node::call, token);
+    }
+
+    BalanceSearch(Upstream.Node node, String token) {
         this.node = node;
         this.token = token;
     }
@@ -46,7 +59,7 @@ public final class BalanceSearch {
      */
     public Optional<BalanceMapping> find(List<String> holders) {
         List<String> checked = (holders.isEmpty() ? receivers() : holders.stream())
-                .filter(holder -> !isZero(balance(holder)))
+                .filter(holder -> balance(holder).signum() > 0)
                 .limit(MAX_HOLDERS)
                 .toList();
         if (checked.isEmpty()) {
@@ -56,8 +69,9 @@ public final class BalanceSearch {
         return LongStream.range(0, MAX_SLOTS)
                 .boxed()
                 .flatMap(slot -> Arrays.stream(Language.values()).map(language -> new BalanceMapping(slot, language)))
-                .filter(mapping -> checked.stream().allMatch(holder -> holds(mapping, holder)))
-                .findFirst();
+                .flatMap(mapping -> fitted(mapping, checked).stream())
+                .findFirst()
+                .map(mapping -> NamedToken.withKnownWidth(Address.parse(token), mapping));
     }
 
     private Stream<String> receivers() {
@@ -78,13 +92,26 @@ public final class BalanceSearch {
         return receivers.stream().filter(receiver -> receiver.length() == 2 + ADDRESS_DIGITS);
     }
 
-    private boolean holds(BalanceMapping mapping, String holder) {
-        String slot = mapping.slotOf(Address.parse(holder)).toString();
-        return node.call("eth_getStorageAt", token, slot, "latest").asText().equals(balance(holder));
+    /** Returns the mapping with the width at which it has these holders' balances; empty if there is none. */
+    private Optional<BalanceMapping> fitted(BalanceMapping mapping, List<String> holders) {
+        int bits = BalanceMapping.WORD_BITS;
+        for (String holder : holders) {
+            String slot = mapping.slotOf(Address.parse(holder)).toString();
+            BigInteger word = numberIn(node.call("eth_getStorageAt", token, slot, "latest"));
+            BigInteger balance = balance(holder);
+            if (word.equals(balance)) {
+                continue;
+            }
+            if (!word.clearBit(FLAGGED_BITS).equals(balance)) {
+                return Optional.empty();
+            }
+            bits = FLAGGED_BITS;
+        }
+        return Optional.of(new BalanceMapping(mapping.slot(), mapping.language(), bits));
     }
 
-    private String balance(String holder) {
-        return node.call("eth_call", balanceOf(token, holder), "latest").asText();
+    private BigInteger balance(String holder) {
+        return numberIn(node.call("eth_call", balanceOf(token, holder), "latest"));
     }
 
     /** Returns the call that asks a contract for a holder's balance; both are given in hex. */
@@ -92,7 +119,12 @@ public final class BalanceSearch {
         return Map.of("to", token, "data", BALANCE_OF + "0".repeat(24) + holder.substring(2));
     }
 
-    private static boolean isZero(String word) {
-        return word.matches("0x0*");
+    /** An account that is no token returns no word, and counts as having no holders. */
+    private static BigInteger numberIn(JsonNode word) {
+        try {
+            return Hex.number(word);
+        } catch (IllegalArgumentException e) {
+            return BigInteger.ZERO;
+        }
     }
 }

@@ -16,6 +16,7 @@ import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.BalanceMapping.Language;
 import org.morphogen.client.tokens.Token;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 
 /**
  * A token as the command line names it.
@@ -24,9 +25,13 @@ import org.morphogen.failure.FailureReason;
  * @param decimals how many digits of a balance stand behind the point
  */
 public record NamedToken(String name, Token token, int decimals) {
-    private static final Pattern BY_CONTRACT = Pattern.compile("(0x[0-9a-fA-F]{40}):(\\d{1,18})(:vyper)?");
+    private static final Pattern BY_CONTRACT = Pattern.compile(
+            "(?<contract>0x[0-9a-fA-F]{40}):(?<slot>\\d{1,18})(?<vyper>:vyper)?(?::(?<bits>\\d{1,3}))?");
 
-    /** Returns the most used tokens of mainnet. Where they keep balances was not checked against the chain. */
+    /**
+     * Returns the most used tokens of mainnet. Where USDC and WETH keep balances was checked against the chain's storage; for
+     * the others it was not.
+     */
     public static List<NamedToken> known() {
         try (InputStream in = Objects.requireNonNull(NamedToken.class.getResourceAsStream("tokens.csv"))) {
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII)
@@ -42,25 +47,63 @@ public record NamedToken(String name, Token token, int decimals) {
     }
 
     private static NamedToken ofLine(String[] cells) {
-        BalanceMapping balances = new BalanceMapping(Long.parseLong(cells[2]), Language.valueOf(cells[3]));
-        return new NamedToken(cells[0], new Token(Address.parse(cells[1]), balances), Integer.parseInt(cells[4]));
+        BalanceMapping balances =
+                new BalanceMapping(Long.parseLong(cells[2]), Language.valueOf(cells[3]), Integer.parseInt(cells[4]));
+        return new NamedToken(cells[0], new Token(Address.parse(cells[1]), balances), Integer.parseInt(cells[5]));
     }
 
-    /** Returns a known token by its name, or any by CONTRACT:SLOT, with :vyper behind it for contracts in Vyper. */
+    /**
+     * Returns a known token by its name, or any by CONTRACT:SLOT[:vyper][:BITS]. Without a width, balances have that of the known
+     * token at this place, or else fill their words.
+     */
     public static NamedToken parse(String text) {
         Matcher parts = BY_CONTRACT.matcher(text);
         if (parts.matches()) {
-            Language language = parts.group(3) == null ? Language.SOLIDITY : Language.VYPER;
-            BalanceMapping balances = new BalanceMapping(Long.parseLong(parts.group(2)), language);
-            return new NamedToken(parts.group(1), new Token(Address.parseStrict(parts.group(1)), balances), 0);
+            return new NamedToken(parts.group("contract"), tokenOf(parts), 0);
         }
-        List<NamedToken> known = known();
-        return known.stream()
+        return known().stream()
                 .filter(token -> token.name().equals(text.toUpperCase(Locale.ROOT)))
                 .findFirst()
-                .orElseThrow(() -> FailureReason.REQUEST_INVALID.because("--token: give "
-                        + known.stream().map(NamedToken::name).collect(Collectors.joining(", "))
-                        + ", or CONTRACT:SLOT as 'morphogen tokens find' prints it."));
+                .orElseThrow(NamedToken::unreadable);
+    }
+
+    private static Token tokenOf(Matcher parts) {
+        Address contract = Address.parseStrict(parts.group("contract"));
+        long slot = Long.parseLong(parts.group("slot"));
+        Language language = parts.group("vyper") == null ? Language.SOLIDITY : Language.VYPER;
+        if (parts.group("bits") == null) {
+            return new Token(contract, withKnownWidth(contract, new BalanceMapping(slot, language)));
+        }
+        int bits = Integer.parseInt(parts.group("bits"));
+        if (bits < 1 || bits > BalanceMapping.WORD_BITS) {
+            throw unreadable();
+        }
+        return new Token(contract, new BalanceMapping(slot, language, bits));
+    }
+
+    /** Returns the mapping of the known token that keeps its balances at this place; else the one given. */
+    static BalanceMapping withKnownWidth(Address contract, BalanceMapping given) {
+        return known().stream()
+                .map(NamedToken::token)
+                .filter(token -> token.contract().equals(contract))
+                .map(Token::balances)
+                .filter(known -> known.slot() == given.slot() && known.language() == given.language())
+                .findFirst()
+                .orElse(given);
+    }
+
+    private static MorphogenException unreadable() {
+        return FailureReason.REQUEST_INVALID.because("--token: give "
+                + known().stream().map(NamedToken::name).collect(Collectors.joining(", "))
+                + ", or CONTRACT:SLOT[:vyper][:BITS] as 'morphogen tokens find' prints it. BITS is the width of a"
+                + " balance, from 1 to 256.");
+    }
+
+    /** Writes a token as {@link #parse} reads it. */
+    public static String format(String contract, BalanceMapping balances) {
+        return contract + ":" + balances.slot()
+                + (balances.language() == Language.VYPER ? ":vyper" : "")
+                + (balances.bits() == BalanceMapping.WORD_BITS ? "" : ":" + balances.bits());
     }
 
     /** Returns a balance as people write it. */
