@@ -3,11 +3,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHeader } from '../src/view/block-header.js';
 import { Evm, type EvmSettings } from '../src/wallet/evm/evm.js';
+import { forkOf } from '../src/wallet/evm/forks.js';
 import type { Found, Leaf } from '../src/wallet/evm/leaves.js';
 import { accountOf, isCode, slotOf } from '../src/wallet/state/leaf.js';
 import type { Hex } from '../src/index.js';
-import { word } from '../src/wallet/rpc/parameters.js';
+import { quantity, word } from '../src/wallet/rpc/parameters.js';
 import { keccak } from '../src/trie/keccak.js';
+import { callOnEmptyChain } from './empty-chain.js';
 import { headerOf } from './party/state.js';
 
 const CONTRACT: Hex = `0x${'c0'.repeat(20)}`;
@@ -106,4 +108,20 @@ test('calls are refused where the rules are unknown, or not the ones that are se
   await assert.rejects(call(evmWith(), new State(SUM), 1n, 3), /24 fields.*upgrade Morphogen/);
   await assert.rejects(call(evmWith({ fork: 'cancun' }), new State(SUM)), /set to cancun.*prague or osaka/);
   await assert.rejects(call(evmWith({ chainId: 11155111 }), new State(SUM)), /does not fit the forks of chain/);
+});
+
+test("Hoodi's headers must be Amsterdam's from its time on", () => {
+  const headerAt = (time: number) => readHeader(`0x${headerOf('00'.repeat(32), '00'.repeat(32), 5, time)}`)!;
+
+  assert.equal(forkOf(headerAt(1797361943), 560048), 'bpo2');
+  assert.throws(() => forkOf(headerAt(1797361944), 560048), /does not fit the forks of chain/);
+});
+
+test('an authorization with a yParity of up to 255 is skipped, and one beyond is malformed, as at geth', async () => {
+  const authorization = { chainId: '0x1', address: CONTRACT, nonce: '0x0', r: '0x1', s: '0x1' };
+  const callWith = (yParity: number) =>
+    callOnEmptyChain('osaka', { to: CONTRACT, authorizationList: [{ ...authorization, yParity: quantity(yParity) }] });
+
+  assert.deepEqual(await Promise.all([2, 27, 28, 255].map(callWith)), ['0x', '0x', '0x', '0x']);
+  await assert.rejects(callWith(256), { code: -32602, message: /yParity/ });
 });

@@ -20,7 +20,7 @@ const least = (...values: bigint[]): bigint => values.reduce((one, other) => (on
  * come only at the end, and every call holds back 1/64.
  */
 export async function estimate(machine: Machine, message: Message): Promise<Hex> {
-  let enough = mostGas(machine, message);
+  let enough = maxGas(machine, message);
   if (isTransfer(machine, message)) {
     const plain = await machine.run(message, TRANSFER_GAS).catch(unlessInvalid);
     if (plain !== undefined && plain.halt === undefined) {
@@ -63,7 +63,7 @@ function unlessInvalid(error: unknown): undefined {
 }
 
 /** Returns the most that the caller, the block, the fork and the sender's funds allow. */
-function mostGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, blobFeeCap = 0n }: Message): bigint {
+function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, blobFeeCap = 0n }: Message): bigint {
   const { environment } = machine;
   const limits = [GAS_CAP, gas >= TRANSFER_GAS ? gas : environment.gasLimit];
   if (environment.has('osaka') && !environment.has('amsterdam')) {

@@ -7,7 +7,7 @@ import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
 import { type Found, type Leaf, Leaves, RememberedLeaves } from './leaves.js';
 import { Machine, rulesOf } from './machine.js';
-import { MAX_PRECOMPILE_GAS, PrecompileTooLong } from './precompiles.js';
+import { MAX_PRECOMPILE_GAS, PrecompileTooLong } from './precompile-bound.js';
 import { EnoughGuesses, Reads } from './reads.js';
 import { readRequest } from './request.js';
 import { Budget, TimeSlices } from './time-slices.js';

@@ -18,11 +18,13 @@ export type Fork = keyof typeof FIELD_COUNTS;
 
 export const FORKS = Object.keys(FIELD_COUNTS) as readonly Fork[];
 
+type Schedule = Readonly<Partial<Record<Fork, number>> & Record<'bpo1' | 'bpo2', number>>;
+
 /** When forks came on mainnet, Sepolia and Hoodi, by chain id. The header tells those that are not listed. */
-const SCHEDULES: Readonly<Record<number, Partial<Record<Fork, number>>>> = {
+export const SCHEDULES: Readonly<Partial<Record<number, Schedule>>> = {
   1: { osaka: 1764798551, bpo1: 1765290071, bpo2: 1767747671 },
   11155111: { osaka: 1760427360, bpo1: 1761017184, bpo2: 1761607008, amsterdam: 1791294816 },
-  560048: { osaka: 1761677592, bpo1: 1762365720, bpo2: 1762955544 },
+  560048: { osaka: 1761677592, bpo1: 1762365720, bpo2: 1762955544, amsterdam: 1797361944 },
 };
 
 /** How slowly the price of blobs follows their excess, from each fork on that has changed it (EIP-4844, EIP-7892). */
@@ -46,7 +48,7 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
     }
     return set;
   }
-  const schedule = SCHEDULES[chainId] ?? {};
+  const schedule: Partial<Schedule> = SCHEDULES[chainId] ?? {};
   const hasCome = (fork: Fork): boolean =>
     fork === 'paris' ? fields.difficulty === '0x0' : (schedule[fork] ?? 0) <= timestamp;
   const fork = fitting.filter(hasCome).at(-1);

@@ -94,7 +94,7 @@ export class Machine {
       // Every loop passes a jump's destination.
       customOpcodes: [{ opcode: JUMPDEST, opcodeName: 'JUMPDEST', baseFee: 1, logicFunction: async () => this.pace() }],
     });
-    preparePrecompiles(evm, this.overrides);
+    preparePrecompiles(evm, this.overrides, this.pace);
     if (this.environment.has('amsterdam')) {
       mendStateGas(evm);
     }

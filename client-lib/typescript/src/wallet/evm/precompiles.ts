@@ -1,20 +1,15 @@
-import type { EVM, ExecResult, PrecompileInput } from '@ethereumjs/evm';
+import type { EVM } from '@ethereumjs/evm';
 import type { KZG } from '@ethereumjs/util';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
+import { bounded, type Pace } from './precompile-bound.js';
 import type { AccountOverride } from './request.js';
-
-/** A precompile cannot be interrupted. This is some thirty pairings, a second or two. */
-export const MAX_PRECOMPILE_GAS = 1_100_000n;
 
 /** The secret of Ethereum's KZG ceremony times the generator of G2: all of the trusted setup that a verifier needs. */
 const TAU_G2 =
   'b5bfd7dd8cdeb128843bc287230af38926187075cbfbefa81009a2ce615ac53d2914e5870cb452d2afaaab24f3499f72' +
   '185cbfee53492714734429b7b38608e23926c911cceceac9a36851477ba4c60b087041de621000edc98edada20c1def2';
-
-/** Thrown if a precompile wants more than it gets here, and the call has more. */
-export class PrecompileTooLong extends Error {}
 
 /** Of KZG, the EVM needs the check of a point evaluation alone (EIP-4844). */
 export const POINT_EVALUATION = { verifyProof } as KZG;
@@ -36,9 +31,13 @@ function verifyProof(commitment: string, z: string, y: string, proof: string): b
 }
 
 /** Bounds the EVM's precompiles, and removes or moves those that the caller overrides. */
-export function preparePrecompiles({ precompiles }: EVM, overrides: ReadonlyMap<Hex, AccountOverride>): void {
+export function preparePrecompiles(
+  { precompiles }: EVM,
+  overrides: ReadonlyMap<Hex, AccountOverride>,
+  pace: Pace,
+): void {
   for (const [address, precompile] of precompiles) {
-    precompiles.set(address, (input) => bounded(precompile, input));
+    precompiles.set(address, bounded(Number(`0x${address}`), precompile, pace));
   }
   for (const [address, { movePrecompileTo }] of overrides) {
     const precompile = precompiles.get(address.slice(2));
@@ -51,18 +50,4 @@ export function preparePrecompiles({ precompiles }: EVM, overrides: ReadonlyMap<
     }
     precompiles.set(movePrecompileTo.slice(2), precompile);
   }
-}
-
-async function bounded(
-  precompile: (input: PrecompileInput) => ExecResult | Promise<ExecResult>,
-  input: PrecompileInput,
-): Promise<ExecResult> {
-  if (input.gasLimit <= MAX_PRECOMPILE_GAS) {
-    return precompile(input);
-  }
-  const result = await precompile({ ...input, gasLimit: MAX_PRECOMPILE_GAS });
-  if (result.exceptionError?.error === 'out of gas') {
-    throw new PrecompileTooLong();
-  }
-  return result.exceptionError === undefined ? result : { ...result, executionGasUsed: input.gasLimit };
 }

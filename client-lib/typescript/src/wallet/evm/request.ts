@@ -1,6 +1,6 @@
 // Reads the parameters of eth_call, eth_estimateGas and eth_createAccessList.
 import type { Hex } from '../../hex.js';
-import { failed } from '../rpc/rpc-error.js';
+import { failed, invalid } from '../rpc/rpc-error.js';
 import {
   addressOf,
   bytesOf,
@@ -56,6 +56,8 @@ export interface CallRequest {
 }
 
 const NOBODY: Hex = `0x${'00'.repeat(20)}`;
+/** It must fit a byte. An authorization with another than 0 or 1 is valid, and is skipped (EIP-7702). */
+const MAX_Y_PARITY = 255n;
 
 /** The second parameter, the block, is the caller's to read. */
 export function readRequest([call, , accounts, block]: readonly unknown[], chainId: bigint): CallRequest {
@@ -113,6 +115,9 @@ function accessOf(entry: unknown): AccessList[number] {
 function authorizationOf(entry: unknown): Authorization {
   const fields = fieldsOf('authorization', entry);
   const number = (name: string): Hex => quantity(numberOf(`authorization ${name}`, fields[name]));
+  if (BigInt(number('yParity')) > MAX_Y_PARITY) {
+    throw invalid(`authorization yParity: must be at most ${MAX_Y_PARITY}.`);
+  }
   return {
     chainId: number('chainId'),
     address: addressOf('authorization address', fields.address),

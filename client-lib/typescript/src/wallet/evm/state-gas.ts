@@ -1,5 +1,5 @@
-// Two rules of Amsterdam's state gas (EIP-8037) that geth 1.17.10 has and @ethereumjs/evm 10.1.3 lacks. Without the
-// first, the estimate of a swap is 40% too high. The wallet cases "random-calls" and "random-programs" show both.
+// Two rules of Amsterdam's state gas (EIP-8037) that geth 1.17.11 has and @ethereumjs/evm 10.1.3 lacks. Without the
+// first, the estimate of a swap is 40% too high. test/state-gas.test.ts fails once the library has one of them.
 import type { EVM, EVMOpts } from '@ethereumjs/evm';
 
 type Custom = Extract<NonNullable<EVMOpts['customOpcodes']>[number], { logicFunction: unknown }>;
@@ -8,6 +8,8 @@ type Handlers = { opHandler: Custom['logicFunction']; gasHandler: NonNullable<Cu
 const CREATES = [0xf0, 0xf5];
 const CALLS = [0xf1, 0xf2, 0xf4, 0xfa];
 const MAX_DEPTH = 1024;
+/** EIP-2681. */
+const MAX_NONCE = (1n << 64n) - 1n;
 const PLENTY = 1n << 32n;
 
 export function mendStateGas(evm: EVM): void {
@@ -28,8 +30,8 @@ export function mendStateGas(evm: EVM): void {
     // A creation that cannot begin is not charged for its account, so it cannot run out of gas on that.
     opcodes[opcode].gasHandler = async (frame, gas, common) => {
       const [value] = frame.stack.peek();
-      const balance = (await frame.stateManager.getAccount(frame.env.address))?.balance ?? 0n;
-      if (value <= balance && frame.env.depth < MAX_DEPTH) {
+      const { balance = 0n, nonce = 0n } = (await frame.stateManager.getAccount(frame.env.address)) ?? {};
+      if (value <= balance && nonce < MAX_NONCE && frame.env.depth < MAX_DEPTH) {
         return gasHandler(frame, gas, common);
       }
       const { stateGasReservoir, executionStateGasUsed } = evm;

@@ -1,10 +1,7 @@
+import { afterPendingEvents } from '../event-loop.js';
 import { failed } from '../rpc/rpc-error.js';
 
 const SLICE_MILLIS = 15;
-
-/** Browsers have no setImmediate. */
-const afterPendingEvents: (task: () => void) => unknown =
-  (globalThis as { setImmediate?: (task: () => void) => unknown }).setImmediate ?? setTimeout;
 
 /**
  * Lets one request at a time have the processor, for a slice. The next slice goes to the request that has had the least
@@ -38,7 +35,7 @@ export class Budget {
 
   constructor(
     private readonly slices: TimeSlices,
-    private readonly mostMillis: number,
+    private readonly maxMillis: number,
     private readonly now: () => number,
   ) {}
 
@@ -77,8 +74,8 @@ export class Budget {
   }
 
   private requireTime(): void {
-    if (this.spent > this.mostMillis) {
-      throw failed(`execution aborted (timeout = ${this.mostMillis / 1000}s)`);
+    if (this.spent > this.maxMillis) {
+      throw failed(`execution aborted (timeout = ${this.maxMillis / 1000}s)`);
     }
   }
 }

@@ -12,6 +12,19 @@ const precompile = (number) => pad(hex(number), { size: 20 });
 /** Returns code that returns what these instructions leave on the stack. */
 const returning = (instructions) => `0x${instructions}60005260206000f3`;
 
+const push4 = (number) => `63${number.toString(16).padStart(8, '0')}`;
+const lengths = (...sizes) => concat(sizes.map((size) => pad(hex(size))));
+const filled = (byte, size) => `0x${byte.repeat(size)}`;
+
+/**
+ * Returns the parameters of a call in which a contract calls a precompile, and returns the success and its own gas.
+ * The input is the data, with zeros up to the size.
+ */
+function throughContract(number, data, size = data.length / 2 - 1, gas = 5_000_000) {
+  const code = `0x365f5f375f5f${push4(size)}5f${push4(number)}${push4(gas)}fa5f525a60205260405ff3`;
+  return [{ to: ABSENT, data }, 'latest', { [ABSENT]: { code } }];
+}
+
 async function sameEverywhere(c, call, ...overrides) {
   for (const method of ['eth_call', 'eth_estimateGas']) await c.same(method, call, 'latest', ...overrides);
 }
@@ -49,6 +62,17 @@ export const reads = {
       await c.same('eth_createAccessList', { ...call, data });
     }
     await sameEverywhere(c, { from: alice, to: bob, authorizationList: [] });
+  },
+  async 'call-with-any-y-parity'(c) {
+    const data = encodeFunctionData({ abi: c.own.Batcher.abi, functionName: 'version' });
+    const user = accountOf('not yet there');
+    const signed = await authorizationOf(user, c.batcher);
+    // Up to 255 the authorization is skipped (EIP-7702); beyond, it is malformed.
+    for (const yParity of [2, 27, 28, 255, 256, 2n ** 64n]) {
+      const call = { from: alice, to: user.address, data, authorizationList: [{ ...signed, yParity: hex(yParity) }] };
+      await sameEverywhere(c, call);
+      await c.same('eth_createAccessList', call);
+    }
   },
   async 'call-override-storage'(c) {
     const slots = { [balanceSlot(ABSENT)]: pad('0x2a') };
@@ -159,6 +183,51 @@ export const reads = {
       130,
     );
     expectError('a false one', await ask(c.url, 'eth_call', { to: precompile(10), data: evaluation('0x08') }), /proof/);
+  },
+  async 'call-precompiles-that-refuse'(c) {
+    for (const number of [...Array.from({ length: 0x11 }, (_, i) => i + 1), 0x100]) {
+      for (const size of [0, 7, 64, 128, 160, 192, 256, 288, 384, 512]) {
+        await c.same('eth_call', ...throughContract(number, filled('ff', size)));
+      }
+    }
+    // Each of these costs more than a precompile gets here, and less than the call has.
+    for (const [number, data, size] of [
+      [5, concat([lengths(1025, 8, 1), filled('ff', 1034)])],
+      [8, '0x', 40 * 192 + 1],
+      [8, pad('0x01', { size: 40 * 192 })],
+      [9, concat([pad(hex(2_000_000), { size: 4 }), pad('0x02', { size: 209 })])],
+      [0xc, '0x', 200 * 160 + 1],
+      [0xc, pad('0x01', { size: 199 * 160 + 128 }), 200 * 160],
+      [0xe, '0x', 100 * 288 + 1],
+      [0xe, pad('0x01', { size: 99 * 288 + 256 }), 100 * 288],
+      [0xf, '0x', 40 * 384 + 1],
+      [0xf, pad('0x01', { size: 40 * 384 })],
+    ]) {
+      await c.same('eth_call', ...throughContract(number, data, size));
+    }
+    // EIP-7823.
+    for (const data of [lengths(1025, 1, 1), lengths(1, 1025, 1), lengths(1, 1, 1025), lengths(0, 1025, 0)]) {
+      await c.same('eth_call', ...throughContract(5, data));
+      await sameEverywhere(c, { to: precompile(5), data });
+      await c.same('eth_call', { to: precompile(5), data, gas: hex(500_000) });
+    }
+    expectError('a false point', await ask(c.url, 'eth_call', { to: precompile(6), data: filled('01', 128) }), /./);
+  },
+  async 'call-precompiles-that-cost-much'(c) {
+    for (const [number, data, size] of [
+      [2, '0x', 3_000_000],
+      [3, '0x', 320_000],
+      [5, concat([lengths(1024, 8, 1024), filled('ff', 1032)])],
+      [8, '0x', 40 * 192],
+      [9, pad(hex(2_000_000), { size: 4 }), 213],
+      [0xc, '0x', 200 * 160],
+      [0xe, '0x', 100 * 288],
+      [0xf, '0x', 40 * 384],
+    ]) {
+      await c.same('eth_call', ...throughContract(number, data, size, 1_110_000));
+      const paid = await ask(c.url, 'eth_call', ...throughContract(number, data, size));
+      expectError(precompile(number), paid, /a precompile gets at most 1100000 gas/);
+    }
   },
   async 'call-blockhash'(c) {
     for (const back of [0n, 1n, 2n, 63n, 80n]) await c.same('eth_call', c.probeCall('parentHash', back), 'latest');

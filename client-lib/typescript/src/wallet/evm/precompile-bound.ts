@@ -1,0 +1,105 @@
+// Bounds the work of a precompile, and changes the outcome of none that a node would not run to its end.
+import { EVMError, type ExecResult, type PrecompileInput } from '@ethereumjs/evm';
+import { bytesToBigInt, setLengthRight } from '@ethereumjs/util';
+
+type Precompile = (input: PrecompileInput) => ExecResult | Promise<ExecResult>;
+
+/** Waits while other requests have the processor; fails if this one has had all its time. */
+export type Pace = () => Promise<void> | undefined;
+
+/** A precompile cannot be interrupted. This is some thirty pairings, a second or two. */
+export const MAX_PRECOMPILE_GAS = 1_100_000n;
+
+/** Thrown if a precompile would run with more gas than it gets here. */
+export class PrecompileTooLong extends Error {}
+
+const WORD_BYTES = 32;
+const MODEXP = 0x05;
+/** EIP-7823. */
+const MAX_MODEXP_BYTES = 1024n;
+/** The size of an item, by the address of each precompile that takes a list of points (EIP-197, EIP-2537). */
+const ITEM_BYTES: Readonly<Partial<Record<number, number>>> = { 0x08: 192, 0x0c: 160, 0x0e: 288, 0x0f: 384 };
+
+const { OUT_OF_GAS, REVERT } = EVMError.errorMessages;
+const INVALID_INPUT = 'invalid input';
+const MODEXP_TOO_LONG = `one or more of base/exponent/modulus length exceeded ${MAX_MODEXP_BYTES} bytes`;
+
+/** Returns the precompile with its bound. One that the call cannot pay for, or that refuses its input, fails alone. */
+export function bounded(address: number, precompile: Precompile, pace: Pace): Precompile {
+  return async (input) => {
+    const gasLimit = input.gasLimit < MAX_PRECOMPILE_GAS ? input.gasLimit : MAX_PRECOMPILE_GAS;
+    const result = await precompile({ ...input, gasLimit });
+    const error = result.exceptionError?.error;
+    if (error === undefined) {
+      return result;
+    }
+    if (error !== OUT_OF_GAS) {
+      // The library reports a false point as a revert, which no precompile does.
+      return failure(input, error === REVERT ? INVALID_INPUT : error);
+    }
+    const price = await priceOf(precompile, input);
+    if (price > input.gasLimit) {
+      return failure(input, OUT_OF_GAS);
+    }
+    if (address === MODEXP && exceedsModexpLimit(input)) {
+      return failure(input, MODEXP_TOO_LONG);
+    }
+    if (price <= MAX_PRECOMPILE_GAS || (await refusesAnItem(address, precompile, input, pace))) {
+      return failure(input, INVALID_INPUT);
+    }
+    throw new PrecompileTooLong();
+  };
+}
+
+/** A precompile that fails takes all its gas. */
+function failure({ gasLimit }: PrecompileInput, why: string): ExecResult {
+  const exceptionError = new EVMError(why as EVMError['error']);
+  return { returnValue: new Uint8Array(), executionGasUsed: gasLimit, exceptionError };
+}
+
+/**
+ * Returns what an input costs, without running it. The library tells a price only to its debug hook; asking there spares a
+ * second copy of every fork's prices.
+ */
+async function priceOf(precompile: Precompile, input: PrecompileInput): Promise<bigint> {
+  const said: string[] = [];
+  const hook = (line: string): number => said.push(line);
+  await precompile({ ...input, gasLimit: 0n, _debug: hook as unknown as NonNullable<PrecompileInput['_debug']> });
+  const price = /gasUsed=(\d+)/.exec(said.join('\n'));
+  if (price === null) {
+    throw new Error('a precompile does not tell its price');
+  }
+  return BigInt(price[1]);
+}
+
+function exceedsModexpLimit({ common, data }: PrecompileInput): boolean {
+  const lengths = [0, 1, 2].map((i) => data.subarray(i * WORD_BYTES, (i + 1) * WORD_BYTES));
+  return (
+    common.isActivatedEIP(7823) &&
+    lengths.some((length) => bytesToBigInt(setLengthRight(length, WORD_BYTES)) > MAX_MODEXP_BYTES)
+  );
+}
+
+/** A list of points is refused if one of its items is. Each is tried alone, so that other requests run in between. */
+async function refusesAnItem(
+  address: number,
+  precompile: Precompile,
+  input: PrecompileInput,
+  pace: Pace,
+): Promise<boolean> {
+  const size = ITEM_BYTES[address];
+  if (size === undefined) {
+    return false;
+  }
+  if (input.data.length % size !== 0) {
+    return true;
+  }
+  for (let at = 0; at < input.data.length; at += size) {
+    await pace();
+    const { exceptionError } = await precompile({ ...input, data: input.data.subarray(at, at + size) });
+    if (exceptionError !== undefined) {
+      return true;
+    }
+  }
+  return false;
+}
