@@ -72,7 +72,7 @@ class Provider implements WalletProvider {
     const { chainId = 1, searchBlocks = 256, historyBlocks = 8192, notes = usualNotes() } = settings;
     this.fallback = requestsOf(settings.fallback);
     const node = requestsOf(settings.upstream) ?? this.fallback;
-    const upstream = node && new Upstream(node);
+    const upstream = node && new Upstream(node, chainId);
     const latest = new Latest(client, settings.maxAgeSeconds);
     const source = new Vouching(settings.headers);
     this.names = new NamedBlocks(latest, new HeaderChain(latest.headers, upstream, source), source, upstream);

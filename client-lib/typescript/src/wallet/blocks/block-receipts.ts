@@ -1,21 +1,19 @@
 import type { BlockHeader } from '../../view/block-header.js';
-import { BLOB_FRACTIONS, blobPrice } from '../evm/forks.js';
-import { type Fields, isAbsent, listOf, numberOf, quantity } from '../rpc/parameters.js';
-import { requireRoot, type VerifiedBlock } from './verified-block.js';
-import { BYTES, decode, encode, type Json, list, struct } from './rlp-shape.js';
+import { isAbsent, quantity } from '../rpc/parameters.js';
+import type { BlobPrices } from './blob-prices.js';
+import { type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
+import { VerifiedBlock } from './verified-block.js';
 
 const BLOB_GAS = 1 << 17;
-const LOG = struct(['address', 'topics', 'data'], { address: BYTES, topics: list(BYTES), data: BYTES });
-const RECEIPT = struct(['status', 'cumulativeGasUsed', 'logsBloom', 'logs'], { logsBloom: BYTES, logs: list(LOG) });
-
-/**
- * Returns the prices that blob gas can have in a block, lowest first. The price follows from the header and a constant of
- * the chain that no header states; these are by the constants that Ethereum has had.
- */
-export function possibleBlobPrices({ fields: { excessBlobGas } }: BlockHeader): bigint[] {
-  const fractions = Object.values(BLOB_FRACTIONS).reverse();
-  return excessBlobGas === undefined ? [] : fractions.map((fraction) => blobPrice(BigInt(excessBlobGas), fraction));
-}
+const LOG = Struct.of('address topics data', {
+  address: Scalar.BYTES,
+  topics: new ListOf(Scalar.BYTES),
+  data: Scalar.BYTES,
+});
+const RECEIPT = Struct.of('status cumulativeGasUsed logsBloom logs', {
+  logsBloom: Scalar.BYTES,
+  logs: new ListOf(LOG),
+});
 
 /** A block with the receipts that its header commits to. All that a receipt tells beyond them is derived. */
 export class BlockReceipts {
@@ -23,26 +21,27 @@ export class BlockReceipts {
     readonly block: VerifiedBlock,
     private readonly receipts: readonly Uint8Array[],
     private readonly firstLogs: readonly number[],
-    private readonly blobPrice: bigint,
+    private readonly blobPrice: bigint | undefined,
   ) {}
 
   /** Verifies what a node has sent; fails unless these are the block's receipts. */
-  static async of(block: VerifiedBlock, given: unknown): Promise<BlockReceipts> {
-    const sent = listOf('receipts', given) as Fields[];
-    if (sent.length !== block.transactions.length) {
+  static async of(block: VerifiedBlock, sent: unknown, blobPrices: BlobPrices): Promise<BlockReceipts> {
+    if (!Array.isArray(sent) || sent.length !== block.transactions.length) {
       throw new RangeError('it has not one receipt for each transaction');
     }
-    const receipts = sent.map((one) => encode(RECEIPT, one));
-    await requireRoot(
+    const receipts = sent.map((one) => RECEIPT.encode(one));
+    await VerifiedBlock.requireRoot(
       block.header,
       'receipts',
       receipts.map((rlp, i) => block.transactions[i].typed(rlp)),
     );
     const firstLogs = [0];
-    sent.forEach(({ logs }, i) => firstLogs.push(firstLogs[i] + listOf('logs', logs ?? []).length));
-    const stated = numberOf('blobGasPrice', sent.find((one) => !isAbsent(one.blobGasPrice))?.blobGasPrice ?? 0);
-    const possible = possibleBlobPrices(block.header);
-    return new BlockReceipts(block, receipts, firstLogs, possible.includes(stated) ? stated : (possible[0] ?? 0n));
+    sent.forEach(({ logs }, i) => firstLogs.push(firstLogs[i] + (Array.isArray(logs) ? logs.length : 0)));
+    // Some nodes state a price of 0 for transactions without blobs.
+    const stated = sent
+      .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
+      .map((one) => one.blobGasPrice);
+    return new BlockReceipts(block, receipts, firstLogs, blobPrices.of(block.header, stated));
   }
 
   get header(): BlockHeader {
@@ -67,10 +66,8 @@ export class BlockReceipts {
       effectiveGasPrice: gasPrice,
       gasUsed: quantity(BigInt(receipt.cumulativeGasUsed) - before),
       contractAddress: to === null ? this.block.transactions[index].created : null,
-      ...(blobVersionedHashes && {
-        blobGasUsed: quantity(blobVersionedHashes.length * BLOB_GAS),
-        blobGasPrice: quantity(this.blobPrice),
-      }),
+      ...(blobVersionedHashes && { blobGasUsed: quantity(blobVersionedHashes.length * BLOB_GAS) }),
+      ...(blobVersionedHashes && this.blobPrice !== undefined && { blobGasPrice: quantity(this.blobPrice) }),
     };
   }
 
@@ -80,12 +77,12 @@ export class BlockReceipts {
   }
 
   private decoded(index: number): Json {
-    const receipt = decode(RECEIPT, this.receipts[index]);
-    const place = { ...this.block.place(index), transactionHash: this.block.transactions[index].hash, removed: false };
+    const receipt = RECEIPT.decode(this.receipts[index]);
     const logs = (receipt.logs as Json[]).map((log, i) => ({
-      ...log,
-      ...place,
+      ...this.block.located(log, index),
+      transactionHash: this.block.transactions[index].hash,
       logIndex: quantity(this.firstLogs[index] + i),
+      removed: false,
     }));
     return { ...receipt, logs };
   }

@@ -1,17 +1,22 @@
 import { type NestedUint8Array, RLP } from '@ethereumjs/rlp';
-import { bigIntToUnpaddedBytes, bytesToHex, concatBytes, ecrecover, hexToBytes, setLengthLeft } from '@ethereumjs/util';
+import { bigIntToUnpaddedBytes, concatBytes, hexToBytes } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
 import { type Fields, quantity } from '../rpc/parameters.js';
-import { BYTES, decode, encode, hashOfBytes, type Json, list, RECIPIENT, type Shape, struct } from './rlp-shape.js';
+import { hashOfBytes, type Json, ListOf, type RlpShape, Scalar, Struct } from './rlp-shape.js';
+import { Secp256k1 } from './secp256k1.js';
 
 const NOBODY: Hex = '0x0000000000000000000000000000000000000000';
+const BLOB_TYPE = 3;
+const SIGNATURE_FIELDS = 3;
 
-const SHAPES: Readonly<Record<string, Shape>> = {
-  to: RECIPIENT,
-  input: BYTES,
-  accessList: list(struct(['address', 'storageKeys'], { address: BYTES, storageKeys: list(BYTES) })),
-  blobVersionedHashes: list(BYTES),
-  authorizationList: list(struct(['chainId', 'address', 'nonce', 'yParity', 'r', 's'], { address: BYTES })),
+const SHAPES: Readonly<Record<string, RlpShape>> = {
+  to: Scalar.RECIPIENT,
+  input: Scalar.BYTES,
+  accessList: new ListOf(
+    Struct.of('address storageKeys', { address: Scalar.BYTES, storageKeys: new ListOf(Scalar.BYTES) }),
+  ),
+  blobVersionedHashes: new ListOf(Scalar.BYTES),
+  authorizationList: new ListOf(Struct.of('chainId address nonce yParity r s', { address: Scalar.BYTES })),
 };
 
 const FEE_MARKET = 'chainId nonce maxPriorityFeePerGas maxFeePerGas gas to value input accessList';
@@ -23,12 +28,12 @@ const TYPES = [
   `${FEE_MARKET} yParity r s`,
   `${FEE_MARKET} maxFeePerBlobGas blobVersionedHashes yParity r s`,
   `${FEE_MARKET} authorizationList yParity r s`,
-].map((names) => names.split(' '));
+].map((names) => Struct.of(names, SHAPES));
 
 /** The least v of a legacy transaction that names its chain (EIP-155). */
 const FIRST_PROTECTED_V = 35n;
 
-function namesOf(type: number): readonly string[] {
+function shapeOf(type: number): Struct {
   if (TYPES[type] === undefined) {
     throw new RangeError('a transaction has a type that this release does not know');
   }
@@ -46,13 +51,13 @@ export class Transaction {
     private readonly rlp: Uint8Array,
   ) {
     this.hash = hashOfBytes(this.raw);
-    this.nonce = decode(struct(namesOf(type).slice(0, 2)), rlp).nonce;
+    this.nonce = shapeOf(type).first(2).decode(rlp).nonce;
   }
 
   /** Encodes a transaction that a node has sent. Its hash and sender are computed, whatever the node says. */
   static of(json: Fields): Transaction {
     const type = Number(json.type ?? 0);
-    return new Transaction(type, encode(struct(namesOf(type), SHAPES), { yParity: json.v, ...json }));
+    return new Transaction(type, shapeOf(type).encode({ yParity: json.v, ...json }));
   }
 
   /** Reads what a wallet sends; nothing if that is no signed transaction of a known type. Blobs are dropped. */
@@ -74,23 +79,32 @@ export class Transaction {
   }
 
   get sender(): Hex {
-    try {
-      this.signer ??= this.recoverSender();
-    } catch {
-      // Development chains have transactions of impersonated accounts. geth reports those as from the zero address.
-      this.signer = NOBODY;
-    }
-    return this.signer;
+    return this.keepSender();
+  }
+
+  get hasBlobs(): boolean {
+    return this.type === BLOB_TYPE;
   }
 
   /** The address of the contract that it would create. */
   get created(): Hex {
-    return addressOfHash(RLP.encode([hexToBytes(this.sender), bigIntToUnpaddedBytes(BigInt(this.nonce))]));
+    return Secp256k1.addressOfHash(RLP.encode([hexToBytes(this.sender), bigIntToUnpaddedBytes(BigInt(this.nonce))]));
+  }
+
+  /** Recovers the sender, which takes milliseconds, unless that is done. */
+  keepSender(): Hex {
+    this.signer ??= this.signerOrNobody();
+    return this.signer;
   }
 
   /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */
   conflictsWith(other: Transaction): boolean {
     return this.nonce === other.nonce && this.sender === other.sender;
+  }
+
+  /** Returns the bytes that stand in a block's list. */
+  inBlock(): Uint8Array {
+    return this.type === 0 ? this.raw : RLP.encode(this.raw);
   }
 
   /** Puts this transaction's type before some RLP, unless it is a legacy one. */
@@ -117,24 +131,28 @@ export class Transaction {
 
   /** Returns the fields of the RLP, and the chain that a legacy signature names. */
   private signed(): Json {
-    const fields = decode(struct(namesOf(this.type), SHAPES), this.rlp);
+    const fields = shapeOf(this.type).decode(this.rlp);
     const isProtected = this.type === 0 && BigInt(fields.v) >= FIRST_PROTECTED_V;
     return isProtected ? { ...fields, chainId: quantity((BigInt(fields.v) - FIRST_PROTECTED_V) / 2n) } : fields;
   }
 
+  /** Development chains have transactions of impersonated accounts. geth reports those as from the zero address. */
+  private signerOrNobody(): Hex {
+    try {
+      return this.recoverSender();
+    } catch {
+      return NOBODY;
+    }
+  }
+
   private recoverSender(): Hex {
     const fields = this.signed();
-    const names = namesOf(this.type);
+    const shape = shapeOf(this.type);
     const message =
       this.type === 0 && fields.chainId !== undefined
-        ? encode(struct(names, SHAPES), { ...fields, v: fields.chainId, r: 0, s: 0 })
-        : encode(struct(names.slice(0, -3), SHAPES), fields);
-    const parity = (this.type === 0 ? BigInt(fields.v) + 1n : BigInt(fields.yParity)) % 2n;
-    const [r, s] = [fields.r, fields.s].map((half) => setLengthLeft(bigIntToUnpaddedBytes(BigInt(half)), 32));
-    return addressOfHash(ecrecover(hexToBytes(hashOfBytes(this.typed(message))), parity, r, s));
+        ? shape.encode({ ...fields, v: fields.chainId, r: 0, s: 0 })
+        : shape.first(shape.names.length - SIGNATURE_FIELDS).encode(fields);
+    const oddY = this.type === 0 ? BigInt(fields.v) % 2n === 0n : BigInt(fields.yParity) % 2n === 1n;
+    return Secp256k1.signer(hashOfBytes(this.typed(message)), oddY, BigInt(fields.r), BigInt(fields.s));
   }
-}
-
-function addressOfHash(bytes: Uint8Array): Hex {
-  return bytesToHex(hexToBytes(hashOfBytes(bytes)).subarray(12));
 }

@@ -4,7 +4,9 @@ import type { Hex } from '../../hex.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
 import { Turns } from '../../turns.js';
-import { headerOf, VerifiedBlock } from './verified-block.js';
+import { BlobPrices } from './blob-prices.js';
+import { HeaderJson } from './header-json.js';
+import { VerifiedBlock } from './verified-block.js';
 import { BlockReceipts } from './block-receipts.js';
 
 const MAX_CONCURRENT = 8;
@@ -32,7 +34,10 @@ export function lacksBlock(number: number): ProviderError {
 export class Upstream {
   private readonly turns = new Turns(MAX_CONCURRENT);
 
-  constructor(private readonly node: Requests) {}
+  constructor(
+    private readonly node: Requests,
+    readonly chainId: number,
+  ) {}
 
   /** Returns a result that the caller must check. */
   call(method: string, ...params: unknown[]): Promise<unknown> {
@@ -53,13 +58,13 @@ export class Upstream {
 
   /** Returns what the node says is the header with this number. Only its hash can tell whether it is. */
   async headerAt(number: number): Promise<BlockHeader | undefined> {
-    return headerOf(await this.call('eth_getBlockByNumber', quantity(number), false));
+    return HeaderJson.parse(await this.call('eth_getBlockByNumber', quantity(number), false));
   }
 
   /** Returns the header with this hash; nothing if the node says that there is none. */
   async header(hash: Hex, mayCome = false): Promise<BlockHeader | undefined> {
     const sent = await this.await(mayCome ? MAX_PAUSES : 0, 'eth_getBlockByHash', hash, false);
-    const header = headerOf(sent);
+    const header = HeaderJson.parse(sent);
     if (!isAbsent(sent) && header?.hash !== hash) {
       throw unusable('a header', new RangeError('it has another hash than was asked for'));
     }
@@ -73,7 +78,9 @@ export class Upstream {
 
   async receipts(block: VerifiedBlock): Promise<BlockReceipts> {
     const sent = await this.await(MAX_PAUSES, 'eth_getBlockReceipts', block.header.hash);
-    return verified(block.header, sent, 'the receipts of block', () => BlockReceipts.of(block, sent));
+    return verified(block.header, sent, 'the receipts of block', () =>
+      BlockReceipts.of(block, sent, new BlobPrices(this.chainId)),
+    );
   }
 
   private async await(pauses: number, method: string, ...params: unknown[]): Promise<unknown> {

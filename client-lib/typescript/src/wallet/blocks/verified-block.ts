@@ -1,48 +1,21 @@
-import { MerklePatriciaTrie } from '@ethereumjs/mpt';
 import { RLP } from '@ethereumjs/rlp';
-import { bytesToHex, hexToBytes, KECCAK256_RLP_ARRAY_S } from '@ethereumjs/util';
-import { type BlockHeader, HEADER_FIELDS, HEADER_NUMBERS, readHeader } from '../../view/block-header.js';
-import { type Fields, isAbsent, listOf, quantity } from '../rpc/parameters.js';
-import { BYTES, decode, encode, type Json, NUMBER, struct } from './rlp-shape.js';
+import { hexToBytes, KECCAK256_RLP_ARRAY_S } from '@ethereumjs/util';
+import type { BlockHeader } from '../../view/block-header.js';
+import { afterPendingEvents } from '../event-loop.js';
+import { type Fields, listOf, quantity } from '../rpc/parameters.js';
+import { HeaderJson } from './header-json.js';
+import { ListTrie } from './list-trie.js';
+import { type Json, Scalar, Struct } from './rlp-shape.js';
 import { Transaction } from './transaction.js';
 
-const WITHDRAWAL = struct(['index', 'validatorIndex', 'address', 'amount'], { address: BYTES });
-const HEADER_SHAPES = Object.fromEntries(
-  HEADER_FIELDS.map((name) => [name, HEADER_NUMBERS.has(name) ? NUMBER : BYTES]),
-);
-
-/** Encodes the header of a block that a node has sent. Its hash is computed, whatever the node says. */
-export function headerOf(block: unknown): BlockHeader | undefined {
-  try {
-    const end = HEADER_FIELDS.findIndex((name) => isAbsent((block as Fields)[name]));
-    const names = end < 0 ? HEADER_FIELDS : HEADER_FIELDS.slice(0, end);
-    return readHeader(bytesToHex(encode(struct(names, HEADER_SHAPES), block)));
-  } catch {
-    return undefined;
-  }
-}
-
-export function headerJson({ fields, hash }: BlockHeader): Json {
-  return { ...fields, hash };
-}
-
-/** Fails with a RangeError unless the header commits to this list. */
-export async function requireRoot(
-  { fields }: BlockHeader,
-  list: 'transactions' | 'receipts' | 'withdrawals',
-  values: readonly Uint8Array[],
-): Promise<void> {
-  const trie = new MerklePatriciaTrie();
-  for (const [i, value] of values.entries()) {
-    await trie.put(RLP.encode(i), value);
-  }
-  if (bytesToHex(trie.root()) !== fields[`${list}Root`]) {
-    throw new RangeError(`its ${list} do not have the root that the header states`);
-  }
-}
+const WITHDRAWAL = Struct.of('index validatorIndex address amount', { address: Scalar.BYTES });
+/** A sender takes a few milliseconds to recover, and a block of mainnet has hundreds. */
+const SENDERS_AT_ONCE = 8;
 
 /** A block whose transactions and withdrawals are those that its header commits to. */
 export class VerifiedBlock {
+  private recovery: Promise<void> | undefined;
+
   private constructor(
     readonly header: BlockHeader,
     readonly transactions: readonly Transaction[],
@@ -51,16 +24,17 @@ export class VerifiedBlock {
 
   /** Verifies what a node has sent; fails unless it is this header's block. */
   static async of(header: BlockHeader, sent: Fields): Promise<VerifiedBlock> {
-    const transactions = listOf('transactions', sent.transactions).map((one) => Transaction.of(one as Fields));
-    await requireRoot(
+    const transactions = listOf('transactions', sent.transactions ?? []).map((one) => Transaction.of(one as Fields));
+    await VerifiedBlock.requireRoot(
       header,
       'transactions',
       transactions.map(({ raw }) => raw),
     );
     const withdrawals =
-      header.fields.withdrawalsRoot && listOf('withdrawals', sent.withdrawals).map((one) => encode(WITHDRAWAL, one));
+      header.fields.withdrawalsRoot &&
+      listOf('withdrawals', sent.withdrawals ?? []).map((one) => WITHDRAWAL.encode(one));
     if (withdrawals !== undefined) {
-      await requireRoot(header, 'withdrawals', withdrawals);
+      await VerifiedBlock.requireRoot(header, 'withdrawals', withdrawals);
     }
     if (header.fields.sha3Uncles !== KECCAK256_RLP_ARRAY_S) {
       throw new RangeError('blocks with uncles are not read');
@@ -68,42 +42,76 @@ export class VerifiedBlock {
     return new VerifiedBlock(header, transactions, withdrawals);
   }
 
+  /** Fails with a RangeError unless the header commits to this list. */
+  static async requireRoot(
+    { fields }: BlockHeader,
+    list: 'transactions' | 'receipts' | 'withdrawals',
+    values: readonly Uint8Array[],
+  ): Promise<void> {
+    if ((await ListTrie.root(values)) !== fields[`${list}Root`]) {
+      throw new RangeError(`its ${list} do not have the root that the header states`);
+    }
+  }
+
+  /**
+   * Recovers all senders, and lets the event loop run in between. Whole transactions and receipts would otherwise recover
+   * them in one go, while a page stands still.
+   */
+  recoverSenders(): Promise<void> {
+    this.recovery ??= this.recoverInTurns();
+    return this.recovery;
+  }
+
   /** Returns the block as nodes do, with whole transactions or their hashes. */
   json(whole: boolean): Json {
     const { header, transactions, withdrawals } = this;
-    const parts = [
-      RLP.decode(hexToBytes(header.rlp)),
-      transactions.map(({ type, raw }) => (type === 0 ? RLP.decode(raw) : raw)),
-      [],
-      ...(withdrawals ? [withdrawals.map((one) => RLP.decode(one))] : []),
-    ];
     return {
-      ...headerJson(header),
-      size: quantity(RLP.encode(parts).length),
+      ...HeaderJson.of(header),
+      size: quantity(this.size()),
       transactions: transactions.map(({ hash }, i) => (whole ? this.transaction(i) : hash)),
       uncles: [],
-      ...(withdrawals && { withdrawals: withdrawals.map((one) => decode(WITHDRAWAL, one)) }),
+      ...(withdrawals && { withdrawals: withdrawals.map((one) => WITHDRAWAL.decode(one)) }),
     };
   }
 
   /** Returns a transaction as nodes do, with the price that it has paid. */
   transaction(index: number): Json {
-    const json: Json = { ...this.transactions[index].json(), ...this.place(index) };
+    const json = this.located(this.transactions[index].json(), index);
     if (json.maxFeePerGas !== undefined) {
-      const offered = BigInt(this.header.fields.baseFeePerGas ?? 0) + BigInt(json.maxPriorityFeePerGas);
+      const offered = (HeaderJson.number(this.header, 'baseFeePerGas') ?? 0n) + BigInt(json.maxPriorityFeePerGas);
       json.gasPrice = offered < BigInt(json.maxFeePerGas) ? quantity(offered) : json.maxFeePerGas;
     }
     return json;
   }
 
-  /** Returns where a transaction, or a log of it, stands. */
-  place(index: number): Json {
+  /** Adds where a transaction, or a log of it, stands. */
+  located(json: Json, index: number): Json {
     const { hash, fields } = this.header;
     return {
+      ...json,
       blockHash: hash,
       blockNumber: fields.number,
       blockTimestamp: fields.timestamp,
       transactionIndex: quantity(index),
     };
+  }
+
+  private async recoverInTurns(): Promise<void> {
+    for (const [i, transaction] of this.transactions.entries()) {
+      if (i > 0 && i % SENDERS_AT_ONCE === 0) {
+        await new Promise<void>(afterPendingEvents);
+      }
+      transaction.keepSender();
+    }
+  }
+
+  private size(): number {
+    const { header, transactions, withdrawals } = this;
+    return RLP.encode([
+      RLP.decode(hexToBytes(header.rlp)),
+      transactions.map((one) => RLP.decode(one.inBlock())),
+      [],
+      ...(withdrawals ? [withdrawals.map((one) => RLP.decode(one))] : []),
+    ]).length;
   }
 }

@@ -1,5 +1,6 @@
+import type { BlockHeader } from '../../view/block-header.js';
 import type { VerifiedBlock } from '../blocks/verified-block.js';
-import { bounded, FEE_BOUNDS, feeHistory } from '../blocks/fees.js';
+import { Fees } from '../blocks/fees.js';
 import { blockNameOf } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import type { Method } from './account-methods.js';
@@ -33,6 +34,13 @@ function ofBlock(
   return { [name('Number')]: method(false), [name('Hash')]: method(true) };
 }
 
+function ofFees(answer: (fees: Fees, latest: BlockHeader) => Promise<bigint | undefined>): HistoryMethod {
+  return async ({ blocks: { names, upstream } }) => {
+    const fee = await answer(new Fees(names.chain, upstream), await names.chain.headerOf(await names.latest()));
+    return fee === undefined ? null : quantity(fee);
+  };
+}
+
 const METHODS: Readonly<Record<string, HistoryMethod>> = {
   ...ofBlock(
     (by) => `eth_getBlockBy${by}`,
@@ -50,15 +58,9 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     (by) => `eth_getTransactionByBlock${by}AndIndex`,
     (block, index) => (numberOf('index', index) < block.transactions.length ? block.transaction(Number(index)) : null),
   ),
-  ...Object.fromEntries(
-    Object.entries(FEE_BOUNDS).map(([method, bound]): [string, HistoryMethod] => [
-      method,
-      async ({ blocks: { names, upstream } }) => {
-        const latest = await names.chain.headerOf(await names.latest());
-        return bounded(await upstream.call(method), ...bound(latest));
-      },
-    ]),
-  ),
+  eth_maxPriorityFeePerGas: ofFees((fees, latest) => fees.tip(latest)),
+  eth_gasPrice: ofFees((fees, latest) => fees.gasPrice(latest)),
+  eth_blobBaseFee: ofFees((fees, latest) => fees.blobPrice(latest)),
   async eth_feeHistory({ blocks }, [given, block, wanted]) {
     const count = Math.min(Number(numberOf('blockCount', given)), MAX_FEE_BLOCKS);
     const percentiles = listOf('percentiles', wanted ?? []).map(Number);
@@ -72,7 +74,7 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     }
     const first = Math.max(0, last - count + 1);
     await blocks.requireReach(latest, first);
-    return feeHistory(blocks.upstream, await blocks.names.chain.headers(latest, { first, last }), percentiles);
+    return new Fees(blocks.names.chain, blocks.upstream).history(latest, { first, last }, percentiles);
   },
   async eth_getBlockReceipts({ blocks }, [name]) {
     const found = await blocks.receipts(blockNameOf(name));

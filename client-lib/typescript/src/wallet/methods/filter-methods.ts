@@ -1,6 +1,6 @@
 import { randomBytes } from '@noble/hashes/utils.js';
 import { bytesToBigInt } from '@ethereumjs/util';
-import { headerJson } from '../blocks/verified-block.js';
+import { HeaderJson } from '../blocks/header-json.js';
 import type { Hex } from '../../hex.js';
 import { failed, refused } from '../rpc/rpc-error.js';
 import type { Method } from './account-methods.js';
@@ -44,7 +44,7 @@ export class FeedMethods {
         const feed =
           kind === 'logs'
             ? Feed.ofLogs(blocks('eth_subscribe'), new LogFilter(filter ?? {}))
-            : Feed.ofHeaders(names, headerJson);
+            : Feed.ofHeaders(names, HeaderJson.of);
         return added(subscriptions, await feed);
       },
       eth_unsubscribe: async ([id]) => subscriptions.delete(id),

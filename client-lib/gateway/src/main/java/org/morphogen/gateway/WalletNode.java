@@ -72,7 +72,7 @@ final class WalletNode implements GatewayStatus, AutoCloseable {
         try {
             this.parties = parts.add(new PartyConnection(connect));
             Optional<Upstream> upstream = client(settings.peers().upstream())
-                    .map(node -> new Upstream(node::call, settings.head().timeout()));
+                    .map(node -> new Upstream(node::call, settings.head().timeout(), settings.chainId()));
             Optional<EthereumNodeClient> relayNode = client(settings.peers().relay());
             this.trust = new HeaderTrust(sources());
             HeaderChain chain = new HeaderChain(upstream, trust);

@@ -30,7 +30,7 @@ public final class BlockReceipts {
     private final Optional<BigInteger> blobPrice;
 
     /** Verifies what a node has sent; fails with IllegalArgumentException unless these are the block's receipts. */
-    BlockReceipts(VerifiedBlock block, JsonNode sent) {
+    BlockReceipts(VerifiedBlock block, JsonNode sent, BlobPrices blobPrices) {
         this.block = block;
         this.receipts = sent.valueStream().map(RECEIPT::encode).toList();
         if (!sent.isArray() || receipts.size() != block.transactions().size()) {
@@ -43,12 +43,13 @@ public final class BlockReceipts {
             firstLogs[i + 1] = firstLogs[i] + sent.path(i).path("logs").size();
         }
         VerifiedBlock.requireRoot(HeaderJson.of(block.header()), "receipts", typed);
-        this.blobPrice = BlobPrices.of(
-                block.header(),
-                sent.valueStream()
-                        .filter(receipt -> receipt.hasNonNull("blobGasPrice"))
-                        .map(receipt -> Hex.number(receipt.path("blobGasPrice")))
-                        .findFirst());
+        // Some nodes state a price of 0 for transactions without blobs.
+        List<JsonNode> stated = IntStream.range(0, receipts.size())
+                .filter(i ->
+                        block.transactions().get(i).hasBlobs() && sent.path(i).hasNonNull("blobGasPrice"))
+                .mapToObj(i -> sent.path(i).path("blobGasPrice"))
+                .toList();
+        this.blobPrice = blobPrices.of(block.header(), stated);
     }
 
     public VerifiedBlock block() {
@@ -73,10 +74,10 @@ public final class BlockReceipts {
             receipt.put("contractAddress", block.transactions().get(index).created());
         }
         int blobs = transaction.path("blobVersionedHashes").size();
-        blobPrice
-                .filter(_ -> blobs > 0)
-                .ifPresent(price ->
-                        receipt.put("blobGasUsed", Hex.of(blobs * BLOB_GAS)).put("blobGasPrice", Hex.of(price)));
+        if (blobs > 0) {
+            receipt.put("blobGasUsed", Hex.of(blobs * BLOB_GAS));
+            blobPrice.ifPresent(price -> receipt.put("blobGasPrice", Hex.of(price)));
+        }
         return receipt;
     }
 

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
@@ -20,19 +22,22 @@ public record Fees(HeaderChain chain, Upstream upstream) {
 
     /** Answers eth_maxPriorityFeePerGas. */
     public BigInteger tip(BlockHeader latest) throws InterruptedException {
-        return number(upstream.call("eth_maxPriorityFeePerGas")).min(mostTip(latest));
+        return number(upstream.call("eth_maxPriorityFeePerGas")).min(maxTip(latest));
     }
 
     /** Answers eth_gasPrice. An upstream that is ahead may know a lower base fee, at which estimates would fail here. */
     public BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_gasPrice"))
                 .max(baseFee(latest))
-                .min(baseFee(latest).add(mostTip(latest)));
+                .min(baseFee(latest).add(maxTip(latest)));
     }
 
-    /** Answers eth_blobBaseFee. */
-    public BigInteger blobPrice(BlockHeader latest) throws InterruptedException {
-        return number(upstream.call("eth_blobBaseFee")).min(mostBlobPrice(latest));
+    /** Answers eth_blobBaseFee; empty before Cancun, where nodes answer null. */
+    public Optional<BigInteger> blobPrice(BlockHeader latest) throws InterruptedException {
+        if (HeaderJson.number(latest, "excessBlobGas").isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest)));
     }
 
     /** Answers eth_feeHistory. */
@@ -51,7 +56,7 @@ public record Fees(HeaderChain chain, Upstream upstream) {
                 ArrayNode rewards = history.withArrayProperty("reward").addArray();
                 for (int j = 0; j < percentiles.size(); j++) {
                     rewards.add(
-                            Hex.of(number(sent.path("reward").path(i).path(j)).min(mostTip(header))));
+                            Hex.of(number(sent.path("reward").path(i).path(j)).min(maxTip(header))));
                 }
             }
         }
@@ -60,19 +65,33 @@ public record Fees(HeaderChain chain, Upstream upstream) {
         return history;
     }
 
-    private static void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
+    /** The prices are left out if one of them does not fit its header. */
+    private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
         if (!sent.hasNonNull("baseFeePerBlobGas")) {
             return;
         }
-        for (int i = 0; i <= headers.size(); i++) {
-            BigInteger most = mostBlobPrice(headers.get(Math.min(i, headers.size() - 1)));
-            history.withArrayProperty("baseFeePerBlobGas")
-                    .add(Hex.of(number(sent.path("baseFeePerBlobGas").path(i)).min(most)));
-        }
+        JsonNode stated = sent.path("baseFeePerBlobGas");
+        List<Optional<BigInteger>> prices = new ArrayList<>();
         for (int i = 0; i < headers.size(); i++) {
-            history.withArrayProperty("blobGasUsedRatio")
-                    .add(Math.clamp(sent.path("blobGasUsedRatio").path(i).asDouble(), 0, 1));
+            prices.add(blobPrices().of(headers.get(i), List.of(stated.path(i))));
         }
+        prices.add(blobPrices().next(headers.getLast(), stated.path(headers.size())));
+        if (prices.stream().allMatch(Optional::isPresent)) {
+            ArrayNode listed = history.putArray("baseFeePerBlobGas");
+            prices.forEach(price -> listed.add(Hex.of(price.orElseThrow())));
+        }
+        ArrayNode ratios = history.putArray("blobGasUsedRatio");
+        for (int i = 0; i < headers.size(); i++) {
+            ratios.add(ratio(sent.path("blobGasUsedRatio").path(i)));
+        }
+    }
+
+    private BlobPrices blobPrices() {
+        return new BlobPrices(upstream.chainId());
+    }
+
+    private static double ratio(JsonNode sent) {
+        return Math.clamp(sent.doubleValue(), 0, 1);
     }
 
     private static BigInteger number(JsonNode sent) {
@@ -91,14 +110,8 @@ public record Fees(HeaderChain chain, Upstream upstream) {
         return field(header, "baseFeePerGas");
     }
 
-    private static BigInteger mostTip(BlockHeader header) {
+    private static BigInteger maxTip(BlockHeader header) {
         return USUAL_TIP.max(baseFee(header).shiftLeft(1));
-    }
-
-    private static BigInteger mostBlobPrice(BlockHeader header) {
-        return BlobPrices.possible(header).stream()
-                .reduce(BigInteger.ZERO, BigInteger::max)
-                .shiftLeft(1);
     }
 
     /** EIP-1559. */

@@ -112,6 +112,10 @@ public final class Transaction {
         return sender.get();
     }
 
+    boolean hasBlobs() {
+        return type == BLOB_TYPE;
+    }
+
     /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */
     public boolean conflictsWith(Transaction other) {
         return nonce.equals(other.nonce) && sender().equals(other.sender());

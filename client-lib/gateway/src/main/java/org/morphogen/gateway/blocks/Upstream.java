@@ -25,6 +25,7 @@ public final class Upstream {
 
     private final Node node;
     private final Duration timeout;
+    private final long chainId;
     private final Semaphore free = new Semaphore(MAX_CONCURRENT, true);
 
     /** Answers JSON-RPC; fails with a MorphogenException. */
@@ -38,9 +39,14 @@ public final class Upstream {
     }
 
     /** @param timeout how long to wait for a block that the parties have first */
-    public Upstream(Node node, Duration timeout) {
+    public Upstream(Node node, Duration timeout, long chainId) {
         this.node = node;
         this.timeout = timeout;
+        this.chainId = chainId;
+    }
+
+    long chainId() {
+        return chainId;
     }
 
     /** Returns a result that the caller must check. */
@@ -97,7 +103,7 @@ public final class Upstream {
             throw lacks(block.number());
         }
         try {
-            return new BlockReceipts(block, sent);
+            return new BlockReceipts(block, sent, new BlobPrices(chainId));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("the receipts of block " + block.number(), String.valueOf(e.getMessage()));
         }

@@ -2,6 +2,7 @@ package org.morphogen.gateway.methods;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,12 @@ public final class ChainMethods implements RpcMethods {
         return switch (method) {
             case "eth_gasPrice" -> number(history(method).fees().gasPrice(latestHeader()));
             case "eth_maxPriorityFeePerGas" -> number(history(method).fees().tip(latestHeader()));
-            case "eth_blobBaseFee" -> number(history(method).fees().blobPrice(latestHeader()));
+            case "eth_blobBaseFee" ->
+                history(method)
+                        .fees()
+                        .blobPrice(latestHeader())
+                        .<JsonNode>map(ChainMethods::number)
+                        .orElse(NullNode.getInstance());
             case "eth_feeHistory" -> feeHistory(history(method), parameters);
             case "eth_getBlockByNumber", "eth_getBlockByHash" ->
                 ofBlock(method, parameters, block -> block.json(parameters.flag(1)));

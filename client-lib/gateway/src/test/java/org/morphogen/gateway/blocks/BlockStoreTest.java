@@ -17,7 +17,7 @@ import org.morphogen.hash.Bytes32;
 
 class BlockStoreTest {
     private final FakeChain node = new FakeChain(700);
-    private final Upstream upstream = new Upstream(node, Duration.ZERO);
+    private final Upstream upstream = new Upstream(node, Duration.ZERO, 1);
 
     private HeaderChain chain(HeaderChain.Anchors anchors) {
         HeaderChain chain = new HeaderChain(Optional.of(upstream), anchors);
@@ -62,7 +62,7 @@ class BlockStoreTest {
             JsonNode result = node.call(method, parameters);
             return fails.get() ? NullNode.getInstance() : result;
         };
-        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), new Upstream(failing, Duration.ZERO), 256);
+        BlockStore store = new BlockStore(chain(_ -> Optional.empty()), new Upstream(failing, Duration.ZERO, 1), 256);
         BlockRange newest = new BlockRange(700, 700);
         assertThatThrownBy(() -> store.withReceipts(node.newest(), newest)).isInstanceOf(RpcError.class);
         var _ = node.takeRequests();
@@ -100,7 +100,7 @@ class BlockStoreTest {
     @Test
     void anUpstreamOnAnotherBranchIsNotBelieved() {
         FakeChain other = new FakeChain(650).grow(50, "0x01");
-        HeaderChain chain = new HeaderChain(Optional.of(new Upstream(other, Duration.ZERO)), _ -> Optional.empty());
+        HeaderChain chain = new HeaderChain(Optional.of(new Upstream(other, Duration.ZERO, 1)), _ -> Optional.empty());
         chain.add(node.header(700));
 
         assertThatThrownBy(() -> chain.header(node.newest(), 690))

@@ -71,7 +71,7 @@ class ChainHeadTest {
             throws InterruptedException {
         HeaderTrust trust = new HeaderTrust(
                 source.stream().<TrustedSource>map(TrustedNode::new).toList());
-        Optional<Upstream> upstream = blocks.map(one -> new Upstream(one, Duration.ZERO));
+        Optional<Upstream> upstream = blocks.map(one -> new Upstream(one, Duration.ZERO, 1));
         HeaderChain chain = new HeaderChain(upstream, trust);
         head = new ChainHead(parties, trust, chain, new HeadSettings(refresh, MAX_AGE, Duration.ZERO), () -> now);
         names = new NamedBlocks(head, trust, chain, upstream);

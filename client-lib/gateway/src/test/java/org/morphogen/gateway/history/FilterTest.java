@@ -15,7 +15,7 @@ import org.morphogen.gateway.blocks.Upstream;
 class FilterTest {
     private final FakeChain node = new FakeChain(12);
     private final HeaderChain chain =
-            new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO)), _ -> Optional.empty());
+            new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO, 1)), _ -> Optional.empty());
 
     /** Returns a feed from block 9 on, in which each block has so many logs. */
     private Filter feed(int logs) {
