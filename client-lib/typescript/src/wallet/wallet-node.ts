@@ -55,7 +55,7 @@ export class WalletNode {
     const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS } = settings;
     const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
     const { parties, notes, fallback } = peers;
-    const upstream = peers.upstream && new Upstream(peers.upstream);
+    const upstream = peers.upstream && new Upstream(peers.upstream, chainId);
     const trust = new HeaderTrust(peers.headers);
     const chain = new HeaderChain(upstream, trust);
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));

@@ -1,5 +1,6 @@
 import type { Block } from '../../read/account.js';
 import { BlockStore } from '../blocks/block-store.js';
+import { Fees } from '../blocks/fees.js';
 import type { Upstream } from '../blocks/upstream.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { refused } from '../rpc/rpc-error.js';
@@ -11,17 +12,14 @@ import { TransactionQueries } from './transaction-queries.js';
 /** All that needs an upstream. */
 export class History {
   readonly blocks: BlockQueries;
+  readonly fees: Fees;
   readonly follower: BlockFollower;
   readonly transactions: TransactionQueries;
 
-  constructor(
-    names: NamedBlocks,
-    readonly upstream: Upstream,
-    sent: SentStore,
-    limits: HistoryLimits,
-  ) {
+  constructor(names: NamedBlocks, upstream: Upstream, sent: SentStore, limits: HistoryLimits) {
     const store = new BlockStore(names.chain, upstream, limits.searchBlocks);
     this.blocks = new BlockQueries(names, store, sent, limits);
+    this.fees = new Fees(names.chain, upstream);
     this.follower = new BlockFollower(store);
     this.transactions = new TransactionQueries(this.blocks, this.follower, sent);
   }

@@ -1,5 +1,6 @@
 import type { VerifiedBlock } from '../blocks/verified-block.js';
-import { bounded, FEE_BOUNDS, feeHistory } from '../blocks/fees.js';
+import type { BlockHeader } from '../../view/block-header.js';
+import type { Fees } from '../blocks/fees.js';
 import { type BlockName, blockNameOf } from '../rpc/block-name.js';
 import { failed } from '../rpc/rpc-error.js';
 import { countOf, flagOf, hashOf, listOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
@@ -31,10 +32,22 @@ async function byIndex({ blocks }: History, name: BlockName, given: unknown): Pr
   return block !== undefined && index < block.transactions.length ? block.transaction(index) : null;
 }
 
+function ofFees(answer: (fees: Fees, latest: BlockHeader) => Promise<bigint | undefined>): HistoryMethod {
+  return async ({ blocks: { names }, fees }) => {
+    const fee = await answer(fees, await names.header(await names.head.latest()));
+    return fee === undefined ? null : quantity(fee);
+  };
+}
+
 const METHODS: Readonly<Record<string, HistoryMethod>> = {
   ...ofBlock(
     (by) => `eth_getBlockBy${by}`,
-    (block, whole) => block.json(flagOf(whole)),
+    async (block, whole) => {
+      if (flagOf(whole)) {
+        await block.recoverSenders();
+      }
+      return block.json(flagOf(whole));
+    },
   ),
   ...ofBlock(
     (by) => `eth_getBlockTransactionCountBy${by}`,
@@ -46,16 +59,10 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
   ),
   eth_getTransactionByBlockNumberAndIndex: (history, [block, index]) => byIndex(history, blockNameOf(block), index),
   eth_getTransactionByBlockHashAndIndex: (history, [block, index]) => byIndex(history, hashOf('block', block), index),
-  ...Object.fromEntries(
-    Object.entries(FEE_BOUNDS).map(([method, bound]): [string, HistoryMethod] => [
-      method,
-      async ({ blocks: { names }, upstream }) => {
-        const latest = await names.header(await names.head.latest());
-        return bounded(await upstream.call(method), ...bound(latest));
-      },
-    ]),
-  ),
-  async eth_feeHistory({ blocks, upstream }, [given, block, wanted]) {
+  eth_maxPriorityFeePerGas: ofFees((fees, latest) => fees.tip(latest)),
+  eth_gasPrice: ofFees((fees, latest) => fees.gasPrice(latest)),
+  eth_blobBaseFee: ofFees((fees, latest) => fees.blobPrice(latest)),
+  async eth_feeHistory({ blocks, fees }, [given, block, wanted]) {
     const count = countOf('blockCount', given, MAX_FEE_BLOCKS);
     const percentiles = listOf('percentiles', wanted ?? []).map(Number);
     requireAtMost('percentiles', percentiles.length, MAX_PERCENTILES);
@@ -69,10 +76,11 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     }
     const first = Math.max(0, last - count + 1);
     await blocks.requireReach(latest, first);
-    return feeHistory(upstream, await blocks.names.chain.headers(latest, { first, last }), percentiles);
+    return fees.history(latest, { first, last }, percentiles);
   },
   async eth_getBlockReceipts({ blocks }, [name]) {
     const found = await blocks.receipts(blockNameOf(name));
+    await found?.block.recoverSenders();
     return found?.block.transactions.map((_, index) => found.receipt(index)) ?? null;
   },
   eth_getTransactionByHash: async ({ transactions }, [hash]) => transactions.transaction(hashOf('hash', hash)),

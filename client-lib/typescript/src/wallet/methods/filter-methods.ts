@@ -1,4 +1,4 @@
-import { headerJson } from '../blocks/verified-block.js';
+import { HeaderJson } from '../blocks/header-json.js';
 import type { Clock } from '../clock.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { Filter } from '../history/filter.js';
@@ -38,7 +38,7 @@ export class FilterMethods {
   ofSubscription([kind, logs]: readonly unknown[]): Promise<Filter> {
     switch (kind) {
       case 'newHeads':
-        return Filter.ofHeaders(this.names, headerJson);
+        return Filter.ofHeaders(this.names, (header) => HeaderJson.of(header));
       case 'logs':
         return Filter.ofLogs(History.require(this.history, 'eth_subscribe'), new LogFilter(logs ?? {}));
       default:

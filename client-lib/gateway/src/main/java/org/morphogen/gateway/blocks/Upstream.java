@@ -26,6 +26,7 @@ public final class Upstream {
 
     private final Node node;
     private final Duration timeout;
+    private final long chainId;
     private final Semaphore free = new Semaphore(MAX_CONCURRENT, true);
 
     /** Answers JSON-RPC; fails with a MorphogenException. */
@@ -44,9 +45,14 @@ public final class Upstream {
     }
 
     /** @param timeout how long to wait for a block that the parties have first */
-    public Upstream(Node node, Duration timeout) {
+    public Upstream(Node node, Duration timeout, long chainId) {
         this.node = node;
         this.timeout = timeout;
+        this.chainId = chainId;
+    }
+
+    long chainId() {
+        return chainId;
     }
 
     /** Returns a result that the caller must check. */
@@ -99,7 +105,7 @@ public final class Upstream {
 
     BlockReceipts receipts(VerifiedBlock block) throws InterruptedException {
         try {
-            return await(sent -> new BlockReceipts(block, sent), "eth_getBlockReceipts", block.hash().toString())
+            return await(sent -> new BlockReceipts(block, sent, new BlobPrices(chainId)), "eth_getBlockReceipts", block.hash().toString())
                     .orElseThrow(() -> lacks(block.number()));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("the receipts of block " + block.number(), String.valueOf(e.getMessage()));

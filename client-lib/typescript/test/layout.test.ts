@@ -1,0 +1,29 @@
+// The wallet exists twice. Who changes a file of one half must find its twin under the same name.
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { test } from 'node:test';
+
+const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
+
+/** What one half has from a library or its platform, or keeps inside another file. */
+const ONLY_JAVA =
+  `list-trie secp256k1 head-changes head-settings trusted-source history-limits state-files value hex json-rpc
+  rpc-counts rpc-methods`.split(/\s+/);
+const ONLY_TYPESCRIPT = ['access-list', 'account-methods', 'forwarding', 'node-requests'];
+
+for (const folder of ['blocks', 'head', 'history', 'methods', 'rpc', 'state']) {
+  test(`${folder} has the same files in the gateway and the provider`, () => {
+    const java = readdirSync(`${GATEWAY}/${folder}`)
+      .map((name) =>
+        name
+          .replace('.java', '')
+          .replace(/\B[A-Z]/g, '-$&')
+          .toLowerCase(),
+      )
+      .filter((name) => name !== 'package-info' && !ONLY_JAVA.includes(name));
+    const own = readdirSync(`src/wallet/${folder}`)
+      .map((name) => name.replace('.ts', ''))
+      .filter((name) => !ONLY_TYPESCRIPT.includes(name));
+    assert.deepEqual(new Set(own), new Set(java));
+  });
+}
