@@ -173,7 +173,11 @@ export const alone = {
     expect('beyond the search', await rpc(url, 'eth_getTransactionReceipt', c.oldTransaction), null);
     await c.sameAt(url, 'eth_getBlockByHash', blockHash, false);
     const blocks = upstream.asked.filter((request) => request.startsWith('["eth_getBlockByHash"'));
-    expect('the header by its hash', blocks.some((request) => request.includes(`${blockHash}",false`)), false);
+    expect(
+      'the header by its hash',
+      blocks.some((request) => request.includes(`${blockHash}",false`)),
+      false,
+    );
     await c.sameAt(url, 'eth_getTransactionReceipt', c.oldTransaction);
 
     const raw = await payment(c, await c.user());
@@ -181,7 +185,10 @@ export const alone = {
     const ethers = new JsonRpcProvider(url, 1, { staticNetwork: true, pollingInterval: 200 });
     c.atEnd(() => ethers.destroy());
     await rpc(c.node, 'eth_sendRawTransaction', raw);
-    const pending = ethers._wrapTransactionResponse(await rpc(c.node, 'eth_getTransactionByHash', hash), await ethers.getNetwork());
+    const pending = ethers._wrapTransactionResponse(
+      await rpc(c.node, 'eth_getTransactionByHash', hash),
+      await ethers.getNetwork(),
+    );
     expect('pending', await ethers.getTransactionReceipt(hash), null);
     c.atEnd(c.chain.tick(1000));
     expect('status', (await pending.wait()).status, 1);

@@ -157,8 +157,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   return {
     url,
     sent,
-    waves: () =>
-      until('the end of the burst', () => !ethereum.node.state.isAsking).then(() => waves),
+    waves: () => until('the end of the burst', () => !ethereum.node.state.isAsking).then(() => waves),
     stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),
     again: (more = {}) => provider(stack, { ...options, ...more }, kept, new URL(url).port),
   };

@@ -28,7 +28,8 @@ final class TokensTest {
         Token whole = new Token(CONTRACT, new BalanceMapping(9, Language.SOLIDITY));
         BigInteger balance = BigInteger.valueOf(7);
         Bytes32 word = Bytes32.parse("%064x".formatted(balance.setBit(255)));
-        FakeState state = FakeState.withContract(51, CONTRACT, Map.of(whole.balances().slotOf(FROZEN), word));
+        FakeState state =
+                FakeState.withContract(51, CONTRACT, Map.of(whole.balances().slotOf(FROZEN), word));
 
         try (TwoParties parties = TwoParties.start(state.snapshot(), new Layout(2, 1, 2))) {
             parties.both().forEach(party -> party.serve(state.chain()));

@@ -92,7 +92,10 @@ public final class Gateway implements AutoCloseable {
                     return client;
                 },
                 settings);
-        Gauge.builder("morphogen.gateway.asking", wallet, asked -> asked.node().state().isAsking() ? 1 : 0)
+        Gauge.builder(
+                        "morphogen.gateway.asking",
+                        wallet,
+                        asked -> asked.node().state().isAsking() ? 1 : 0)
                 .description("1 while a burst of reads is sent to the parties.")
                 .register(registry);
         Gateway gateway = start(

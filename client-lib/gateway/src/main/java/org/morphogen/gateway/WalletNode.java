@@ -52,7 +52,8 @@ final class WalletNode implements AutoCloseable {
             Optional<Evm> evm) {}
 
     WalletNode(Peers peers, WalletSettings settings, MonotonicClock clock, InstantSource wallClock) {
-        Optional<Upstream> upstream = peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId()));
+        Optional<Upstream> upstream =
+                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId()));
         this.trust = new HeaderTrust(peers.sources());
         HeaderChain chain = new HeaderChain(upstream, trust);
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);

@@ -54,7 +54,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         this.settings = settings;
         try {
             this.parties = parts.add(new PartyConnection(connect));
-            Optional<Upstream.Node> upstream = client(settings.peers().upstream()).map(Upstream.Node.class::cast);
+            Optional<Upstream.Node> upstream =
+                    client(settings.peers().upstream()).map(Upstream.Node.class::cast);
             Optional<Relay.Node> relay = client(settings.peers().relay()).map(client -> client::reply);
             List<TrustedSource> sources = sources();
             this.evm = settings.evm()
@@ -143,7 +144,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
 
     @Override
     public String progress() {
-        String latest = node.head().last()
+        String latest = node.head()
+                .last()
                 .map(block -> "The latest block is " + block.number() + ". ")
                 .orElse("");
         try {

@@ -50,8 +50,10 @@ class AllowedOriginsTest {
         HttpResponse<String> call = send("POST", "/secret", origin, "application/json");
 
         assertThat(preflight.statusCode()).isEqualTo(204);
-        assertThat(preflight.headers().firstValue("Access-Control-Allow-Methods")).contains("POST");
-        assertThat(preflight.headers().firstValue("Access-Control-Allow-Private-Network")).contains("true");
+        assertThat(preflight.headers().firstValue("Access-Control-Allow-Methods"))
+                .contains("POST");
+        assertThat(preflight.headers().firstValue("Access-Control-Allow-Private-Network"))
+                .contains("true");
         assertThat(List.of(preflight, call)).allSatisfy(response -> {
             assertThat(response.headers().allValues(ALLOW)).containsExactly(origin);
             assertThat(response.headers().allValues("Vary")).containsExactly("Origin");

@@ -20,14 +20,23 @@ class EarlierReleaseTest {
     @ParameterizedTest
     @ValueSource(strings = "0.4.0")
     void knowsWhatWasReadAndSent(String release, @TempDir Path folder) throws IOException {
-        JsonNode record = Story.read(Story.VECTORS.resolve("../../releases/" + release + "-wallets.json")).path("gateway");
+        JsonNode record = Story.read(Story.VECTORS.resolve("../../releases/" + release + "-wallets.json"))
+                .path("gateway");
         for (Map.Entry<String, JsonNode> file : record.path("files").properties()) {
             Files.createDirectories(folder.resolve(file.getKey()).resolveSibling(""));
             Files.writeString(folder.resolve(file.getKey()), file.getValue().asText(), StandardCharsets.ISO_8859_1);
         }
         String text = Files.readString(Story.VECTORS.resolve("earlier-release.json"));
         for (String path : List.of(
-                "head", "call", "call/to", "code", "receipt", "receipt/transactionHash", "pending", "pending/hash", "pending/from")) {
+                "head",
+                "call",
+                "call/to",
+                "code",
+                "receipt",
+                "receipt/transactionHash",
+                "pending",
+                "pending/hash",
+                "pending/from")) {
             text = text.replace("\"$" + path + "\"", record.at("/" + path).toString());
         }
         JsonNode plan = new ObjectMapper().readTree(text);

@@ -163,7 +163,8 @@ class GatewayTest {
         WebSocket socket = webSocket(gateway, "chrome-extension://wallet", answers);
 
         socket.sendText(largestBatch(), true).get();
-        assertThat(new ObjectMapper().readTree(answers.take()).findValuesAsText("result")).hasSize(1000);
+        assertThat(new ObjectMapper().readTree(answers.take()).findValuesAsText("result"))
+                .hasSize(1000);
 
         socket.sendText(largestBatch() + " ", true).get();
         assertThat(answers.take()).contains("-32600", "5 MiB");
@@ -171,7 +172,8 @@ class GatewayTest {
     }
 
     private static String largestBatch() {
-        String batch = json(Collections.nCopies(1000, CALL.formatted("1", "getBalance")).toString());
+        String batch = json(
+                Collections.nCopies(1000, CALL.formatted("1", "getBalance")).toString());
         return " ".repeat((5 << 20) - batch.length()) + batch;
     }
 
@@ -317,7 +319,12 @@ class GatewayTest {
     @Test
     void thePageSaysWhatWalletsTellTheirMakersBeforeHowToConnect() throws Exception {
         assertThat(page(gateway, "/").body())
-                .containsSubsequence("MetaMask", "Basic functionality", "Rabby", gateway.url().toString(), "maker")
+                .containsSubsequence(
+                        "MetaMask",
+                        "Basic functionality",
+                        "Rabby",
+                        gateway.url().toString(),
+                        "maker")
                 .doesNotContain("Nobody learns");
     }
 
@@ -362,9 +369,11 @@ class GatewayTest {
             assertThat(Stream.of("/", "//", "/x/..", "/readyz", "/metrics"))
                     .allSatisfy(path -> assertThat(page(closed, path).body()).doesNotContain(secret));
             assertThat(Stream.of("/livez", "/readyz", "/startupz", "/" + secret + "/readyz"))
-                    .allSatisfy(path -> assertThat(page(closed, path).statusCode()).isEqualTo(OK));
+                    .allSatisfy(
+                            path -> assertThat(page(closed, path).statusCode()).isEqualTo(OK));
             assertThat(Stream.of("/metrics", "/livez/../metrics", "/" + secret + "x/metrics"))
-                    .allSatisfy(path -> assertThat(page(closed, path).statusCode()).isEqualTo(403));
+                    .allSatisfy(
+                            path -> assertThat(page(closed, path).statusCode()).isEqualTo(403));
             assertThat(page(closed, "/" + secret + "/metrics").body()).contains("calls_total");
         }
         assertThat(UrlSecret.in(folder)).isEqualTo(secret);

@@ -65,7 +65,8 @@ final class Story implements AutoCloseable {
 
     Story(JsonNode story, Path folder) {
         this.folder = folder;
-        this.chain = new StoryChain(expanded(story.path("state")), story.path("fields").asInt(23));
+        this.chain = new StoryChain(
+                expanded(story.path("state")), story.path("fields").asInt(23));
         this.parties = new StoryParties(chain, clock, this::play);
         for (int i = 0; i < story.path("blocks").asInt(1); i++) {
             chain.mine(JSON.createObjectNode());
@@ -147,7 +148,9 @@ final class Story implements AutoCloseable {
         int depth = to.matches("0x(d\\d){20}") ? Character.digit(to.charAt(3), 10) : 0;
         List<String> leaves = depth == 0
                 ? List.of(Hex.of(Address.parse(to)))
-                : IntStream.rangeClosed(1, depth).mapToObj(slot -> to + word(slot)).toList();
+                : IntStream.rangeClosed(1, depth)
+                        .mapToObj(slot -> to + word(slot))
+                        .toList();
         for (String leaf : leaves) {
             if (!found.has(leaf)) {
                 found.setAll(state.read(JSON.createArrayNode().add(leaf)));
@@ -166,10 +169,11 @@ final class Story implements AutoCloseable {
         JsonNode step = expanded(given);
         JsonNode value = step.elements().next();
         switch (step.fieldNames().next()) {
-            case "mine" -> IntStream.range(0, value.isInt() ? value.asInt() : 1).forEach(_ -> {
-                chain.mine(step);
-                pass(12);
-            });
+            case "mine" ->
+                IntStream.range(0, value.isInt() ? value.asInt() : 1).forEach(_ -> {
+                    chain.mine(step);
+                    pass(12);
+                });
             case "parties" -> {
                 parties.behaviour = value;
                 pass(4);
@@ -186,7 +190,8 @@ final class Story implements AutoCloseable {
                 pass(0);
             }
             case "resume" -> wallet.state().resume();
-            case "problem" -> assertThat(wallet.state().problem()).get().asString().contains(value.asText());
+            case "problem" ->
+                assertThat(wallet.state().problem()).get().asString().contains(value.asText());
             case "stored" -> assertThat(hasStoredReads()).isEqualTo(value.asBoolean());
             default -> throw new IllegalArgumentException("no step: " + step);
         }
@@ -234,11 +239,14 @@ final class Story implements AutoCloseable {
         Map.of("bursts", bursts(), "lists", parties.lists, "replicas", replicas, "upstreamAsked", upstreamAsked.size())
                 .forEach((name, seen) -> {
                     if (step.has(name)) {
-                        assertThat(JSON.<JsonNode>valueToTree(seen)).as("%s of %s", name, step).isEqualTo(step.path(name));
+                        assertThat(JSON.<JsonNode>valueToTree(seen))
+                                .as("%s of %s", name, step)
+                                .isEqualTo(step.path(name));
                     }
                 });
         if (step.has("upstreamNever")) {
-            assertThat(upstreamAsked.toString()).doesNotContain(expanded(step.path("upstreamNever")).asText());
+            assertThat(upstreamAsked.toString())
+                    .doesNotContain(expanded(step.path("upstreamNever")).asText());
         }
         parties.lists.clear();
     }
@@ -282,7 +290,8 @@ final class Story implements AutoCloseable {
     private void call(JsonNode step) {
         ArrayNode parameters = (ArrayNode) expanded(step.path("call"));
         String method = parameters.remove(0).asText();
-        ObjectNode request = JSON.createObjectNode().put("id", 1).put("method", method).set("params", parameters);
+        ObjectNode request =
+                JSON.createObjectNode().put("id", 1).put("method", method).set("params", parameters);
         JsonNode reply;
         try {
             JsonRpc rpc = new JsonRpc(subscriptions.around(wallet.methods(), new CountDownLatch(1)));
@@ -293,11 +302,15 @@ final class Story implements AutoCloseable {
         String what = step + " gave " + reply;
         assertThat(reply.at("/error/code")).as(what).isEqualTo(step.at("/error/0"));
         if (step.has("error")) {
-            assertThat(reply.at("/error/message").asText()).as(what).containsPattern("(?i)" + step.at("/error/1").asText());
+            assertThat(reply.at("/error/message").asText())
+                    .as(what)
+                    .containsPattern("(?i)" + step.at("/error/1").asText());
         } else if (step.has("result")) {
             assertThat(reply.path("result")).as(what).isEqualTo(expanded(step.path("result")));
         } else if (step.has("has")) {
-            assertThat(has(reply.path("result"), expanded(step.path("has")))).as(what).isTrue();
+            assertThat(has(reply.path("result"), expanded(step.path("has"))))
+                    .as(what)
+                    .isTrue();
         }
     }
 
@@ -314,10 +327,13 @@ final class Story implements AutoCloseable {
     /** Replaces the short forms. */
     private JsonNode expanded(JsonNode value) {
         if (value.has("range")) {
-            return JSON.valueToTree(IntStream.range(0, value.path("range").asInt()).mapToObj(Hex::of).toList());
+            return JSON.valueToTree(IntStream.range(0, value.path("range").asInt())
+                    .mapToObj(Hex::of)
+                    .toList());
         }
         if (value.isArray()) {
-            return JSON.createArrayNode().addAll(value.valueStream().map(this::expanded).toList());
+            return JSON.createArrayNode()
+                    .addAll(value.valueStream().map(this::expanded).toList());
         }
         if (value.isObject()) {
             ObjectNode object = JSON.createObjectNode();

@@ -92,10 +92,14 @@ final class StoryChain {
 
     private Block add(String label, Optional<Block> parent, JsonNode plan) {
         long number = parent.map(one -> one.header.block().number() + 1).orElse(0L);
-        byte[] list = Rlp.list(plan.path("writes").propertyStream().map(StoryChain::entry).toArray(byte[][]::new));
+        byte[] list = Rlp.list(
+                plan.path("writes").propertyStream().map(StoryChain::entry).toArray(byte[][]::new));
         Bytes32 stateRoot = Keccak256.of(plan.path("stateRootOf").asText(label).getBytes(StandardCharsets.UTF_8));
         Map<String, byte[]> values = new HashMap<>(Map.of(
-                "parentHash", parent.map(one -> one.header.block().hash()).orElse(Bytes32.ZERO).bytes(),
+                "parentHash",
+                        parent.map(one -> one.header.block().hash())
+                                .orElse(Bytes32.ZERO)
+                                .bytes(),
                 "sha3Uncles", Keccak256.of(Rlp.list()).bytes(),
                 "stateRoot", stateRoot.bytes(),
                 "withdrawalsRoot", AccountLeaf.EMPTY_ROOT.bytes(),
@@ -107,7 +111,8 @@ final class StoryChain {
         for (String root : List.of("transactionsRoot", "receiptsRoot")) {
             values.put(root, plan.has("body") ? Hex.bytes(BODY.path(root)) : AccountLeaf.EMPTY_ROOT.bytes());
         }
-        int fields = plan.path("fields").asInt(parent.map(one -> one.header.fields().size()).orElse(0));
+        int fields = plan.path("fields")
+                .asInt(parent.map(one -> one.header.fields().size()).orElse(0));
         byte[] rlp = Rlp.list(Stream.concat(HeaderFields.NAMES.stream(), Stream.of("of a later fork"))
                 .limit(fields)
                 .map(name -> Rlp.string(values.getOrDefault(name, new byte[0])))
@@ -158,7 +163,9 @@ final class StoryChain {
         };
         Optional<Block> found = name.length() == 66
                 ? find(Bytes32.parse(name)).filter(block -> !block.plan.has("offChain"))
-                : head.andAncestors().filter(block -> name.equals(Hex.of(block.header.block().number()))).findFirst();
+                : head.andAncestors()
+                        .filter(block -> name.equals(Hex.of(block.header.block().number())))
+                        .findFirst();
         return found.map(block -> method.equals("eth_getBlockReceipts")
                         ? part(block, "receipts")
                         : HeaderJson.of(block.header).<JsonNode>set("transactions", part(block, "transactions")))

@@ -64,9 +64,14 @@ final class StoryParties implements Parties {
         if (behaviour.path("away").asBoolean()) {
             throw FailureReason.UNAVAILABLE.because("Away.");
         }
-        StoryChain.Block head = behaviour.has("head") ? chain.block(behaviour.path("head").asText()) : chain.tip();
+        StoryChain.Block head =
+                behaviour.has("head") ? chain.block(behaviour.path("head").asText()) : chain.tip();
         List<StoryChain.Block> listed = behaviour.has("window")
-                ? behaviour.path("window").valueStream().map(label -> chain.block(label.asText())).toList()
+                ? behaviour
+                        .path("window")
+                        .valueStream()
+                        .map(label -> chain.block(label.asText()))
+                        .toList()
                 : head.andAncestors().limit(WINDOW).toList().reversed();
         return listed.stream().map(this::stated).toList();
     }
@@ -76,11 +81,17 @@ final class StoryParties implements Parties {
         BlockInfo real = block.header.block();
         return rootOf.isEmpty()
                 ? real
-                : new BlockInfo(real.number(), real.hash(), chain.block(rootOf).header.block().stateRoot());
+                : new BlockInfo(
+                        real.number(),
+                        real.hash(),
+                        chain.block(rootOf).header.block().stateRoot());
     }
 
     private boolean withholds(String what) {
-        return behaviour.path("withhold").valueStream().anyMatch(one -> one.asText().equals(what));
+        return behaviour
+                .path("withhold")
+                .valueStream()
+                .anyMatch(one -> one.asText().equals(what));
     }
 
     private StoryChain.Block block(Bytes32 hash) {
@@ -116,7 +127,9 @@ final class StoryParties implements Parties {
     @Override
     public List<PartyHead> heads() {
         Epoch epoch = new Epoch(0, Bytes32.ZERO, blocks().getLast(), Bytes32.ZERO);
-        return Stream.of(0, 1).map(party -> new PartyHead(party, epoch, clock.instant(), Optional.empty())).toList();
+        return Stream.of(0, 1)
+                .map(party -> new PartyHead(party, epoch, clock.instant(), Optional.empty()))
+                .toList();
     }
 
     @Override
@@ -157,7 +170,8 @@ final class StoryParties implements Parties {
     }
 
     private static byte[] code(StoryChain.Block block, Address address) {
-        return Hex.bytes(TextNode.valueOf(block.written(Leaf.account(address).name(), "/code").asText("0x")));
+        return Hex.bytes(TextNode.valueOf(
+                block.written(Leaf.account(address).name(), "/code").asText("0x")));
     }
 
     private static ProvenAccount account(StoryChain.Block block, StateVersion asOf, AccountSlots wanted) {
@@ -170,7 +184,8 @@ final class StoryParties implements Parties {
         List<ProvenSlot> slots = wanted.slots().stream()
                 .map(slot -> new ProvenSlot(
                         slot,
-                        Story.word(block.written(name, "/slots/" + new BigInteger(1, slot.bytes())).asLong()),
+                        Story.word(block.written(name, "/slots/" + new BigInteger(1, slot.bytes()))
+                                .asLong()),
                         List.of()))
                 .toList();
         return new ProvenAccount(asOf, ProofRoot.BOTH_PARTIES, Optional.of(leaf), List.of(), slots);

@@ -20,7 +20,9 @@ class StoryTest {
     static List<Named<JsonNode>> stories() throws IOException {
         List<Named<JsonNode>> stories = new ArrayList<>();
         try (Stream<Path> files = Files.list(Story.VECTORS.resolve("stories"))) {
-            for (JsonNode story : files.sorted().flatMap(file -> Story.read(file).valueStream()).toList()) {
+            for (JsonNode story : files.sorted()
+                    .flatMap(file -> Story.read(file).valueStream())
+                    .toList()) {
                 for (JsonNode value : story.has("each") ? story.path("each") : List.of(TextNode.valueOf(""))) {
                     String text = story.toString().replace("\"$x\"", value.toString());
                     String name = story.path("name").asText() + " " + Ascii.truncate(value.toString(), 24, "...");

@@ -78,7 +78,10 @@ class WalletNodeTest {
             story.play("{'source': '1'}, {'mine': 5}");
             assertThat(story.wallet().head().problems()).isEmpty();
             story.play("{'mine': 1}");
-            assertThat(story.wallet().head().problems().values()).singleElement().asString().contains("has fallen behind");
+            assertThat(story.wallet().head().problems().values())
+                    .singleElement()
+                    .asString()
+                    .contains("has fallen behind");
             story.play("{'source': 'honest'}, {'wait': 121}");
             assertThat(story.wallet().head().problems()).containsOnlyKeys("the age of the latest block");
         }
@@ -112,7 +115,8 @@ class WalletNodeTest {
 
     @Test
     void withoutRememberingOnlyItsOwnFilesAreDeleted() throws IOException {
-        Path other = Files.writeString(Files.createDirectory(folder.resolve("code")).resolve("notes.code"), "mine");
+        Path other =
+                Files.writeString(Files.createDirectory(folder.resolve("code")).resolve("notes.code"), "mine");
 
         story("'remember': false").close();
 

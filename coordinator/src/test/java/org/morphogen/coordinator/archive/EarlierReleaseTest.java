@@ -50,7 +50,9 @@ class EarlierReleaseTest {
     @Tag("long")
     void record() throws IOException {
         Path release = RELEASES.resolve(System.getProperty("record.release"));
-        assertThat(release).as("An archive is only added to. Delete it to record it again.").doesNotExist();
+        assertThat(release)
+                .as("An archive is only added to. Delete it to record it again.")
+                .doesNotExist();
         BlockArchive archive = new BlockArchive(release);
         for (BlockChanges block : List.of(withoutHeader, traced, orphaned, listed, SampleBlocks.incomplete(repaired))) {
             archive.add(block);

@@ -103,7 +103,7 @@ public final class DemoCommand implements Callable<Integer> {
                 story.printCommands(
                         demo.cluster().clientSettings(),
                         demo.coordinators(),
- demo.webUrls(),
+                        demo.webUrls(),
                         report,
                         demo.openEndpoint(),
                         demo.wallet());

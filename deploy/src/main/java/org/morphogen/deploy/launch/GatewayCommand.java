@@ -94,8 +94,9 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--checkpoint",
             paramLabel = "0xROOT",
-            description = "Finalized checkpoint root of the last two weeks for Helios to begin with. By default, that of"
-                    + " the run before; or else the consensus client's own, which is then trusted.")
+            description =
+                    "Finalized checkpoint root of the last two weeks for Helios to begin with. By default, that of"
+                            + " the run before; or else the consensus client's own, which is then trusted.")
     private @Nullable String checkpoint;
 
     @Option(
@@ -147,8 +148,9 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-remember",
-            description = "Keep nothing that was read on disk, code included, and delete what an earlier run kept of it."
-                    + " After a restart, a wallet then opens more slowly.")
+            description =
+                    "Keep nothing that was read on disk, code included, and delete what an earlier run kept of it."
+                            + " After a restart, a wallet then opens more slowly.")
     private boolean noRemember;
 
     @Option(
@@ -212,8 +214,7 @@ final class GatewayCommand implements Callable<Integer> {
                 folder,
                 !noRemember,
                 client.roundPause(),
-                new HeadSettings(
-                        Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout()),
+                new HeadSettings(Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout()),
                 new HistoryLimits(searchBlocks, historyBlocks, nullReceipts));
     }
 

@@ -188,8 +188,9 @@ final class StateQuery {
             ProvenAccount contract = contracts.get(i);
             boolean isContract = !contract.codeHash().equals(AccountLeaf.NO_CODE);
             NamedToken one = named.get(i);
-            BigInteger balance =
-                    one.token().balances().balanceIn(contract.slots().get(holder).value());
+            BigInteger balance = one.token()
+                    .balances()
+                    .balanceIn(contract.slots().get(holder).value());
             amounts.put(one.name(), isContract ? one.amount(balance) : "there is no such contract");
         }
         return amounts;

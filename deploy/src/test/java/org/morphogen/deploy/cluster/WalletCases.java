@@ -88,7 +88,11 @@ final class WalletCases implements AutoCloseable {
 
     /** Records what gateway and provider keep. */
     void record(Path file) throws IOException, InterruptedException {
-        node(stack.resolveSibling(""), "record-release.mjs", stack.toString(), file.toAbsolutePath().toString());
+        node(
+                stack.resolveSibling(""),
+                "record-release.mjs",
+                stack.toString(),
+                file.toAbsolutePath().toString());
     }
 
     private static String node(Path folder, String... arguments) throws IOException, InterruptedException {

@@ -35,7 +35,8 @@ class WalletsIT {
     @Tag("long")
     void record(@TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, "amsterdam")) {
-            cases.record(Path.of("../proto/src/test/resources/releases", System.getProperty("record.release") + "-wallets.json"));
+            cases.record(Path.of(
+                    "../proto/src/test/resources/releases", System.getProperty("record.release") + "-wallets.json"));
         }
     }
 }

@@ -174,11 +174,15 @@ class DemoIT {
 
     /** Runs the README's lines of viem. Only the port may be another, since a demo of another test may have the usual one. */
     private static void requireReadmeExample(String url) throws IOException {
-        Matcher example = Pattern.compile("```js\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("../README.md")));
+        Matcher example =
+                Pattern.compile("```js\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("../README.md")));
         assertThat(example.find()).isTrue();
         assertThat(example.group(1)).contains("http://127.0.0.1:8545");
         Process node = new ProcessBuilder(
-                        "node", "--input-type=module", "--eval", example.group(1).replace("http://127.0.0.1:8545", url))
+                        "node",
+                        "--input-type=module",
+                        "--eval",
+                        example.group(1).replace("http://127.0.0.1:8545", url))
                 .directory(new File("src/test/javascript"))
                 .redirectErrorStream(true)
                 .start();

@@ -38,7 +38,9 @@ public final class BlockStore {
 
     private record Index(BlockInfo block, List<Bytes32> transactions) {
         static Index of(VerifiedBlock block) {
-            return new Index(block.header().block(), block.transactions().stream().map(Transaction::hash).toList());
+            return new Index(
+                    block.header().block(),
+                    block.transactions().stream().map(Transaction::hash).toList());
         }
     }
 
@@ -166,22 +168,30 @@ public final class BlockStore {
     }
 
     /** Returns the block in an aligned range that has a transaction. */
-    public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction) throws InterruptedException {
+    public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction)
+            throws InterruptedException {
         List<Index> listed = chain.headers(newest, range).stream()
                 .flatMap(header -> indexes.find(header.block().hash()).stream())
                 .toList();
         if (listed.size() < range.size()) {
-            listed = withReceipts(newest, range).stream().map(one -> Index.of(one.block())).toList();
+            listed = withReceipts(newest, range).stream()
+                    .map(one -> Index.of(one.block()))
+                    .toList();
         }
         return blocksWith(transaction, listed.stream()).findFirst();
     }
 
     /** Returns those blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
     public List<BlockInfo> findAtHand(Bytes32 transaction) {
-        return blocksWith(transaction, Stream.concat(indexes.all().stream(), bodies.all().stream().map(Index::of))).toList();
+        return blocksWith(
+                        transaction,
+                        Stream.concat(
+                                indexes.all().stream(), bodies.all().stream().map(Index::of)))
+                .toList();
     }
 
     private static Stream<BlockInfo> blocksWith(Bytes32 transaction, Stream<Index> listed) {
-        return listed.filter(index -> index.transactions().contains(transaction)).map(Index::block);
+        return listed.filter(index -> index.transactions().contains(transaction))
+                .map(Index::block);
     }
 }

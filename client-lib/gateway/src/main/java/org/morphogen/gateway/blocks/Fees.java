@@ -37,7 +37,8 @@ public record Fees(HeaderChain chain, Upstream upstream) {
         if (HeaderJson.number(latest, "excessBlobGas").isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest)));
+        return Optional.of(
+                number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest)));
     }
 
     /** Answers eth_feeHistory. */

@@ -96,7 +96,11 @@ public final class Upstream {
     VerifiedBlock block(BlockHeader header) throws InterruptedException {
         long number = header.block().number();
         try {
-            return await(sent -> new VerifiedBlock(header, sent), "eth_getBlockByHash", header.block().hash().toString(), true)
+            return await(
+                            sent -> new VerifiedBlock(header, sent),
+                            "eth_getBlockByHash",
+                            header.block().hash().toString(),
+                            true)
                     .orElseThrow(() -> lacks(number));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("block " + number, String.valueOf(e.getMessage()));
@@ -105,7 +109,10 @@ public final class Upstream {
 
     BlockReceipts receipts(VerifiedBlock block) throws InterruptedException {
         try {
-            return await(sent -> new BlockReceipts(block, sent, new BlobPrices(chainId)), "eth_getBlockReceipts", block.hash().toString())
+            return await(
+                            sent -> new BlockReceipts(block, sent, new BlobPrices(chainId)),
+                            "eth_getBlockReceipts",
+                            block.hash().toString())
                     .orElseThrow(() -> lacks(block.number()));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("the receipts of block " + block.number(), String.valueOf(e.getMessage()));

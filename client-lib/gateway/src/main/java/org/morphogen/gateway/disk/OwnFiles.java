@@ -28,7 +28,8 @@ public final class OwnFiles {
     public static void require(Path path) throws IOException {
         if (hasOwners(path)) {
             Path real = path.toRealPath();
-            for (Path one : List.of(path.toAbsolutePath().resolveSibling("").toRealPath(), real.resolveSibling(""), real)) {
+            for (Path one :
+                    List.of(path.toAbsolutePath().resolveSibling("").toRealPath(), real.resolveSibling(""), real)) {
                 requireOwner(one);
                 requireNoOtherWriter(one);
             }
@@ -81,8 +82,8 @@ public final class OwnFiles {
     /** Linux tells the id even of a user without a name or a home, as containers have them. */
     private static int user() throws IOException {
         Path process = Path.of("/proc/self");
-        return (Integer)
-                Files.getAttribute(Files.exists(process) ? process : Path.of(System.getProperty("user.home")), "unix:uid");
+        return (Integer) Files.getAttribute(
+                Files.exists(process) ? process : Path.of(System.getProperty("user.home")), "unix:uid");
     }
 
     private static void requireNoOtherWriter(Path path) throws IOException {

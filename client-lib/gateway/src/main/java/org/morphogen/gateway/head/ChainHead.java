@@ -106,7 +106,8 @@ public final class ChainHead {
     /** Like {@link #latest}, but returns a stale block while a burst holds it. */
     synchronized ChosenBlock latestToRead() throws InterruptedException {
         Head head = await(_ -> true);
-        Optional<String> staleness = staleness(head).map(why -> why + live.failure().map(cause -> " " + cause).orElse(""));
+        Optional<String> staleness = staleness(head)
+                .map(why -> why + live.failure().map(cause -> " " + cause).orElse(""));
         ChosenBlock latest = new ChosenBlock(head.latest(), staleness);
         if (held.isEmpty()) {
             latest.requireFresh();
@@ -150,8 +151,8 @@ public final class ChainHead {
         return live.head()
                 .map(head -> head.newest().number())
                 .filter(number -> trust.hasSources() && live.partiesNumber() - number >= blocks)
-                .map(number -> "The source of headers, " + trust.whose() + ", has fallen behind: it is at block " + number
-                        + ", the parties at " + live.partiesNumber() + ".");
+                .map(number -> "The source of headers, " + trust.whose() + ", has fallen behind: it is at block "
+                        + number + ", the parties at " + live.partiesNumber() + ".");
     }
 
     /** Returns what is wrong, by topics that stay the same while it lasts. */
@@ -163,7 +164,8 @@ public final class ChainHead {
             for (PartyHead head : unheld().isPresent() ? parties.heads() : List.<PartyHead>of()) {
                 head.stalled()
                         .ifPresent(why -> problems.put(
-                                "party " + head.party(), "Party " + head.party() + " does not follow the chain: " + why));
+                                "party " + head.party(),
+                                "Party " + head.party() + " does not follow the chain: " + why));
             }
         } catch (MorphogenException e) {
             problems.putIfAbsent("the latest block", e.explain());
@@ -172,7 +174,9 @@ public final class ChainHead {
     }
 
     private synchronized void addOwnProblems(Map<String, String> problems) {
-        live.failure().filter(why -> !problems.containsValue(why)).ifPresent(why -> problems.put("the latest block", why));
+        live.failure()
+                .filter(why -> !problems.containsValue(why))
+                .ifPresent(why -> problems.put("the latest block", why));
         held.or(live::head)
                 .flatMap(head -> freshness.staleness(head, clock.instant()))
                 .ifPresent(why -> problems.put("the age of the latest block", why));

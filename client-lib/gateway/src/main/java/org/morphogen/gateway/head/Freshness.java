@@ -14,15 +14,17 @@ record Freshness(HeaderTrust trust, Duration maxAge) {
         long number = head.latest().number();
         long behind = trust.newestNumber() - number;
         if (behind > MAX_LAG) {
-            return Optional.of("The latest block, " + number + ", is " + behind + " blocks behind the source of headers:"
-                    + " a party lags, or answers too slowly. If that lasts, inform both operators.");
+            return Optional.of(
+                    "The latest block, " + number + ", is " + behind + " blocks behind the source of headers:"
+                            + " a party lags, or answers too slowly. If that lasts, inform both operators.");
         }
         if (maxAge.isZero()) {
             return Optional.empty();
         }
         if (head.time().isEmpty()) {
-            return Optional.of("The age of block " + number + " is unknown: the parties do not serve its header, and the"
-                    + " source of headers does not tell its time. Add --upstream URL.");
+            return Optional.of(
+                    "The age of block " + number + " is unknown: the parties do not serve its header, and the"
+                            + " source of headers does not tell its time. Add --upstream URL.");
         }
         return head.time()
                 .filter(time -> time.isBefore(now.minus(maxAge)))

@@ -105,7 +105,8 @@ final class HeadPoller {
     }
 
     private void fetchHeaders(List<BlockInfo> window) {
-        List<BlockInfo> lacking = window.stream().filter(block -> !hasHeader(block)).toList();
+        List<BlockInfo> lacking =
+                window.stream().filter(block -> !hasHeader(block)).toList();
         boolean isRetry = !hasHeader(window.getLast()) && !clock.instant().isBefore(headersDue);
         if (!lacking.isEmpty() && (isRetry || !window.equals(asked))) {
             headersDue = clock.instant().plus(RECHECK);
@@ -145,7 +146,9 @@ final class HeadPoller {
             return vouched.time();
         }
         // A party that holds the other one back can claim any time, so our own first sight of the block counts too.
-        Instant seen = found.filter(before -> before.latest().equals(block)).flatMap(Head::time).orElseGet(clock::instant);
+        Instant seen = found.filter(before -> before.latest().equals(block))
+                .flatMap(Head::time)
+                .orElseGet(clock::instant);
         return Optional.of(parties.heads().stream().map(PartyHead::since).reduce(seen, Comparators::min));
     }
 
@@ -180,7 +183,8 @@ final class HeadPoller {
     private Result failed(List<BlockInfo> listed, String why) {
         due = clock.instant().plus(RETRY.multipliedBy(2));
         chosen = chosen.filter(head -> listed.contains(head.latest()) && listed.contains(head.newest()))
-                .map(head -> head.within(head.window().stream().filter(listed::contains).toList()));
+                .map(head -> head.within(
+                        head.window().stream().filter(listed::contains).toList()));
         return new Result(chosen, listed.isEmpty() ? 0 : listed.getLast().number(), Optional.of(why));
     }
 }

@@ -91,9 +91,13 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         for (TrustedSource source : sources) {
             TrustedSource.Block head = newestOf(source);
             heads.put(source, head);
-            vouched = vouched.stream().filter(block -> block.number() <= head.info().number()).toList();
+            vouched = vouched.stream()
+                    .filter(block -> block.number() <= head.info().number())
+                    .toList();
             if (vouched.isEmpty()) {
-                throw lacks(source, "the parties' blocks; it is at block " + head.info().number());
+                throw lacks(
+                        source,
+                        "the parties' blocks; it is at block " + head.info().number());
             }
         }
         BlockInfo newest = vouched.getLast();
@@ -152,6 +156,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
 
     /** Returns the number of a block, if a source knows its hash. */
     public Optional<Long> numberOf(Bytes32 hash) {
-        return sources.stream().flatMap(source -> source.numberOf(hash).stream()).findFirst();
+        return sources.stream()
+                .flatMap(source -> source.numberOf(hash).stream())
+                .findFirst();
     }
 }

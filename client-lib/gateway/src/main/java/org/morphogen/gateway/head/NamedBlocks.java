@@ -27,10 +27,11 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
                 yield new ChosenBlock(block, latest.staleness());
             }
             case BlockName.OfNumber(long number) -> {
-                Head now = head.await(
-                        window -> window.getLast().number() >= number || window.getLast().number() + MAX_AHEAD < number);
+                Head now = head.await(window ->
+                        window.getLast().number() >= number || window.getLast().number() + MAX_AHEAD < number);
                 yield new ChosenBlock(
-                        among(now, one -> one.number() == number, "header not found: block " + number), Optional.empty());
+                        among(now, one -> one.number() == number, "header not found: block " + number),
+                        Optional.empty());
             }
             case BlockName.OfHash(Bytes32 hash) -> {
                 Predicate<BlockInfo> isIt = block -> block.hash().equals(hash);
@@ -51,7 +52,8 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
                 .filter(isIt)
                 .findFirst()
                 .orElseThrow(() -> RpcError.failed(what + " is outside the parties' window. The state of blocks "
-                        + now.window().getFirst().number() + " to " + now.newest().number() + " can be read."));
+                        + now.window().getFirst().number() + " to "
+                        + now.newest().number() + " can be read."));
         try {
             trust.requireAncestor(block, now.newest(), chain);
             return block;
@@ -78,7 +80,8 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
         }
         Upstream node = upstream.orElseThrow(() -> RpcError.failed(
                 "The parties do not tell which block is " + tag + ". Start the gateway with --upstream URL."));
-        return TrustedSource.read(tag.toString(), node.call("eth_getBlockByNumber", tag.toString(), false)).map(TrustedSource.Block::info);
+        return TrustedSource.read(tag.toString(), node.call("eth_getBlockByNumber", tag.toString(), false))
+                .map(TrustedSource.Block::info);
     }
 
     /** Returns a block's header, or fails with the reason why there is none. */

@@ -79,8 +79,9 @@ final class Checkpoints {
             Bytes32 root = client.finalized();
             Instant time = timeOf(root);
             if (!isRecent(time)) {
-                throw FailureReason.UNAVAILABLE.because("The finalized checkpoint of the consensus client (--consensus) is of "
-                        + time + ", too old to be safe. Check that the client is in sync.");
+                throw FailureReason.UNAVAILABLE.because(
+                        "The finalized checkpoint of the consensus client (--consensus) is of " + time
+                                + ", too old to be safe. Check that the client is in sync.");
             }
             trusted = Optional.of(root);
             caveat().ifPresent(text -> LOG.warn("{}", text));

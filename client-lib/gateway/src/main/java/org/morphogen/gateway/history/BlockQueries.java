@@ -80,7 +80,8 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         if (own.isEmpty()) {
             requireReach(latest, number.get());
         }
-        boolean isOnChain = names.chain().header(latest, number.get()).block().hash().equals(hash);
+        boolean isOnChain =
+                names.chain().header(latest, number.get()).block().hash().equals(hash);
         return isOnChain ? Optional.of(new Place(latest, number.get(), Optional.empty())) : Optional.empty();
     }
 

@@ -61,8 +61,11 @@ public final class Filter {
     }
 
     /** Opens a filter with one item for each block after the latest. */
-    public static Filter ofHeaders(NamedBlocks names, Function<BlockHeader, JsonNode> item) throws InterruptedException {
-        Content content = (_, headers) -> headers.stream().<Items>map(header -> () -> List.of(item.apply(header))).toList();
+    public static Filter ofHeaders(NamedBlocks names, Function<BlockHeader, JsonNode> item)
+            throws InterruptedException {
+        Content content = (_, headers) -> headers.stream()
+                .<Items>map(header -> () -> List.of(item.apply(header)))
+                .toList();
         return new Filter(names.chain(), names.head().latest(), Optional.empty(), content);
     }
 
@@ -76,7 +79,9 @@ public final class Filter {
         history.follower().keepGoing(start);
         return new Filter(names.chain(), start, Optional.of(logs), (latest, headers) -> {
             history.follower().keepGoing(latest);
-            BlockRange range = new BlockRange(headers.getFirst().block().number(), headers.getLast().block().number());
+            BlockRange range = new BlockRange(
+                    headers.getFirst().block().number(),
+                    headers.getLast().block().number());
             return history.blocks().store().withReceipts(latest, range).stream()
                     .<Items>map(block -> () -> logs.covers(block.block().number()) ? logs.select(block) : List.of())
                     .toList();

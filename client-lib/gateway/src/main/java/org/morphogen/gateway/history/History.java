@@ -20,9 +20,10 @@ public record History(BlockQueries blocks, TransactionQueries transactions, Bloc
 
     /** Refuses a method if there is no upstream. */
     public static History require(Optional<History> history, String method) {
-        return history.orElseThrow(() -> RpcError.refused(
-                method,
-                "it needs an execution client, which will learn nothing but blocks. Start the gateway with --upstream URL."));
+        return history.orElseThrow(
+                () -> RpcError.refused(
+                        method,
+                        "it needs an execution client, which will learn nothing but blocks. Start the gateway with --upstream URL."));
     }
 
     /** Does what a new latest block calls for. One thread calls this. */

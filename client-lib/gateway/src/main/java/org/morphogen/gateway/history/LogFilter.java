@@ -42,7 +42,8 @@ public record LogFilter(
         return new LogFilter(
                 anyOf(filter.path("address"), one -> Hex.of(Parameters.address(one))),
                 Parameters.list("topics", filter.path("topics"), MAX_TOPICS).stream()
-                        .map(some -> anyOf(some, one -> Parameters.hash("topic", one).toString()))
+                        .map(some ->
+                                anyOf(some, one -> Parameters.hash("topic", one).toString()))
                         .toList(),
                 from,
                 to,

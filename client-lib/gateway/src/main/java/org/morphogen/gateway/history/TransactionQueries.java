@@ -74,9 +74,12 @@ public final class TransactionQueries {
             return outcome;
         }
         if (own.isPresent() && isPending(own.get(), latest)) {
-            return Optional.of(new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
+            return Optional.of(
+                    new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
         }
-        boolean isAbsent = own.isPresent() || searched(latest).first() == 0 || blocks.limits().nullReceipts();
+        boolean isAbsent = own.isPresent()
+                || searched(latest).first() == 0
+                || blocks.limits().nullReceipts();
         return isAbsent ? Optional.of(SentTransaction.Outcome.NONE) : Optional.empty();
     }
 
@@ -111,7 +114,11 @@ public final class TransactionQueries {
         for (BlockInfo block : blocks.store().findAtHand(hash)) {
             // The newer blocks are searched in whole ranges below, whichever of them are at hand.
             if (block.number() < searched.first()
-                    && blocks.names().chain().header(latest, block.number()).block().equals(block)) {
+                    && blocks.names()
+                            .chain()
+                            .header(latest, block.number())
+                            .block()
+                            .equals(block)) {
                 return Optional.of(outcomeIn(block, hash, latest));
             }
         }
@@ -124,10 +131,15 @@ public final class TransactionQueries {
         return Optional.empty();
     }
 
-    private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest) throws InterruptedException {
-        BlockReceipts receipts = blocks.store().withReceipts(latest, new BlockRange(block.number(), block.number())).getFirst();
+    private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest)
+            throws InterruptedException {
+        BlockReceipts receipts = blocks.store()
+                .withReceipts(latest, new BlockRange(block.number(), block.number()))
+                .getFirst();
         return SentTransaction.Outcome.of(
-                receipts, Iterables.indexOf(receipts.block().transactions(), one -> one.hash().equals(hash)));
+                receipts,
+                Iterables.indexOf(
+                        receipts.block().transactions(), one -> one.hash().equals(hash)));
     }
 
     private BlockRange searched(BlockInfo latest) {
@@ -143,6 +155,6 @@ public final class TransactionQueries {
         return RpcError.failed(
                 "The transaction is not in the last " + blocks.limits().searchBlocks()
                         + " blocks (--search-blocks), and was not sent through this gateway. It may be pending, or older."
- + " To get null instead, start the gateway with --null-receipts.");
+                        + " To get null instead, start the gateway with --null-receipts.");
     }
 }

@@ -97,13 +97,13 @@ public final class BrowserPages {
                 </ul>
                 </html>
                 """.formatted(
-                        problems.isEmpty() ? "" : "problem",
-                        problems.isEmpty() ? "Ready. Both parties answer." : "Not ready.",
-                        escaped(status.progress()),
-                        paragraphs(problems)
-                                + (status.isBackingOff() ? "<form method=\"post\"><button>Go on now</button></form>" : ""),
-                        paragraphs(status.description()),
-                        escaped(url.get().toString()));
+                problems.isEmpty() ? "" : "problem",
+                problems.isEmpty() ? "Ready. Both parties answer." : "Not ready.",
+                escaped(status.progress()),
+                paragraphs(problems)
+                        + (status.isBackingOff() ? "<form method=\"post\"><button>Go on now</button></form>" : ""),
+                paragraphs(status.description()),
+                escaped(url.get().toString()));
     }
 
     private static String paragraphs(Collection<String> texts) {

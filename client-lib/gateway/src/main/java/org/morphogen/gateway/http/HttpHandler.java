@@ -116,7 +116,9 @@ public final class HttpHandler extends Handler.Wrapper {
                 .put(HttpHeader.VARY, "Origin");
         if (caller == Caller.ALLOWED_PAGE) {
             response.getHeaders()
-                    .put(HttpHeader.ACCESS_CONTROL_ALLOW_ORIGIN, request.getHeaders().get(HttpHeader.ORIGIN));
+                    .put(
+                            HttpHeader.ACCESS_CONTROL_ALLOW_ORIGIN,
+                            request.getHeaders().get(HttpHeader.ORIGIN));
         }
     }
 

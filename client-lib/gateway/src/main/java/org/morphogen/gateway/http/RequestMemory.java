@@ -100,7 +100,8 @@ public final class RequestMemory {
         }
 
         private int take(Semaphore pool, int bytes) throws RefusedException, InterruptedException {
-            if (isClosed || !(pool.tryAcquire(bytes) || pool.tryAcquire(bytes, maxWait.toNanos(), TimeUnit.NANOSECONDS))) {
+            if (isClosed
+                    || !(pool.tryAcquire(bytes) || pool.tryAcquire(bytes, maxWait.toNanos(), TimeUnit.NANOSECONDS))) {
                 throw RefusedException.busy();
             }
             return bytes;

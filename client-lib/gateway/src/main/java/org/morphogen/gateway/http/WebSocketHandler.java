@@ -41,7 +41,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     /** Returns a handler that turns requests for a WebSocket into one, and passes all others on. */
-    public static Handler.Wrapper handler(Server server, JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
+    public static Handler.Wrapper handler(
+            Server server, JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
         return WebSocketUpgradeHandler.from(server, container -> {
             container.setIdleTimeout(SILENCE);
             container.addMapping("/*", (request, response, callback) -> new WebSocketHandler(rpc, memory, feeds));

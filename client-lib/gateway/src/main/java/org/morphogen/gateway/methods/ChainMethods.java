@@ -75,13 +75,15 @@ public final class ChainMethods implements RpcMethods {
             }
             case "eth_getBlockReceipts" ->
                 history(method)
-                        .blocks().receipts(parameters.block(0))
+                        .blocks()
+                        .receipts(parameters.block(0))
                         .map(ChainMethods::receipts)
                         .orElse(JSON.nullNode());
-            case "eth_getTransactionByHash" -> history(method).transactions().transaction(Parameters.hash("hash", parameters.at(0)));
-            case "eth_getTransactionReceipt" -> history(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
-            case "eth_getLogs" ->
-                list(history(method).blocks().logs(LogFilter.of(parameters.at(0))));
+            case "eth_getTransactionByHash" ->
+                history(method).transactions().transaction(Parameters.hash("hash", parameters.at(0)));
+            case "eth_getTransactionReceipt" ->
+                history(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
+            case "eth_getLogs" -> list(history(method).blocks().logs(LogFilter.of(parameters.at(0))));
             case "eth_sendRawTransaction" ->
                 relay.orElseThrow(() -> RpcError.refused(
                                 method,
@@ -94,7 +96,9 @@ public final class ChainMethods implements RpcMethods {
 
     private JsonNode ofBlock(String method, Parameters parameters, Function<VerifiedBlock, JsonNode> answer)
             throws InterruptedException {
-        BlockName name = method.contains("Hash") ? new BlockName.OfHash(Parameters.hash("block", parameters.at(0))) : parameters.block(0);
+        BlockName name = method.contains("Hash")
+                ? new BlockName.OfHash(Parameters.hash("block", parameters.at(0)))
+                : parameters.block(0);
         return history(method).blocks().block(name).map(answer).orElse(JSON.nullNode());
     }
 

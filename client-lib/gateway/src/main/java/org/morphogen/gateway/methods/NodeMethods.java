@@ -22,7 +22,9 @@ public record NodeMethods(long chainId, ChainHead head, RpcMethods others) imple
             case "net_listening" -> JSON.booleanNode(true);
             case "net_peerCount" -> JSON.textNode(Hex.of(2));
             case "web3_clientVersion" -> JSON.textNode("Morphogen");
-            case "web3_sha3" -> JSON.textNode(Keccak256.of(Parameters.bytes("data", parameters.at(0))).toString());
+            case "web3_sha3" ->
+                JSON.textNode(
+                        Keccak256.of(Parameters.bytes("data", parameters.at(0))).toString());
             case "eth_accounts" -> JSON.arrayNode();
             case "eth_syncing" -> syncing();
             case "eth_blockNumber" -> JSON.textNode(Hex.of(head.latest().number()));

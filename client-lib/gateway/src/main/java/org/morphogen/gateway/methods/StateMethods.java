@@ -51,11 +51,7 @@ public final class StateMethods implements RpcMethods {
     }
 
     public StateMethods(
-            NamedBlocks names,
-            PrivateState state,
-            Optional<EvmCalls> calls,
-            Optional<Relay> relay,
-            RpcMethods others) {
+            NamedBlocks names, PrivateState state, Optional<EvmCalls> calls, Optional<Relay> relay, RpcMethods others) {
         this.names = names;
         this.state = state;
         this.calls = calls;
@@ -73,7 +69,10 @@ public final class StateMethods implements RpcMethods {
                         (_, found) -> Hex.of(found.account().balance()));
             case "eth_getTransactionCount" -> nonce(parameters);
             case "eth_getCode" ->
-                read(Leaf.code(Parameters.address(parameters.at(0))), parameters.block(1), (_, found) -> Hex.of(found.code()));
+                read(
+                        Leaf.code(Parameters.address(parameters.at(0))),
+                        parameters.block(1),
+                        (_, found) -> Hex.of(found.code()));
             case "eth_getStorageAt" ->
                 read(
                         Leaf.slot(Parameters.address(parameters.at(0)), Parameters.slot(parameters.at(1))),
@@ -82,7 +81,8 @@ public final class StateMethods implements RpcMethods {
             case "eth_getStorageValues" -> storageValues(parameters);
             case "eth_getProof" -> proof(parameters);
             case "eth_call", "eth_estimateGas", "eth_createAccessList" -> {
-                EvmCalls evm = calls.orElseThrow(() -> RpcError.refused(method, "the gateway was started with --no-evm."));
+                EvmCalls evm =
+                        calls.orElseThrow(() -> RpcError.refused(method, "the gateway was started with --no-evm."));
                 yield at(
                         CallProfile.ofCall(parameters.at(0)),
                         parameters.block(1),
@@ -137,8 +137,7 @@ public final class StateMethods implements RpcMethods {
 
     private JsonNode nonce(Parameters parameters) throws InterruptedException {
         Address address = Parameters.address(parameters.at(0));
-        Optional<Relay> pending =
-                relay.filter(_ -> parameters.at(1).asText().equals("pending"));
+        Optional<Relay> pending = relay.filter(_ -> parameters.at(1).asText().equals("pending"));
         return read(Leaf.account(address), parameters.block(1), (block, found) -> {
             BigInteger nonce =
                     UnsignedLong.fromLongBits(found.account().nonce()).bigIntegerValue();
@@ -150,7 +149,9 @@ public final class StateMethods implements RpcMethods {
     private static AccountSlots accountSlots(JsonNode address, JsonNode slots) {
         return new AccountSlots(
                 Parameters.address(address),
-                Parameters.list("slots", slots, MAX_SLOTS).stream().map(Parameters::slot).toList());
+                Parameters.list("slots", slots, MAX_SLOTS).stream()
+                        .map(Parameters::slot)
+                        .toList());
     }
 
     private static Stream<Leaf> slots(AccountSlots of) {

@@ -28,7 +28,8 @@ record NodeRuntime(String program, Set<String> flags) {
             + " '--experimental-permission', '--allow-net'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag))])";
 
     /** What the binary may need to start at all. */
-    private static final Pattern LOADER_VARIABLES = Pattern.compile("(DY)?LD_LIBRARY_PATH|NIX_LD(_LIBRARY_PATH)?|(?i:SystemRoot)");
+    private static final Pattern LOADER_VARIABLES =
+            Pattern.compile("(DY)?LD_LIBRARY_PATH|NIX_LD(_LIBRARY_PATH)?|(?i:SystemRoot)");
 
     private static final Pattern NETWORK_VARIABLES = Pattern.compile(
             "(?i:(https?|all|no)_proxy)|NODE_(USE_ENV_PROXY|USE_SYSTEM_CA|EXTRA_CA_CERTS)|SSL_CERT_(FILE|DIR)");

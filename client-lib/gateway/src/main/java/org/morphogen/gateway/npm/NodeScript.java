@@ -172,7 +172,8 @@ public final class NodeScript implements AutoCloseable {
         } catch (MorphogenException e) {
             return name + " does not run. " + e.getMessage();
         } catch (IOException e) {
-            return name + " does not run: the program node cannot be started, or is too old. Install Node.js 20 or newer.";
+            return name
+                    + " does not run: the program node cannot be started, or is too old. Install Node.js 20 or newer.";
         }
     }
 

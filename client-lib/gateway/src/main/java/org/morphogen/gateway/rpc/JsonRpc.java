@@ -73,8 +73,8 @@ public final class JsonRpc {
         try {
             calls = JSON.readTree(request);
         } catch (StreamConstraintsException e) {
-            return Optional.of(error(RpcError.unreadable("A request has at most " + MAX_REQUEST_TOKENS + " JSON tokens in "
-                    + BoundedJson.MAX_DEPTH + " levels, and no overlong name or number.")));
+            return Optional.of(error(RpcError.unreadable("A request has at most " + MAX_REQUEST_TOKENS
+                    + " JSON tokens in " + BoundedJson.MAX_DEPTH + " levels, and no overlong name or number.")));
         } catch (IOException e) {
             return Optional.of(error(RpcError.unreadable()));
         }
@@ -113,7 +113,8 @@ public final class JsonRpc {
     private static byte[] array(List<byte[]> values) {
         ByteBuffer array = ByteBuffer.allocate(
                 1 + values.stream().mapToInt(value -> value.length + 1).sum());
-        values.forEach(value -> array.put((byte) (array.position() == 0 ? '[' : ',')).put(value));
+        values.forEach(
+                value -> array.put((byte) (array.position() == 0 ? '[' : ',')).put(value));
         return array.put((byte) ']').array();
     }
 
@@ -151,7 +152,8 @@ public final class JsonRpc {
 
     private static Optional<byte[]> tooMuch(JsonNode call) throws JsonProcessingException {
         ObjectNode reply = failed(
-                reply(id(call)), RpcError.failed("The batch takes too long, or its answers are too large. Send fewer calls."));
+                reply(id(call)),
+                RpcError.failed("The batch takes too long, or its answers are too large. Send fewer calls."));
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }
 

@@ -35,12 +35,14 @@ public record Parameters(JsonNode values) {
     }
 
     public static Bytes32 hash(String what, JsonNode value) {
-        return Bytes32.parse(text(value, HASH, what + ": must be 0x and 64 hex digits.").substring(2));
+        return Bytes32.parse(
+                text(value, HASH, what + ": must be 0x and 64 hex digits.").substring(2));
     }
 
     /** Returns the number of a slot, which callers may write without leading zeros. */
     public static Bytes32 slot(JsonNode value) {
-        String digits = text(value, NUMBER, "slot: must be 0x and up to 64 hex digits.").substring(2);
+        String digits =
+                text(value, NUMBER, "slot: must be 0x and up to 64 hex digits.").substring(2);
         return Bytes32.parse("0".repeat(WORD_DIGITS - digits.length()) + digits);
     }
 
@@ -59,7 +61,9 @@ public record Parameters(JsonNode values) {
         BigInteger count = text.matches("[0-9]{1,15}")
                 ? new BigInteger(text)
                 : new BigInteger(
-                        text(value, NUMBER, what + ": must be a hex number with 0x, of at most 32 bytes.").substring(2), 16);
+                        text(value, NUMBER, what + ": must be a hex number with 0x, of at most 32 bytes.")
+                                .substring(2),
+                        16);
         return count.min(BigInteger.valueOf(limit)).intValue();
     }
 

@@ -121,7 +121,8 @@ final class Burst {
     }
 
     boolean hasRoom(boolean areMany, boolean areNew) {
-        boolean fitsShape = (!areMany || shape == Shape.LARGE || shape == Shape.LARGE_NEW) && (!areNew || shape.hasCode());
+        boolean fitsShape =
+                (!areMany || shape == Shape.LARGE || shape == Shape.LARGE_NEW) && (!areNew || shape.hasCode());
         boolean fitsLength = Math.max(sent + 1, reserved + wavesFor(areNew)) <= LENGTHS.getLast();
         return faults.isEmpty() && fitsShape && fitsLength;
     }

@@ -63,7 +63,8 @@ public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, 
         String from = digits(call.path("from"));
         Set<Target> targets = new LinkedHashSet<>(List.of(new Target(to, selector(data))));
         Optional.ofNullable(MULTICALLS.get(selector(data)))
-                .ifPresent(layout -> innerTargets(data.substring(SELECTOR_DIGITS), layout).forEach(targets::add));
+                .ifPresent(layout ->
+                        innerTargets(data.substring(SELECTOR_DIGITS), layout).forEach(targets::add));
         Stream<Leaf> called = targets.stream()
                 .flatMap(target -> address(target.contract()))
                 .flatMap(one -> Stream.of(Leaf.account(one), Leaf.code(one)));
@@ -87,15 +88,19 @@ public record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, 
 
     /** Returns the calls inside a Multicall3. One that is malformed is skipped: with more targets, a call is rather new. */
     private static Stream<Target> innerTargets(String arguments, Layout layout) {
-        return offset(arguments, layout.argument() * WORD_DIGITS).stream().flatMap(list -> IntStream.range(
-                        0, Math.min(MAX_INNER_CALLS, number(arguments, list).orElse(0)))
-                .mapToObj(i -> offset(arguments, list + (1 + i) * WORD_DIGITS)
-                        .flatMap(call -> innerTarget(arguments, list + WORD_DIGITS + call, layout)))
-                .flatMap(Optional::stream));
+        return offset(arguments, layout.argument() * WORD_DIGITS).stream()
+                .flatMap(list -> IntStream.range(
+                                0,
+                                Math.min(
+                                        MAX_INNER_CALLS, number(arguments, list).orElse(0)))
+                        .mapToObj(i -> offset(arguments, list + (1 + i) * WORD_DIGITS)
+                                .flatMap(call -> innerTarget(arguments, list + WORD_DIGITS + call, layout)))
+                        .flatMap(Optional::stream));
     }
 
     private static Optional<Target> innerTarget(String arguments, int call, Layout layout) {
-        Optional<Integer> data = offset(arguments, call + layout.field() * WORD_DIGITS).map(offset -> call + offset);
+        Optional<Integer> data =
+                offset(arguments, call + layout.field() * WORD_DIGITS).map(offset -> call + offset);
         Optional<Integer> length = data.flatMap(at -> number(arguments, at));
         if (data.isEmpty() || length.isEmpty()) {
             return Optional.empty();

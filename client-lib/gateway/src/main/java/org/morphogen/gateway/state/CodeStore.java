@@ -33,11 +33,12 @@ final class CodeStore {
         try {
             // Earlier releases left it open.
             if (folder.isPresent() && Files.exists(folder.get())) {
- PrivateFolder.create(folder.get());
+                PrivateFolder.create(folder.get());
             }
         } catch (IOException e) {
             LOG.warn(
-                    "{} cannot be closed to other users: {}", folder.orElseThrow(),
+                    "{} cannot be closed to other users: {}",
+                    folder.orElseThrow(),
                     e.getClass().getSimpleName());
         }
     }
@@ -47,7 +48,8 @@ final class CodeStore {
         if (hash.equals(AccountLeaf.NO_CODE)) {
             return Optional.of(new byte[0]);
         }
-        Optional<byte[]> code = Optional.ofNullable(inMemory.getIfPresent(hash)).or(() -> folder.flatMap(in -> read(in, hash)));
+        Optional<byte[]> code =
+                Optional.ofNullable(inMemory.getIfPresent(hash)).or(() -> folder.flatMap(in -> read(in, hash)));
         code.ifPresent(found -> inMemory.put(hash, found));
         return code;
     }

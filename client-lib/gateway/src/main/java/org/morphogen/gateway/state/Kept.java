@@ -38,7 +38,10 @@ final class Kept {
                 read.accept(JSON.readTree(Files.readAllBytes(file.get())));
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("{} cannot be read, and is written anew: {}", file.orElseThrow(), e.getClass().getSimpleName());
+            LOG.warn(
+                    "{} cannot be read, and is written anew: {}",
+                    file.orElseThrow(),
+                    e.getClass().getSimpleName());
         }
     }
 

@@ -77,8 +77,7 @@ final class ListFollower {
     private List<BlockHeader> pathTo(BlockInfo block) {
         List<BlockHeader> path = chain.knownFrom(block.hash())
                 .limit(MAX_BLOCKS)
-                .takeWhile(header -> !cache.has(header.block().hash())
-                        && listsAllChanges(header))
+                .takeWhile(header -> !cache.has(header.block().hash()) && listsAllChanges(header))
                 .toList()
                 .reversed();
         return !path.isEmpty() && cache.has(path.getFirst().parentHash()) ? path : List.of();
@@ -92,6 +91,8 @@ final class ListFollower {
         int fields = header.fields().size();
         return header.accessListHash().isPresent()
                 && fields <= HeaderFields.NAMES.size()
-                && chain.known(header.parentHash()).filter(parent -> parent.fields().size() == fields).isPresent();
+                && chain.known(header.parentHash())
+                        .filter(parent -> parent.fields().size() == fields)
+                        .isPresent();
     }
 }

@@ -68,6 +68,7 @@ final class PendingRead {
     /** Returns whether it lacks the code of an account that is known, which only a wave with code can bring. */
     boolean needsCode(StateCache cache) {
         return needs.stream()
-                .anyMatch(leaf -> leaf.kind() == Leaf.Kind.CODE && cache.find(block, Leaf.account(leaf.account())).isPresent());
+                .anyMatch(leaf -> leaf.kind() == Leaf.Kind.CODE
+                        && cache.find(block, Leaf.account(leaf.account())).isPresent());
     }
 }

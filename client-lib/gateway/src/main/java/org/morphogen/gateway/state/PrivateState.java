@@ -56,7 +56,8 @@ public final class PrivateState implements AutoCloseable {
     }
 
     private void loadBackOff(JsonNode json) {
-        BackOff stored = new BackOff(json.required("millis").asLong(), json.required("until").asLong());
+        BackOff stored = new BackOff(
+                json.required("millis").asLong(), json.required("until").asLong());
         stream.setBackOff(stored.onClock(wallClock.millis(), clock.getAsLong()));
     }
 

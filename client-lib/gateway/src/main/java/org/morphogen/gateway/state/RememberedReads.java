@@ -32,11 +32,14 @@ final class RememberedReads {
         json.required("reads")
                 .forEachEntry((key, names) -> keep(
                         Hex.hash(TextNode.valueOf(key)),
-                        names.valueStream().map(name -> Leaf.parse(name.asText())).toList()));
+                        names.valueStream()
+                                .map(name -> Leaf.parse(name.asText()))
+                                .toList()));
     }
 
     synchronized boolean isNew(CallProfile profile) {
-        return profile.targets().stream().anyMatch(target -> targets.find(target).isEmpty());
+        return profile.targets().stream()
+                .anyMatch(target -> targets.find(target).isEmpty());
     }
 
     /** Returns what a request read last time. */
@@ -46,7 +49,10 @@ final class RememberedReads {
 
     /** Returns what the last requests read, newest first. */
     synchronized List<Leaf> newest(int maxCount) {
-        return reads.sequencedValues().reversed().stream().flatMap(List::stream).limit(maxCount).toList();
+        return reads.sequencedValues().reversed().stream()
+                .flatMap(List::stream)
+                .limit(maxCount)
+                .toList();
     }
 
     /** Notes a request that has come to its end. */
@@ -60,7 +66,8 @@ final class RememberedReads {
 
     private void keep(Bytes32 key, List<Leaf> leaves) {
         reads.putLast(key, leaves);
-        while (reads.size() > MAX_REQUESTS || reads.values().stream().mapToInt(List::size).sum() > MAX_LEAVES) {
+        while (reads.size() > MAX_REQUESTS
+                || reads.values().stream().mapToInt(List::size).sum() > MAX_LEAVES) {
             reads.pollFirstEntry();
         }
     }

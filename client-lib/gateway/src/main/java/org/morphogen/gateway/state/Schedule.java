@@ -109,7 +109,8 @@ final class Schedule {
     private Step begin(long now) {
         Optional<ScheduledCall> first =
                 outside.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
-        long start = first.map(call -> Math.max(call.since + GATHERING, backOff.until())).orElse(Long.MAX_VALUE);
+        long start = first.map(call -> Math.max(call.since + GATHERING, backOff.until()))
+                .orElse(Long.MAX_VALUE);
         if (now < start) {
             return new Step.Wait(start);
         }
@@ -125,8 +126,10 @@ final class Schedule {
     /** Later calls join a burst if all fit its shape. Else they wait for the next, and none overtakes them. */
     private void admit(Burst running) {
         List<ScheduledCall> calls = at(running.block());
-        List<ScheduledCall> wanting = outside.stream().filter(ScheduledCall::wantsBurst).toList();
-        boolean areAllHere = !wanting.isEmpty() && wanting.stream().allMatch(call -> call.block.equals(running.block()));
+        List<ScheduledCall> wanting =
+                outside.stream().filter(ScheduledCall::wantsBurst).toList();
+        boolean areAllHere =
+                !wanting.isEmpty() && wanting.stream().allMatch(call -> call.block.equals(running.block()));
         if (areAllHere && running.hasRoom(areMany(calls), areNew(calls))) {
             take(running, calls);
         }
@@ -145,7 +148,8 @@ final class Schedule {
     }
 
     private static boolean areMany(List<ScheduledCall> calls) {
-        return calls.size() > MAX_SMALL_CALLS || calls.stream().mapToLong(call -> call.dataBytes).sum() > MAX_SMALL_BYTES;
+        return calls.size() > MAX_SMALL_CALLS
+                || calls.stream().mapToLong(call -> call.dataBytes).sum() > MAX_SMALL_BYTES;
     }
 
     private static boolean areNew(List<ScheduledCall> calls) {

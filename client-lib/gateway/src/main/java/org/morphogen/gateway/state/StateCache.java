@@ -182,7 +182,8 @@ final class StateCache {
     }
 
     private Optional<Value> find(Block block, Leaf leaf) {
-        return block.values.find(leaf)
+        return block.values
+                .find(leaf)
                 .or(() -> block.parent.flatMap(parent -> find(parent, leaf)).map(before -> after(block, leaf, before)));
     }
 

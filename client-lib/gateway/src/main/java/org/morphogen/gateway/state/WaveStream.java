@@ -189,7 +189,8 @@ final class WaveStream implements AutoCloseable {
 
     /** Gives the waiting requests what is known, and fails those that have waited too long. */
     void serveAll() {
-        change(() -> reads.values().stream().filter(read -> read.call.waits).toList().forEach(this::serve));
+        change(() ->
+                reads.values().stream().filter(read -> read.call.waits).toList().forEach(this::serve));
     }
 
     /** Returns why no request can wait now, if that is so. */
@@ -198,12 +199,17 @@ final class WaveStream implements AutoCloseable {
             return Optional.of(RpcError.failed("The gateway is closing."));
         }
         long left = schedule.backOff().until() - clock.getAsLong();
-        return left > MAX_AWAITED_BACK_OFF ? Optional.of(RpcError.failed(WrongAnswers.wrongSeal(left))) : Optional.empty();
+        return left > MAX_AWAITED_BACK_OFF
+                ? Optional.of(RpcError.failed(WrongAnswers.wrongSeal(left)))
+                : Optional.empty();
     }
 
     /** Sends a wave if one is due, or else waits until one may be. One thread calls this. */
     void sendNextWave() throws InterruptedException {
-        long wait = sendDueWave().stream().map(due -> due - clock.getAsLong()).findFirst().orElse(MAX_SILENCE);
+        long wait = sendDueWave().stream()
+                .map(due -> due - clock.getAsLong())
+                .findFirst()
+                .orElse(MAX_SILENCE);
         lock.lock();
         try {
             for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !hasChanged; ) {
@@ -221,7 +227,8 @@ final class WaveStream implements AutoCloseable {
             return schedule.next(clock.getAsLong());
         });
         return switch (step) {
-            case Schedule.Step.Wait(long until) -> until == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(until);
+            case Schedule.Step.Wait(long until) ->
+                until == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(until);
             case Schedule.Step.Send(Burst burst) -> {
                 send(burst);
                 yield OptionalLong.of(clock.getAsLong());
@@ -254,8 +261,8 @@ final class WaveStream implements AutoCloseable {
             long now = clock.getAsLong();
             // The parties name a block by its hash, and could state another root for it than was vouched for.
             if (!proven.asOf().block().equals(burst.block())) {
-                throw FailureReason.PARTY_MISBEHAVES.because(
-                        "Both parties state another state root for block " + burst.block().number() + " than before.");
+                throw FailureReason.PARTY_MISBEHAVES.because("Both parties state another state root for block "
+                        + burst.block().number() + " than before.");
             }
             change(() -> answered(burst, wave, proven, now));
         } catch (MorphogenException e) {
@@ -291,7 +298,8 @@ final class WaveStream implements AutoCloseable {
             return false;
         }
         BlockInfo latest = target.get().latest();
-        // First: a party that delayed a list while the burst went on would see by its growth whether a call was still open.
+        // First: a party that delayed a list while the burst went on would see by its growth whether a call was still
+        // open.
         lists.follow(latest);
         change(() -> {
             head.hold(target.get());

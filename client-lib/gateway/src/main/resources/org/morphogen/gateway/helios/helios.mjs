@@ -45,7 +45,9 @@ async function answer(helios, { id, block: name }) {
     const checkpoint = await helios.request({ method: 'helios_getCurrentCheckpoint', params: [] });
     send({
       id,
-      block: block ? { number: block.number, hash: block.hash, stateRoot: block.stateRoot, timestamp: block.timestamp } : null,
+      block: block
+        ? { number: block.number, hash: block.hash, stateRoot: block.stateRoot, timestamp: block.timestamp }
+        : null,
       checkpoint,
     });
   } catch (error) {

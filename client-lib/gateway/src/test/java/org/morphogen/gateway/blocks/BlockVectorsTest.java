@@ -94,8 +94,10 @@ class BlockVectorsTest {
         chain.add(header);
         chain.add(HeaderJson.parse(node.recording().path("parent")).orElseThrow());
         Fees fees = new Fees(chain, node.upstream());
-        List<Double> percentiles =
-                VECTORS.path("percentiles").valueStream().map(JsonNode::asDouble).toList();
+        List<Double> percentiles = VECTORS.path("percentiles")
+                .valueStream()
+                .map(JsonNode::asDouble)
+                .toList();
         return given.put("eth_maxPriorityFeePerGas", Hex.of(fees.tip(header)))
                 .put("eth_gasPrice", Hex.of(fees.gasPrice(header)))
                 .put("eth_blobBaseFee", fees.blobPrice(header).map(Hex::of).orElse(null))
@@ -104,9 +106,10 @@ class BlockVectorsTest {
 
     private static void assertSame(ObjectNode given, ObjectNode expected) {
         expected.remove("parent");
-        expected.properties().forEach(part -> assertThat(part.getValue().equals(BY_VALUE, given.path(part.getKey())))
-                .as("%s is %s, and should be %s", part.getKey(), given.path(part.getKey()), part.getValue())
-                .isTrue());
+        expected.properties()
+                .forEach(part -> assertThat(part.getValue().equals(BY_VALUE, given.path(part.getKey())))
+                        .as("%s is %s, and should be %s", part.getKey(), given.path(part.getKey()), part.getValue())
+                        .isTrue());
     }
 
     private static ObjectNode recording(String fork) {

@@ -54,14 +54,16 @@ class LargeRepliesTest {
     private static final String BLOOM = "0x" + "00".repeat(256);
     private static final String ADDRESS = "0x" + "35".repeat(20);
     /** The example of EIP-155. */
-    private static final String TRANSACTION = "{'type':'0x0','nonce':'0x9','gasPrice':'0x4a817c800','gas':'0x5208','to':'"
-            + ADDRESS + "','value':'0xde0b6b3a7640000','input':'0x','v':'0x25',"
-            + "'r':'0x28ef61340bd939bc2195fe537567866003e1a15d3c71ff63e1590620aa636276',"
-            + "'s':'0x67cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1966a3b6d83'}";
+    private static final String TRANSACTION =
+            "{'type':'0x0','nonce':'0x9','gasPrice':'0x4a817c800','gas':'0x5208','to':'"
+                    + ADDRESS + "','value':'0xde0b6b3a7640000','input':'0x','v':'0x25',"
+                    + "'r':'0x28ef61340bd939bc2195fe537567866003e1a15d3c71ff63e1590620aa636276',"
+                    + "'s':'0x67cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1966a3b6d83'}";
 
-    private static final String LOG = ("{'address':'%s','topics':[],'data':'0x','blockNumber':'0x17a2d23','transactionHash':'%s',"
-                    + "'transactionIndex':'0x0','blockHash':'%s','blockTimestamp':'0x69cb0f2f','logIndex':'0x26930','removed':false}")
-            .formatted(ADDRESS, Bytes32.ZERO, Bytes32.ZERO);
+    private static final String LOG =
+            ("{'address':'%s','topics':[],'data':'0x','blockNumber':'0x17a2d23','transactionHash':'%s',"
+                            + "'transactionIndex':'0x0','blockHash':'%s','blockTimestamp':'0x69cb0f2f','logIndex':'0x26930','removed':false}")
+                    .formatted(ADDRESS, Bytes32.ZERO, Bytes32.ZERO);
 
     /** A reply: a beginning, a piece that is repeated, and an end. */
     private enum Reply {
@@ -133,7 +135,9 @@ class LargeRepliesTest {
 
         List<String> said = ask("-Xmx256m", AT_ONCE, paths);
 
-        assertThat(said).filteredOn(line -> line.startsWith("upstream: refused")).hasSize(AT_ONCE * paths.size());
+        assertThat(said)
+                .filteredOn(line -> line.startsWith("upstream: refused"))
+                .hasSize(AT_ONCE * paths.size());
         assertThat(said).filteredOn(line -> line.startsWith("relay: refused")).hasSize(AT_ONCE * paths.size());
         assertThat(said).anyMatch(line -> line.contains("do not have the root")).endsWith("goes on: 0x1");
     }
@@ -240,7 +244,9 @@ class LargeRepliesTest {
         private static VerifiedBlock block() throws IOException {
             JsonNode body = new ObjectMapper().readTree(json("{'transactions':[" + TRANSACTION + "]}"));
             byte[][] logs = new byte[LOGS][];
-            Arrays.fill(logs, Rlp.list(Rlp.string(Hex.bytes(TextNode.valueOf(ADDRESS))), Rlp.list(), Rlp.string(new byte[0])));
+            Arrays.fill(
+                    logs,
+                    Rlp.list(Rlp.string(Hex.bytes(TextNode.valueOf(ADDRESS))), Rlp.list(), Rlp.string(new byte[0])));
             byte[] one = Rlp.number(new byte[] {1});
             byte[] receipt = Rlp.list(one, one, Rlp.string(new byte[256]), Rlp.list(logs));
             byte[] transaction = Transaction.of(body.at("/transactions/0")).raw();

@@ -76,7 +76,9 @@ class MainnetBlocksTest {
 
     static List<Path> blocks() throws IOException {
         try (Stream<Path> files = Files.list(Path.of(System.getProperty("mainnetBlocks")))) {
-            return files.filter(file -> file.toString().endsWith(BLOCK)).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(BLOCK))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -98,8 +100,8 @@ class MainnetBlocksTest {
         // What was converted from RLP lacks the derived fields, and older nodes lack some.
         assertThat(differences(sent, given))
                 .filteredOn(path -> !sent.at(path).isMissingNode())
-                .allMatch(path -> given.at(path).isMissingNode()
-                        && (sent.at(path).isNull() || NOT_GIVEN.contains(nameOf(path))));
+                .allMatch(path ->
+                        given.at(path).isMissingNode() && (sent.at(path).isNull() || NOT_GIVEN.contains(nameOf(path))));
     }
 
     @ParameterizedTest
@@ -121,7 +123,8 @@ class MainnetBlocksTest {
     }
 
     private static List<Forgery> forgeriesOf(ObjectNode sent) {
-        Random random = new Random(Seeds.seed() + sent.at("/block/hash").asText().hashCode());
+        Random random =
+                new Random(Seeds.seed() + sent.at("/block/hash").asText().hashCode());
         List<Forgery> forgeries = new ArrayList<>();
         // A block with an uncle is refused before its receipts are read.
         for (Part part : hasUncles(sent) ? List.of(Part.HEADER, Part.TRANSACTION) : List.of(Part.values())) {

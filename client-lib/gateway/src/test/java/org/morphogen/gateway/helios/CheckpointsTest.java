@@ -118,12 +118,14 @@ class CheckpointsTest {
     private void assertFails(Optional<Bytes32> named, FailureReason reason, String words) {
         assertThatThrownBy(() -> checkpoints(named).choose())
                 .hasMessageContaining(words)
-                .isInstanceOfSatisfying(MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        MorphogenException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
     private Checkpoints checkpoints(Optional<Bytes32> named) {
         URI url = URI.create("http://127.0.0.1:" + client.getAddress().getPort());
-        return new Checkpoints(new HeliosSettings(url, named), MAINNET, folder, InstantSource.fixed(MAINNET.timeOf(TODAY)));
+        return new Checkpoints(
+                new HeliosSettings(url, named), MAINNET, folder, InstantSource.fixed(MAINNET.timeOf(TODAY)));
     }
 
     private void keep(long slot) throws IOException {
@@ -154,7 +156,8 @@ class CheckpointsTest {
                             .filter(slot -> path.equals("/eth/v1/beacon/light_client/bootstrap/" + root(slot)))
                             .map(CheckpointsTest::bootstrap)
                             .findFirst();
-            byte[] body = ("{'data':" + data.orElse("null") + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+            byte[] body =
+                    ("{'data':" + data.orElse("null") + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(data.isPresent() ? 200 : 404, body.length);
             exchange.getResponseBody().write(body);
         }

@@ -21,7 +21,8 @@ class FilterTest {
     private Filter filter(int logs) {
         return new Filter(
                 chain,
-                node.header(9).block(), Optional.empty(),
+                node.header(9).block(),
+                Optional.empty(),
                 (_, blocks) -> blocks.stream()
                         .<Filter.Items>map(header -> () -> Collections.nCopies(
                                 logs,

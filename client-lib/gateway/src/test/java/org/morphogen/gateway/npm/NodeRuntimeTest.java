@@ -58,7 +58,8 @@ class NodeRuntimeTest {
 
         JsonNode said = run(installed(), launch(link, link, /* usesNetwork= */ false));
 
-        assertThat(said.valueStream().map(JsonNode::asText)).containsExactly("true", DENIED, DENIED, DENIED, DENIED, "");
+        assertThat(said.valueStream().map(JsonNode::asText))
+                .containsExactly("true", DENIED, DENIED, DENIED, DENIED, "");
     }
 
     @Test
@@ -81,14 +82,16 @@ class NodeRuntimeTest {
     @Test
     void eachVersionGetsTheFlagsThatItKnows() throws IOException {
         NodeRuntime old = new NodeRuntime("node", Set.of("--experimental-permission"));
-        NodeRuntime recent = new NodeRuntime("node", Set.of("--experimental-permission", "--permission", "--allow-net"));
+        NodeRuntime recent =
+                new NodeRuntime("node", Set.of("--experimental-permission", "--permission", "--allow-net"));
         NodeScript.Launch online = launch(script, script, /* usesNetwork= */ true);
 
         assertThat(old.command(online, ENVIRONMENT).command())
                 .contains("--experimental-permission", "--use-openssl-ca")
                 .doesNotContain("--allow-net");
         assertThat(recent.command(online, ENVIRONMENT).command()).contains("--permission", "--allow-net");
-        assertThat(recent.command(launch(script, script, /* usesNetwork= */ false), ENVIRONMENT).command())
+        assertThat(recent.command(launch(script, script, /* usesNetwork= */ false), ENVIRONMENT)
+                        .command())
                 .doesNotContain("--allow-net");
     }
 

@@ -155,8 +155,9 @@ class ScheduleTest {
                     ? before >= 0 && now == before + 5
                     : now == plan.path("at").asLong()) {
                 caller.call = new ScheduledCall(
-                        block(plan.path("block").asInt(1)), !plan.has("block"),
- plan.path("new").asBoolean(),
+                        block(plan.path("block").asInt(1)),
+                        !plan.has("block"),
+                        plan.path("new").asBoolean(),
                         plan.path("bytes").asInt(),
                         now);
                 schedule.update(caller.call);

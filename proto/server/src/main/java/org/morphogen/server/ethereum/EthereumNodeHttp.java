@@ -77,7 +77,8 @@ public final class EthereumNodeHttp implements AutoCloseable {
             throws IOException, InterruptedException {
         request.header("Accept-Encoding", encoding.name().toLowerCase(Locale.ROOT));
         url.authorization().ifPresent(value -> request.header("Authorization", value));
-        // A request's own timeout ends with the headers. Only an interrupt ends the reading of a body that arrives slowly.
+        // A request's own timeout ends with the headers. Only an interrupt ends the reading of a body that arrives
+        // slowly.
         FutureTask<T> exchange = new FutureTask<>(() -> send(request.build(), maxBytes, reader));
         Thread.ofVirtual().name("node-exchange").start(exchange);
         try {

@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
+import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.rlp.Rlp;
 
 /**
@@ -94,8 +94,7 @@ final class AccessListJson {
         List<byte[]> items = new ArrayList<>();
         Json.array("accessList." + name, parser, () -> {
             if (++entries > Json.MAX_ENTRIES) {
-                throw new InvalidJsonException(
-                        "accessList: more than " + Json.MAX_ENTRIES + " entries");
+                throw new InvalidJsonException("accessList: more than " + Json.MAX_ENTRIES + " entries");
             }
             items.add(element.read());
         });
@@ -105,8 +104,8 @@ final class AccessListJson {
     private byte[] number() throws IOException {
         return parser.currentToken() == JsonToken.VALUE_NUMBER_INT
                 ? Rlp.number(parser.getBigIntegerValue().toByteArray())
-                : Rlp.number(
-                        JsonHex.word("accessList", Json.text("accessList", parser)).bytes());
+                : Rlp.number(JsonHex.word("accessList", Json.text("accessList", parser))
+                        .bytes());
     }
 
     private byte[] bytes() throws IOException {

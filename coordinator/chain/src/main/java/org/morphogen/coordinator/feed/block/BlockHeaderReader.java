@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.feed.account.AccountAddress;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
+import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -102,7 +102,9 @@ public final class BlockHeaderReader {
             case "stateRoot" -> stateRoot = JsonHex.hash(name, Json.text(name, parser));
             case "transactions" -> {
                 Json.array(
-                        name, parser, () -> bounded(name, transactions).add(JsonHex.hash(name, Json.text(name, parser))));
+                        name,
+                        parser,
+                        () -> bounded(name, transactions).add(JsonHex.hash(name, Json.text(name, parser))));
                 hasTransactions = true;
             }
             case "withdrawals" -> withdrawals();

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotKey;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
+import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.ethereum.PrintableText;
 
@@ -45,8 +45,7 @@ final class StorageSlotReader {
             SlotKey key = new SlotKey(address, JsonHex.word(accountPath, slot));
             Json.once(accountPath + "." + PrintableText.of(slot), words.put(key, word) != null);
             if (words.size() > Json.MAX_ENTRIES) {
-                throw new InvalidJsonException(
-                        path + ": more than " + Json.MAX_ENTRIES + " in one block");
+                throw new InvalidJsonException(path + ": more than " + Json.MAX_ENTRIES + " in one block");
             }
         });
     }

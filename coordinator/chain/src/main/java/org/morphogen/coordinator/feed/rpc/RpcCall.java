@@ -56,7 +56,8 @@ public record RpcCall(String method, String params) {
 
     public static RpcCall traceByNumber(BlockHeader header, String tracer) {
         return new RpcCall(
-                "debug_traceBlockByNumber", "[\"" + JsonHex.ofNumber(header.block().number()) + "\"," + tracer + "]");
+                "debug_traceBlockByNumber",
+                "[\"" + JsonHex.ofNumber(header.block().number()) + "\"," + tracer + "]");
     }
 
     /**

@@ -26,7 +26,8 @@ public final class BlockTracing {
      *
      * @param tracer the JSON object that names the tracer and its options
      */
-    public <T> List<RpcAnswer<T>> trace(List<BlockHeader> headers, String tracer, RpcReplyReader.ResultReader<T> results)
+    public <T> List<RpcAnswer<T>> trace(
+            List<BlockHeader> headers, String tracer, RpcReplyReader.ResultReader<T> results)
             throws InterruptedException {
         if (byHash) {
             List<RpcAnswer<T>> traces = node.ask(

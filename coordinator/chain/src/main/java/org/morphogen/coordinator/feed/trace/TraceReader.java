@@ -58,7 +58,8 @@ public final class TraceReader {
     }
 
     /** Passes on what these blocks changed, in their order, until one fails. */
-    public void read(List<BlockHeader> headers, ChangeScope scope, List<BlockChanges> into) throws InterruptedException {
+    public void read(List<BlockHeader> headers, ChangeScope scope, List<BlockChanges> into)
+            throws InterruptedException {
         boolean withCode = headers.stream().allMatch(TraceReader::isSmall);
         List<RpcAnswer<BlockTrace>> traces = tracing.trace(headers, RpcCall.diffTracer(withCode), BlockTrace::read);
         for (int i = 0; i < headers.size(); i++) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.StorageWords;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
+import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.ethereum.PrintableText;
 
@@ -177,7 +177,8 @@ final class TransactionDiffReader {
             Json.object(fieldPath, parser, name -> {
                 Bytes32 word = JsonHex.word(fieldPath, Json.text(fieldPath, parser));
                 Json.once(
-                        fieldPath + "." + PrintableText.of(name), storage.put(JsonHex.word(fieldPath, name), word) != null);
+                        fieldPath + "." + PrintableText.of(name),
+                        storage.put(JsonHex.word(fieldPath, name), word) != null);
                 count();
             });
         }

@@ -23,8 +23,8 @@ import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.FeedStep;
 import org.morphogen.coordinator.feed.account.SlotKey;
 import org.morphogen.coordinator.feed.account.StorageWords;
-import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
+import org.morphogen.coordinator.feed.json.JsonHex;
 import org.morphogen.coordinator.feed.recording.BlockRecorder;
 import org.morphogen.coordinator.feed.recording.RecordedFeed;
 import org.morphogen.coordinator.feed.trace.SystemCallSlotsTest;
@@ -167,7 +167,9 @@ class LiveSlotsTest {
         }
 
         private String word(SlotKey key) {
-            return anvil.call("eth_getStorageAt", "['" + key.address() + "','" + JsonHex.ofWord(key.slot()) + "','latest']")
+            return anvil.call(
+                            "eth_getStorageAt",
+                            "['" + key.address() + "','" + JsonHex.ofWord(key.slot()) + "','latest']")
                     .asText();
         }
 

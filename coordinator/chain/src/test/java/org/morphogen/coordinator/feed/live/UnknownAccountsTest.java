@@ -319,7 +319,11 @@ class UnknownAccountsTest {
     /** Sets the account that the node reports after block 11. */
     private void has(long balance, long nonce, String code) {
         node.hasAccount(
-                NEXT, X, "\"" + JsonHex.ofNumber(balance) + "\"", "\"" + JsonHex.ofNumber(nonce) + "\"", "\"" + code + "\"");
+                NEXT,
+                X,
+                "\"" + JsonHex.ofNumber(balance) + "\"",
+                "\"" + JsonHex.ofNumber(nonce) + "\"",
+                "\"" + code + "\"");
     }
 
     private BlockChanges next() throws InterruptedException {
