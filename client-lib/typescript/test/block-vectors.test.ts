@@ -1,9 +1,6 @@
 // Holds blocks, receipts and fees to the vectors that the gateway's are held to. The vectors explain their form.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Hex } from '../src/hex.js';
-import { Recent } from '../src/recent.js';
-import type { BlockHeader } from '../src/view/block-header.js';
 import { BlobPrices } from '../src/wallet/blocks/blob-prices.js';
 import { Fees } from '../src/wallet/blocks/fees.js';
 import { HeaderChain } from '../src/wallet/blocks/header-chain.js';
@@ -41,10 +38,10 @@ async function givenBy(node: RecordedUpstream): Promise<Json> {
   const verified = await node.verified();
   const { parent } = node.recording;
   const header = await node.header();
-  const known = new Recent<Hex, BlockHeader>(2);
-  known.set(header.hash, header);
-  known.set(parent.hash, HeaderJson.parse(parent)!);
-  const fees = new Fees(new HeaderChain(known, undefined, { block: async () => undefined }), node.upstream);
+  const chain = new HeaderChain(undefined, { hashOf: async () => undefined });
+  chain.add(header);
+  chain.add(HeaderJson.parse(parent));
+  const fees = new Fees(chain, node.upstream);
   const blobPrice = await fees.blobPrice(header);
   return {
     parent,

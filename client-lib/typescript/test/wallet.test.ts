@@ -155,7 +155,7 @@ test('roundPause sets the pauses of a wave and the gaps between waves', async ()
   const begin = performance.now();
   await ethereum.request({
     method: 'eth_getStorageValues',
-    params: [{ [contract]: [...'123456789'].map((i) => `0x${i}`) }],
+    params: [{ [contract]: Array.from({ length: 9 }, (_, i) => `0x${i}`) }],
   });
   // Two waves of three pauses, and a gap of two. Timers may end a millisecond early; a busy machine only adds to the time.
   assert.ok(performance.now() - begin > 7.5 * 200);

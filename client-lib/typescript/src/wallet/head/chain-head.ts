@@ -2,6 +2,7 @@ import { MorphogenError } from '../../failure.js';
 import type { Block } from '../../read/account.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import { type Clock, sleep } from '../clock.js';
+import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
 import { Freshness, MAX_LAG } from './freshness.js';
 import type { Head } from './head.js';
@@ -105,7 +106,7 @@ export class ChainHead {
       const { failure } = this.live;
       const mayPass = failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE' && left > 0;
       if (head === undefined && !mayPass) {
-        throw failure;
+        throw failure ?? failed('The provider has no block yet.');
       }
       await sleep(STEP_MILLIS);
     }

@@ -1,14 +1,16 @@
 // What only the gateway has: its health, its flags, and Helios behind it and in front of it.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { createRequire } from 'node:module';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { pad } from 'viem';
 import { startConsensus } from '../../consensus.mjs';
 import { expect, expectError } from '../lib/context.mjs';
-import { accountOf, ask, post, rpc, show, until } from '../lib/util.mjs';
+import { accountOf, ask, listen, post, rpc, show, until } from '../lib/util.mjs';
 import { TOKENS } from '../lib/world.mjs';
 import { payment } from './history.mjs';
 
@@ -159,6 +161,30 @@ export const alone = {
     await until('a call', () => c.sameAt(gateway.url, 'eth_call', c.probeCall('sender')));
     await ready(c, gateway);
   },
+  async 'gateway-outlives-hostile-replies'(c) {
+    const results = [
+      `[${'{},'.repeat(20_000_000)}{}]`,
+      '['.repeat(1_000_000),
+      `"${'a'.repeat(60_000_000)}"`,
+      `${' '.repeat(200_000_000)}null`,
+    ];
+    const replies = results.map((result) => gzipSync(`{"jsonrpc":"2.0","id":1,"result":${result}}`));
+    let reply;
+    const server = createHttpServer((request, response) => {
+      request.resume();
+      response.writeHead(200, { 'content-encoding': 'gzip' }).end(reply);
+    });
+    const { url } = c.stopAtEnd(await listen(server));
+    const gateway = await c.another({ upstream: url, relay: url, env: { MORPHOGEN_JAVA_OPTS: '-Xmx256m' } });
+    for (reply of replies) {
+      const calls = [...Array(8).fill(['eth_gasPrice']), ...Array(8).fill(['eth_sendRawTransaction', '0x00'])];
+      for (const answer of await Promise.all(calls.map((call) => ask(gateway.url, ...call)))) {
+        expectError('a hostile reply', answer, /--upstream|--relay/);
+      }
+    }
+    await c.sameAt(gateway.url, 'eth_getBalance', alice, 'latest');
+  },
+
   async 'gateway-without-node-js'(c) {
     const bin = join(c.stack.folder, `bin-${Date.now()}`);
     mkdirSync(bin);

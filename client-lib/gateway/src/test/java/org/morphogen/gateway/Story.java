@@ -128,7 +128,8 @@ final class Story implements AutoCloseable {
                         settings.path("historyBlocks").asInt(8192),
                         settings.path("nullReceipts").asBoolean()));
         // As in a new process, the monotonic clock has another origin.
-        long origin = startedAt = millis.get();
+        long origin = millis.get();
+        startedAt = origin;
         return new WalletNode(peers, of, () -> TimeUnit.MILLISECONDS.toNanos(millis.get() - origin), clock);
     }
 

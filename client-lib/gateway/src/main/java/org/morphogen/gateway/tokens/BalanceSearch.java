@@ -15,7 +15,6 @@ import org.morphogen.client.tokens.BalanceMapping;
 import org.morphogen.client.tokens.BalanceMapping.Language;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.blocks.Upstream;
-import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
@@ -43,11 +42,7 @@ public final class BalanceSearch {
     private final String token;
 
     /** Prepares a search for the token with this contract, or this proxy. */
-    public BalanceSearch(EthereumNodeClient node, String token) {
-        this(node::call, token);
-    }
-
-    BalanceSearch(Upstream.Node node, String token) {
+    public BalanceSearch(Upstream.Node node, String token) {
         this.node = node;
         this.token = token;
     }

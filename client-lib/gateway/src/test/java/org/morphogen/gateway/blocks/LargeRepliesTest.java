@@ -217,7 +217,7 @@ class LargeRepliesTest {
             List<Integer> times = Collections.nCopies(Integer.parseInt(arguments[1]), 0);
             for (String path : List.of(arguments).subList(2, arguments.length)) {
                 try (EthereumNodeClient node = new EthereumNodeClient(URI.create(arguments[0] + path))) {
-                    Upstream upstream = new Upstream(node, Duration.ZERO);
+                    Upstream upstream = new Upstream(node, Duration.ZERO, 1);
                     Upstream.forAll(times, _ -> "upstream: " + outcome(_ -> upstream.receipts(block)))
                             .forEach(System.out::println);
                     Upstream.forAll(times, _ -> "relay: " + outcome(_ -> node.reply("eth_sendRawTransaction", "0x")))
