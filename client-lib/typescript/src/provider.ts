@@ -64,8 +64,13 @@ export function provider(client: Client, settings: ProviderSettings = {}): Reque
     }
     if (block !== 'latest') {
       // A light client may know a block a few seconds before the parties do.
-      await client.reached(block);
-      return read(client.atBlock(block));
+      const named = await client.reached(block);
+      // The client remembers what the source has vouched for, which a reorg may have replaced since.
+      await trust.require(named);
+      if (typeof block === 'number') {
+        await trust.requireNumber(named, async () => (await client.headers([named])).at(0));
+      }
+      return read(client.atBlock(named.hash));
     }
     // By its hash, or the parties could put another block in the place of the one whose age was checked.
     for (let attempt = 1; ; attempt++) {

@@ -7,8 +7,9 @@ const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  `list-trie secp256k1 head-changes head-settings trusted-source history-limits state-files value hex json-rpc
-  rpc-counts rpc-methods`.split(/\s+/);
+  'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods'.split(
+    ' ',
+  );
 const ONLY_TYPESCRIPT = ['access-list', 'account-methods', 'forwarding', 'node-requests'];
 
 for (const folder of ['blocks', 'head', 'history', 'methods', 'rpc', 'state']) {

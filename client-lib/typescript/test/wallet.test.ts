@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Hex, provider } from '../src/index.js';
+import { quantity } from '../src/wallet/rpc/parameters.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState, headerOf } from './party/state.js';
@@ -168,4 +169,30 @@ test("either party has the header of a block's parent", async () => {
   assert.equal((await client.parentOf(child))?.hash, child.parentHash);
   both.parties[1].behaviour.headers = [STATE.headers[0]];
   assert.equal(await client.parentOf(child), undefined);
+});
+
+test('a source that only knows hashes does not vouch for numbers, so a block that is named by one needs its header', async () => {
+  const { hash, stateRoot, number } = await (await both.connect()).newest();
+  const balance = (block: unknown) => ({ method: 'eth_getBalance', params: [contract, block] });
+  both.parties.forEach((party) => (party.behaviour.headers = []));
+  for (const headers of [{ hash, stateRoot }, () => stateRoot]) {
+    const basic = provider(await both.connect({ headers }), { maxAgeSeconds: 0 });
+    for (const ethereum of [basic, await both.provider({ headers, maxAgeSeconds: 0 })]) {
+      assert.equal(await ethereum.request(balance(hash)), '0x0');
+      await assert.rejects(ethereum.request(balance(quantity(number))), /does not vouch for the number/);
+    }
+  }
+  const numbered = await both.provider({ headers: { hash, stateRoot, number }, maxAgeSeconds: 0 });
+  assert.equal(await numbered.request(balance(quantity(number))), '0x0');
+  const renumbered = await both.provider({ headers: { hash, stateRoot, number: 7 }, maxAgeSeconds: 0 });
+  await assert.rejects(renumbered.request(balance('latest')), /another state root or number/);
+});
+
+test('the provider without an EVM asks the source anew for a named block', async () => {
+  let stateRoot: Hex | undefined = `0x${STATE.block.stateRoot}`;
+  const ethereum = provider(await both.connect({ headers: () => stateRoot }));
+  const balance = { method: 'eth_getBalance', params: [contract, quantity(20_000_002)] };
+  assert.equal(await ethereum.request(balance), '0x0');
+  stateRoot = undefined;
+  await assert.rejects(ethereum.request(balance), /does not have block 20000002/);
 });

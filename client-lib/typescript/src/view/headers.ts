@@ -7,6 +7,8 @@ import type { BlockInfo } from './view.js';
 export interface KnownBlock {
   readonly hash: Hex;
   readonly stateRoot: Hex;
+  /** Without it, only the block's header can tell that the parties state the right number. */
+  readonly number?: number | undefined;
 }
 
 /** Anything that answers requests as EIP-1193 says: a wallet, a light client, or what `provider` returns. */
@@ -127,7 +129,8 @@ export function contradicted(number: number): MorphogenError {
   );
 }
 
-async function stateRootOf(headers: Headers, number: number, hash: Hex): Promise<string | undefined> {
+/** Returns the state root that a source has for a block; nothing if it lacks the block. */
+export async function stateRootOf(headers: Headers, number: number, hash: Hex): Promise<string | undefined> {
   if (typeof headers === 'function') {
     return headers(number, hash);
   }
@@ -136,5 +139,6 @@ async function stateRootOf(headers: Headers, number: number, hash: Hex): Promise
     // No state root fits a block with another number.
     return Number(header?.number ?? number) === number ? header?.stateRoot : '';
   }
-  return headers.hash.toLowerCase() === hash ? headers.stateRoot : undefined;
+  const stateRoot = (headers.number ?? number) === number ? headers.stateRoot : '';
+  return headers.hash.toLowerCase() === hash ? stateRoot : undefined;
 }

@@ -92,15 +92,16 @@ export class WalletNode {
   /** Follows the chain. Call it on a clock. Whoever needs what fails here hears why when asking for it. */
   async tick(): Promise<void> {
     this.state.tick();
+    void this.head.checkSource();
     await this.head.poll();
-    const latest = this.head.last;
-    if (latest === undefined) {
-      return;
+    const { last, unheld } = this.head;
+    if (last !== undefined) {
+      void this.state.follow(last);
     }
-    void this.state.follow(latest);
-    if (!this.isFollowingBlocks) {
+    if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
-      await this.history?.follow(latest).catch(() => {});
+      // The upstream would see a burst if no blocks were fetched while it lasts.
+      await this.history?.follow(unheld).catch(() => {});
       await this.subscriptions.notify();
       this.isFollowingBlocks = false;
     }

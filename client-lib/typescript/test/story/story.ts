@@ -4,7 +4,7 @@ import type { Clock } from '../../src/wallet/clock.js';
 import type { CallState } from '../../src/wallet/evm/evm.js';
 import { addressOf, quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
-import { GENESIS_MILLIS, StoryChain } from './chain.js';
+import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
 import { StoryParties } from './parties.js';
 
 /** Stands in for the EVM: a contract reads as many slots, one after another, as its address says. */
@@ -88,13 +88,17 @@ export class Story {
       assert.notEqual(this.source, 'away');
       return chain.answer(chain.byLabel.get(this.source) ?? chain.tip, method, params);
     };
+    const stateRootOf = async (_: number, hash: string) => {
+      assert.notEqual(this.source, 'away');
+      return andAncestors(chain.tip).find(({ header }) => header.hash === hash)?.header.stateRoot;
+    };
     const askUpstream = async ({ method, params }: any) => {
       this.upstreamAsked.push(`${method} ${params}`);
       return chain.answer(chain.tip, method, params);
     };
     const peers = {
       parties: this.parties,
-      headers: headers && { request: askSource },
+      headers: headers === 'function' ? stateRootOf : headers && { request: askSource },
       upstream: upstream && { request: askUpstream },
       fallback: { request: () => (this.relayError ? Promise.reject(this.relayError) : Promise.resolve('0x')) },
       evm: { answer: runContract },
@@ -115,7 +119,7 @@ export class Story {
       case 'mine':
         for (let i = 0; i < (typeof value === 'number' ? value : 1); i++) {
           this.chain.mine(step);
-          await this.pass(12);
+          await this.pass(step.seconds ?? 12);
         }
         return;
       case 'parties':

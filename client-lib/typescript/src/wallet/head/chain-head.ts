@@ -5,12 +5,17 @@ import { type Clock, sleep } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
 import { Freshness, MAX_LAG } from './freshness.js';
-import type { Head } from './head.js';
+import { type Head, isSame } from './head.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
-import type { HeaderTrust } from './header-trust.js';
+import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
 
 const STEP_MILLIS = 250;
+const SOURCE_POLL_MILLIS = 4000;
+/** For so long after one poll, requests do not wait for the next. */
+const MAX_POLL_AGE_MILLIS = 12_000;
+/** So many blocks behind the newest one, a block has left the usual window. */
+const GONE_DEPTH = 32;
 
 export interface HeadSettings {
   /** The age from which the latest block is refused; 0 for none. */
@@ -30,12 +35,16 @@ export class ChainHead {
   private live: PollResult = { partiesNumber: 0 };
   private lastGood: Head | undefined;
   private held: Head | undefined;
+  /** The block that the source of headers has replaced. */
+  private refuted: { readonly block: Block; readonly why: string } | undefined;
   private polling: Promise<void> | undefined;
+  private polledAt = -Infinity;
+  private checkDue = -Infinity;
 
   constructor(
     parties: Parties,
-    trust: HeaderTrust,
-    chain: HeaderChain,
+    private readonly trust: HeaderTrust,
+    private readonly chain: HeaderChain,
     private readonly settings: HeadSettings,
     private readonly clock: Clock,
   ) {
@@ -43,9 +52,9 @@ export class ChainHead {
     this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 
-  /** The head as it would be if nothing held it. */
-  get unheld(): Head | undefined {
-    return this.live.head;
+  /** The latest block as it would be if nothing held it. */
+  get unheld(): Block | undefined {
+    return this.live.head?.latest;
   }
 
   /** The latest block as far as there is one, however old. */
@@ -57,10 +66,48 @@ export class ChainHead {
   poll(): Promise<void> {
     this.polling ??= this.poller.poll().then((result) => {
       this.polling = undefined;
+      this.polledAt = this.clock.now();
       this.live = result ?? this.live;
       this.lastGood = this.live.head ?? this.lastGood;
     });
     return this.polling;
+  }
+
+  /**
+   * Asks the source of headers how far it is, and whether it still has the head. Call it on a clock, beside `poll`: the
+   * parties can stall a poll, and a burst can hold a head that no poll looks at. Never fails.
+   */
+  async checkSource(): Promise<void> {
+    if (this.clock.now() < this.checkDue) {
+      return;
+    }
+    this.checkDue = Infinity;
+    const block = (this.held ?? this.lastGood)?.latest;
+    try {
+      await this.trust.check(block, this.chain);
+      this.refuted = undefined;
+    } catch (error) {
+      // The poll reports a source that does not answer.
+      if (block !== undefined && isConflict(error)) {
+        this.refute(block, error as Error);
+      }
+    }
+    this.checkDue = this.clock.now() + SOURCE_POLL_MILLIS;
+  }
+
+  /** Returns why no block of a head counts, if the source of headers has replaced its latest one. */
+  refutation({ latest }: Head): string | undefined {
+    return this.refuted && isSame(this.refuted.block, latest) ? this.refuted.why : undefined;
+  }
+
+  /**
+   * Returns the head at which a burst is repeated, if its block is gone. That a party says so is not enough: by the
+   * number of bursts that follow, it would learn whether a call was still open.
+   */
+  replacementOf(block: Block): Head | undefined {
+    const { held, live } = this;
+    const target = held && live.head && !this.isGone(held.latest, live.head) ? held : live.head;
+    return target && this.isGone(block, target) ? target : undefined;
   }
 
   /** Lets the latest block stand still. A party cannot get around that by hiding its view just now. */
@@ -79,10 +126,17 @@ export class ChainHead {
     return latest.block;
   }
 
+  /** Returns the latest block however old it is. Fails if there is none, or if it is off the chain. */
+  async latestOfAnyAge(): Promise<Block> {
+    const head = await this.await(() => true);
+    requireFresh({ block: head.latest, staleness: this.refutation(head) });
+    return head.latest;
+  }
+
   /** Like `latest`, but returns a stale block while a burst holds it. */
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
-    const why = this.staleness(head);
+    const why = this.refutation(head) ?? this.staleness(head);
     const latest = { block: head.latest, staleness: why && [why, this.live.failure?.message].join(' ').trim() };
     if (this.held === undefined) {
       requireFresh(latest);
@@ -112,9 +166,24 @@ export class ChainHead {
     }
   }
 
+  private refute(block: Block, failure: Error): void {
+    this.refuted = { block, why: failure.message };
+    if (this.live.head !== undefined && isSame(this.live.head.latest, block)) {
+      this.live = { partiesNumber: 0, failure };
+      this.poller.makeDue();
+    }
+  }
+
+  private isGone(block: Block, { latest }: Head): boolean {
+    const isOnChain = isSame(block, latest) || this.chain.links(latest, block) || this.chain.links(block, latest);
+    return !isOnChain || latest.number - block.number >= GONE_DEPTH;
+  }
+
   /** A poll may wait long for a peer, which need not hold up requests. */
   private isPollingBesideFreshHead(): boolean {
-    return this.polling !== undefined && this.live.head !== undefined && this.staleness(this.live.head) === undefined;
+    const { head } = this.live;
+    const isRecent = this.clock.now() - this.polledAt < MAX_POLL_AGE_MILLIS;
+    return this.polling !== undefined && isRecent && head !== undefined && this.staleness(head) === undefined;
   }
 
   private staleness(head: Head): string | undefined {

@@ -52,12 +52,15 @@ export class HeadPoller {
       await this.fetchHeaders(window.blocks);
     } catch (error) {
       this.asked = [];
-      // A burst may hold the latest block, and that must not fall behind the source unnoticed.
-      await this.trust.updateNewestNumber();
       return this.failed([], error);
     }
     this.asked = window.blocks;
     return this.ask(window).catch((error: unknown) => this.failed(isConflict(error) ? [] : window.blocks, error));
+  }
+
+  /** Lets the next poll ask the source of headers, although the parties have nothing new. */
+  makeDue(): void {
+    this.due = -Infinity;
   }
 
   private wasAsked(blocks: readonly Block[]): boolean {

@@ -1,15 +1,23 @@
 import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
-import { type Headers, Vouching } from '../../view/headers.js';
+import type { BlockHeader } from '../../view/block-header.js';
+import { contradicted, type Headers, stateRootOf } from '../../view/headers.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
+import { within } from '../clock.js';
 import { quantity } from '../rpc/parameters.js';
+import { failed } from '../rpc/rpc-error.js';
+import { MAX_LAG } from './freshness.js';
 import { type Head, isSame } from './head.js';
-import { TrustedNode } from './trusted-node.js';
+import { SOURCE_TIMEOUT_MILLIS, TrustedNode } from './trusted-node.js';
+
+/** A source that only knows hashes has answered that a block is not on its chain. */
+class NotOnChain extends MorphogenError {}
 
 /** Returns whether a failure says that the parties are on another chain than the source, or lie. No block counts then. */
 export function isConflict(error: unknown): boolean {
-  return error instanceof MorphogenError && /^(PARTIES_DISAGREE|PARTY_MISBEHAVES)$/.test(error.reason);
+  const isContradicted = error instanceof MorphogenError && /^(PARTIES_DISAGREE|PARTY_MISBEHAVES)$/.test(error.reason);
+  return isContradicted || error instanceof NotOnChain;
 }
 
 /** Asks the source of headers which of the parties' blocks count. */
@@ -18,6 +26,8 @@ export class HeaderTrust {
   newestNumber = 0;
   /** The source, if it can be asked for blocks by number and tag. */
   private readonly node: TrustedNode | undefined;
+  /** Once a node has told its latest block, it is never asked by hash: it also knows blocks that a reorg has replaced. */
+  private tellsLatest = false;
 
   constructor(private readonly source: Headers | undefined) {
     this.node = typeof source === 'object' && 'request' in source ? new TrustedNode(source) : undefined;
@@ -31,16 +41,17 @@ export class HeaderTrust {
     return this.node !== undefined;
   }
 
-  /** Asks the source how far it is. If it does not answer, it stays where it was. */
-  async updateNewestNumber(): ReturnType<TrustedNode['block']> {
-    const newest = await this.node?.block('latest');
-    this.newestNumber = newest?.number ?? this.newestNumber;
-    return newest;
+  /** Asks the source how far it is, and fails unless it still has a block. */
+  async check(block: Block | undefined, chain: HeaderChain): Promise<void> {
+    const newest = await this.newest();
+    if (block !== undefined) {
+      await (newest === undefined ? this.require(block) : this.requireAncestor(block, newest, chain));
+    }
   }
 
   /** Returns the window up to the newest block that the source has too, with that block's time if it tells it. */
   async vouched(window: readonly Block[]): Promise<Head> {
-    const head = await this.updateNewestNumber();
+    const head = await this.newest();
     if (head === undefined) {
       const latest = await this.newestByHash(window);
       return { window: window.slice(0, window.indexOf(latest) + 1), latest, time: undefined };
@@ -80,7 +91,7 @@ export class HeaderTrust {
   }
 
   /** Fails unless the source has a block. Returns its time, if the source tells it. */
-  private async require(block: Block): Promise<number | undefined> {
+  async require(block: Block): Promise<number | undefined> {
     const told = await this.node?.block(quantity(block.number));
     if (told === undefined) {
       await this.newestByHash([block]);
@@ -94,13 +105,57 @@ export class HeaderTrust {
     return told?.time;
   }
 
+  /** Fails unless the source, or else the block's header, confirms the number of a block that was vouched for. */
+  async requireNumber(block: Block, findHeader: () => Promise<BlockHeader | undefined>): Promise<void> {
+    const { source } = this;
+    if (source === undefined || this.hasNode || ('number' in source && source.number !== undefined)) {
+      return;
+    }
+    const header = await findHeader();
+    if (header === undefined) {
+      throw failed(
+        `The source of headers does not vouch for the number of block ${block.number}, and the parties do not serve ` +
+          "its header. Name the block by its hash, or give the known block its 'number'.",
+      );
+    }
+    if (!isSame(header, block)) {
+      throw contradicted(block.number);
+    }
+  }
+
+  /** If the source does not answer, its number stays where it was. */
+  private async newest(): ReturnType<TrustedNode['block']> {
+    const newest = await this.node?.block('latest');
+    this.newestNumber = newest?.number ?? this.newestNumber;
+    this.tellsLatest ||= newest !== undefined;
+    return newest;
+  }
+
   /** For a source that only knows hashes. Nothing is remembered, since a reorg may have replaced what it had before. */
   private async newestByHash(blocks: readonly Block[]): Promise<Block> {
-    const infos = blocks.map(({ number, hash, stateRoot }) => ({
-      number,
-      hash: hash.slice(2),
-      stateRoot: stateRoot.slice(2),
-    }));
-    return blocks[infos.indexOf(await new Vouching(this.source).newestOf(infos))];
+    const { source } = this;
+    const newest = blocks[blocks.length - 1];
+    const lacks = `The source of headers does not have block ${newest.number}`;
+    const silence = (): Error => new MorphogenError('UNAVAILABLE', `${lacks}, or does not answer.`);
+    if (source === undefined) {
+      return newest;
+    }
+    if (this.tellsLatest) {
+      throw silence();
+    }
+    const search = async (): Promise<Block> => {
+      let hasFailed = false;
+      for (const block of blocks.slice('hash' in source ? 0 : -MAX_LAG).reverse()) {
+        const stateRoot = await stateRootOf(source, block.number, block.hash).catch(() => void (hasFailed = true));
+        if (stateRoot?.toLowerCase() === block.stateRoot) {
+          return block;
+        }
+        if (typeof stateRoot === 'string') {
+          throw contradicted(block.number);
+        }
+      }
+      throw hasFailed ? silence() : new NotOnChain('UNAVAILABLE', `${lacks}.`);
+    };
+    return within(SOURCE_TIMEOUT_MILLIS, search(), silence);
   }
 }

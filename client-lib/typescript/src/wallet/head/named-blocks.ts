@@ -31,12 +31,15 @@ export class NamedBlocks {
     if (typeof name === 'number') {
       const isSettled = (newest: number): boolean => newest >= name || newest + MAX_AHEAD < name;
       const now = await this.head.await((window) => isSettled(window[window.length - 1].number));
-      return { block: await this.among(now, ({ number }) => number === name, `header not found: block ${name}`) };
+      const block = await this.among(now, ({ number }) => number === name, `header not found: block ${name}`);
+      await this.trust.requireNumber(block, () => this.chain.find(block.hash));
+      return { block, staleness: this.head.refutation(now) };
     }
     if (isHash(name)) {
       const isIt = ({ hash }: Block): boolean => hash === name;
       const now = await this.head.await((window) => window.some(isIt) || this.isBefore(name, window[0]));
-      return { block: await this.among(now, isIt, 'header for hash not found: the block') };
+      const block = await this.among(now, isIt, 'header for hash not found: the block');
+      return { block, staleness: this.head.refutation(now) };
     }
     const { block: latest, staleness } = await this.head.latestToRead();
     const number = await this.number(name, latest);

@@ -3,7 +3,7 @@ import type { Block } from '../../read/account.js';
 import type { Requests } from '../../view/headers.js';
 import { within } from '../clock.js';
 
-const TIMEOUT_MILLIS = 30_000;
+export const SOURCE_TIMEOUT_MILLIS = 30_000;
 
 /** A block as a source tells it; its time in seconds since 1970. */
 type TrustedBlock = Block & { readonly time: number | undefined };
@@ -25,7 +25,7 @@ export class TrustedNode {
   private async ask(method: string, name: string): Promise<TrustedBlock | undefined> {
     try {
       const sent = await within(
-        TIMEOUT_MILLIS,
+        SOURCE_TIMEOUT_MILLIS,
         this.node.request({ method, params: [name, false] }),
         () => new Error(),
       );

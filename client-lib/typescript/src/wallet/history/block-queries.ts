@@ -63,7 +63,7 @@ export class BlockQueries {
       return filter.select(block);
     }
     const { names, limits } = this;
-    const latest = await (typeof filter.to === 'number' ? this.newest() : names.head.latest());
+    const latest = await (typeof filter.to === 'number' ? names.head.latestOfAnyAge() : names.head.latest());
     const range = { first: await this.number(filter.from, latest), last: await this.number(filter.to, latest) };
     if (sizeOf(range) < 1 || range.last > latest.number) {
       throw invalid(sizeOf(range) < 1 ? 'invalid block range params' : 'block range extends beyond current head block');
@@ -105,22 +105,21 @@ export class BlockQueries {
     return typeof name === 'number' ? name : this.names.number(name, latest);
   }
 
-  /** Old blocks stay what they are, however old the latest one is. */
-  private async newest(): Promise<Block> {
-    return (await this.names.head.await(() => true)).latest;
+  /** Whether there is such a block, only a latest block that is not too old can tell. */
+  private async none(): Promise<undefined> {
+    await this.names.head.latest();
+    return undefined;
   }
 
   private async find(name: BlockName): Promise<Place | undefined> {
     const { names } = this;
     if (isHash(name)) {
-      return this.findByHash(await this.newest(), name);
+      return this.findByHash(await names.head.latestOfAnyAge(), name);
     }
-    const latest = await (typeof name === 'number' ? this.newest() : names.head.latest());
+    const latest = await (typeof name === 'number' ? names.head.latestOfAnyAge() : names.head.latest());
     const number = await this.number(name, latest);
     if (number > latest.number) {
-      // Whether there is such a block, only a latest block that is not too old can tell.
-      await names.head.latest();
-      return undefined;
+      return this.none();
     }
     await this.requireReach(latest, number);
     if (typeof name === 'number') {
@@ -134,14 +133,14 @@ export class BlockQueries {
     const own = this.sent.numberOfBlock(hash);
     const number = own ?? (await this.search(latest, hash));
     if (number === undefined || number > latest.number) {
-      return undefined;
+      return this.none();
     }
     // The block of the user's own transaction is found however old it is.
     if (own === undefined) {
       await this.requireReach(latest, number);
     }
     const isOnChain = (await this.names.chain.header(latest, number)).hash === hash;
-    return isOnChain ? { latest, number } : undefined;
+    return isOnChain ? { latest, number } : this.none();
   }
 
   /** Returns the number of the block with a hash; nothing if the whole chain lacks it. The upstream never gets the hash. */

@@ -245,10 +245,10 @@ export class WaveStream {
     }
   }
 
-  /** Repeats a burst at the latest block, because the parties have left its own. Returns false if it may not. */
+  /** Repeats a burst at the latest block, because its own is gone. Returns false if it may not. */
   private async move(burst: Burst, why: MorphogenError): Promise<boolean> {
     await this.head.poll();
-    const target = this.head.unheld;
+    const target = this.head.replacementOf(burst.block);
     if (target === undefined || !burst.mayMoveTo(target.latest)) {
       return false;
     }

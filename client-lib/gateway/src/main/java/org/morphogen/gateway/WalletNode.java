@@ -101,7 +101,7 @@ final class WalletNode implements AutoCloseable {
     /** Opens what eth_subscribe names. */
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
         Filter filter = filters.ofSubscription(parameters);
-        HeadChanges changes = new HeadChanges(head);
+        HeadChanges changes = new HeadChanges(head, ChainHead::last);
         return () -> changes.await().isEmpty() ? List.of() : filter.changes(head);
     }
 

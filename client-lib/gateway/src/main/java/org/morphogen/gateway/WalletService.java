@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
 import org.morphogen.gateway.evm.EvmProcess;
+import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.HeaderTrust;
 import org.morphogen.gateway.head.PartyConnection;
@@ -38,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class WalletService implements GatewayStatus, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
+    private static final Duration SOURCE_POLL = Duration.ofSeconds(4);
     private static final Duration HEALTH_POLL = Duration.ofSeconds(1);
     private static final Map<Long, String> CHAINS =
             Map.of(1L, "Ethereum mainnet", 11_155_111L, "Sepolia", 560_048L, "Hoodi");
@@ -100,11 +103,13 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         }
         ProblemLog log = new ProblemLog(InstantSource.system());
         repeat("chain-head", HEAD_POLL, node.head()::poll);
+        repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         repeat("waves", Duration.ZERO, node.state()::sendNextWave);
-        followHead("list-follower", node.state()::follow);
-        followHead("block-follower", node::followBlocks);
+        followHead("list-follower", ChainHead::last, node.state()::follow);
+        // The upstream would see a burst if no blocks were fetched while it lasts.
+        followHead("block-follower", ChainHead::unheld, node::followBlocks);
     }
 
     private void repeat(String name, Duration delay, PeriodicTask.Step step) {
@@ -115,8 +120,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         void follow(BlockInfo latest) throws InterruptedException;
     }
 
-    private void followHead(String name, Follower follower) {
-        HeadChanges changes = new HeadChanges(node.head());
+    private void followHead(String name, Function<ChainHead, Optional<BlockInfo>> view, Follower follower) {
+        HeadChanges changes = new HeadChanges(node.head(), view);
         repeat(name, Duration.ZERO, () -> {
             Optional<BlockInfo> latest = changes.await();
             if (latest.isPresent()) {

@@ -173,7 +173,7 @@ final class Story implements AutoCloseable {
             case "mine" ->
                 IntStream.range(0, value.isInt() ? value.asInt() : 1).forEach(_ -> {
                     chain.mine(step);
-                    pass(12);
+                    pass(step.path("seconds").asLong(12));
                 });
             case "parties" -> {
                 parties.behaviour = value;
@@ -203,10 +203,14 @@ final class Story implements AutoCloseable {
         millis.addAndGet(1000 * seconds);
         try {
             wallet.head().poll();
+            wallet.head().checkSources();
             Optional<BlockInfo> latest = wallet.head().last();
             if (latest.isPresent()) {
                 wallet.state().follow(latest.get());
-                wallet.followBlocks(latest.get());
+            }
+            Optional<BlockInfo> unheld = wallet.head().unheld();
+            if (unheld.isPresent()) {
+                wallet.followBlocks(unheld.get());
             }
             wallet.state().tick();
         } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
@@ -29,7 +30,11 @@ public final class ChainHead {
     /** A light client is a block or two behind the parties. */
     private static final int USUAL_LAG = 5;
 
+    /** So many blocks behind the newest one, a block has left the usual window. */
+    private static final int GONE_DEPTH = 32;
+
     private final Parties parties;
+    private final HeaderChain chain;
     private final HeaderTrust trust;
     private final HeadPoller poller;
     private final Freshness freshness;
@@ -40,6 +45,8 @@ public final class ChainHead {
             new HeadPoller.Result(Optional.empty(), 0, Optional.of("The gateway has no block yet."));
     private Optional<Head> lastGood = Optional.empty();
     private Optional<Head> held = Optional.empty();
+    /** The block that a source of headers has replaced, with the reason; at most one. */
+    private Map<BlockInfo, String> refuted = Map.of();
     /** Until when requests wait for a head, if there is none. */
     private Instant waitUntil;
 
@@ -47,6 +54,7 @@ public final class ChainHead {
             Parties parties, HeaderTrust trust, HeaderChain chain, HeadSettings settings, InstantSource clock) {
         this.parties = parties;
         this.trust = trust;
+        this.chain = chain;
         this.freshness = new Freshness(trust, settings.maxAge());
         this.poller = new HeadPoller(parties, trust, chain, freshness, settings.refresh(), clock);
         this.timeout = settings.timeout();
@@ -57,6 +65,42 @@ public final class ChainHead {
     /** Looks for a new block. One thread calls this, on a clock, so that its requests tell nobody what the user does. */
     public void poll() throws InterruptedException {
         poller.poll().ifPresent(this::publish);
+    }
+
+    /**
+     * Asks the sources of headers how far they are, and whether they still have the head. Another thread calls this, on a clock:
+     * the parties can stall a poll, and a burst can hold a head that no poll looks at.
+     */
+    public void checkSources() throws InterruptedException {
+        Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
+        try {
+            trust.check(newest, chain);
+            clearRefutation();
+        } catch (HeaderTrust.Conflict e) {
+            refute(newest.orElseThrow(), String.valueOf(e.getMessage()));
+        } catch (RpcError e) {
+            // The poll reports a source that does not answer.
+        }
+    }
+
+    private synchronized Optional<Head> heldOrLastGood() {
+        return held.or(() -> lastGood);
+    }
+
+    private synchronized void clearRefutation() {
+        refuted = Map.of();
+    }
+
+    private synchronized void refute(BlockInfo block, String why) {
+        refuted = Map.of(block, why);
+        if (live.head().flatMap(this::refutation).isPresent()) {
+            publish(new HeadPoller.Result(Optional.empty(), 0, Optional.of(why)));
+        }
+    }
+
+    /** Returns why no block of a head counts, if a source of headers has replaced its newest one. */
+    synchronized Optional<String> refutation(Head head) {
+        return Optional.ofNullable(refuted.get(head.newest()));
     }
 
     private synchronized void publish(HeadPoller.Result result) {
@@ -86,9 +130,35 @@ public final class ChainHead {
         notifyAll();
     }
 
-    /** Returns the head as it would be if nothing held it. Never waits. */
-    public synchronized Optional<Head> unheld() {
-        return live.head();
+    /** Returns the latest block as it would be if nothing held it. Never waits. */
+    public synchronized Optional<BlockInfo> unheld() {
+        return live.head().map(Head::latest);
+    }
+
+    /**
+     * Returns the head at which a burst is repeated, if its block is gone. That a party says so is not enough: by the number of
+     * bursts that follow, it would learn whether a call was still open.
+     */
+    public synchronized Optional<Head> replacementOf(BlockInfo block) {
+        return live.head()
+                .map(now -> held.filter(head -> !isGone(head.latest(), now)).orElse(now))
+                .filter(head -> isGone(block, head));
+    }
+
+    private boolean isGone(BlockInfo block, Head head) {
+        BlockInfo latest = head.latest();
+        boolean isOnChain = block.equals(latest) || chain.links(latest, block) || chain.links(block, latest);
+        return !isOnChain || latest.number() - block.number() >= GONE_DEPTH;
+    }
+
+    /** Returns the latest block however old it is. Fails if there is none, or if it is off the chain. */
+    public synchronized BlockInfo latestOfAnyAge() throws InterruptedException {
+        Optional<Head> last = held.or(live::head);
+        if (last.isEmpty()) {
+            return latest();
+        }
+        new ChosenBlock(last.get().latest(), refutation(last.get())).requireFresh();
+        return last.get().latest();
     }
 
     /** Returns the latest block as far as there is one, however old. Never waits. */
@@ -133,17 +203,20 @@ public final class ChainHead {
         }
     }
 
-    /** Waits until the latest block is another one than this, but only for some seconds. */
-    synchronized Optional<BlockInfo> awaitOther(Optional<BlockInfo> known) throws InterruptedException {
+    /** Waits until a view of the latest block gives another one than this, but only for some seconds. */
+    synchronized Optional<BlockInfo> awaitOther(Supplier<Optional<BlockInfo>> view, Optional<BlockInfo> known)
+            throws InterruptedException {
         long end = System.nanoTime() + MAX_CHANGE_WAIT.toNanos();
-        while (last().equals(known) && System.nanoTime() < end) {
+        while (view.get().equals(known) && System.nanoTime() < end) {
             TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
         }
-        return last();
+        return view.get();
     }
 
     private Optional<String> staleness(Head head) {
-        return sourceLag(Freshness.MAX_LAG).or(() -> freshness.staleness(head, clock.instant()));
+        return refutation(head)
+                .or(() -> sourceLag(Freshness.MAX_LAG))
+                .or(() -> freshness.staleness(head, clock.instant()));
     }
 
     /** Says so if the source of headers is at least so many blocks behind the parties. */

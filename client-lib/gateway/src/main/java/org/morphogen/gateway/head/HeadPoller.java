@@ -76,8 +76,6 @@ final class HeadPoller {
             return isDue || !window.equals(asked) ? Optional.of(ask(window)) : Optional.empty();
         } catch (MorphogenException e) {
             asked = List.of();
-            // A burst may hold the latest block, and that must not fall behind the source unnoticed.
-            trust.updateNewestNumber();
             return Optional.of(failed(List.of(), e.explain()));
         } catch (HeaderTrust.Conflict e) {
             return Optional.of(failed(List.of(), String.valueOf(e.getMessage())));

@@ -64,14 +64,21 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return newestNumbers.values().stream().reduce(0L, Math::max);
     }
 
-    /** Asks the sources how far they are. One that does not answer stays where it was. */
-    void updateNewestNumber() throws InterruptedException {
+    /** Asks the sources how far they are, and fails unless all still have a block. One that fails does not hide the others. */
+    void check(Optional<BlockInfo> block, HeaderChain chain) throws Conflict, InterruptedException {
+        Optional<RpcError> failure = Optional.empty();
         for (TrustedSource source : sources) {
             try {
-                var _ = newestOf(source);
+                BlockInfo newest = newestOf(source).info();
+                if (block.isPresent() && !block.get().equals(newest) && !chain.links(newest, block.get())) {
+                    var _ = require(source, block.get());
+                }
             } catch (RpcError e) {
-                // The poll that finds the parties again reports it.
+                failure = Optional.of(e);
             }
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
         }
     }
 

@@ -31,12 +31,12 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
                         window.getLast().number() >= number || window.getLast().number() + MAX_AHEAD < number);
                 yield new ChosenBlock(
                         among(now, one -> one.number() == number, "header not found: block " + number),
-                        Optional.empty());
+                        head.refutation(now));
             }
             case BlockName.OfHash(Bytes32 hash) -> {
                 Predicate<BlockInfo> isIt = block -> block.hash().equals(hash);
                 Head now = head.await(window -> window.stream().anyMatch(isIt) || isBefore(hash, window.getFirst()));
-                yield new ChosenBlock(among(now, isIt, "header for hash not found: the block"), Optional.empty());
+                yield new ChosenBlock(among(now, isIt, "header for hash not found: the block"), head.refutation(now));
             }
         };
     }

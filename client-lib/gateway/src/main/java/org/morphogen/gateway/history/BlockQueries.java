@@ -50,7 +50,9 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
     }
 
     private Optional<Place> find(BlockName name) throws InterruptedException {
-        BlockInfo latest = name instanceof BlockName.Tag ? names.head().latest() : newest();
+        BlockInfo latest = name instanceof BlockName.Tag
+                ? names.head().latest()
+                : names.head().latestOfAnyAge();
         return switch (name) {
             case BlockName.Tag tag -> {
                 long number = names.number(tag, latest);
@@ -59,9 +61,7 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
             }
             case BlockName.OfNumber(long number) -> {
                 if (number > latest.number()) {
-                    // Whether there is such a block, only a latest block that is not too old can tell.
-                    var _ = names.head().latest();
-                    yield Optional.empty();
+                    yield none();
                 }
                 requireReach(latest, number);
                 yield Optional.of(new Place(latest, number, Optional.empty()));
@@ -74,7 +74,7 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         Optional<Long> own = sent.numberOfBlock(hash);
         Optional<Long> number = (own.isPresent() ? own : search(latest, hash)).filter(one -> one <= latest.number());
         if (number.isEmpty()) {
-            return Optional.empty();
+            return none();
         }
         // The block of the user's own transaction is found however old it is.
         if (own.isEmpty()) {
@@ -82,7 +82,7 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         }
         boolean isOnChain =
                 names.chain().header(latest, number.get()).block().hash().equals(hash);
-        return isOnChain ? Optional.of(new Place(latest, number.get(), Optional.empty())) : Optional.empty();
+        return isOnChain ? Optional.of(new Place(latest, number.get(), Optional.empty())) : none();
     }
 
     /** Returns the number of the block with a hash; empty if the whole chain lacks it. The upstream never gets the hash. */
@@ -98,10 +98,10 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
                         + " blocks (--history-blocks). It may be newer than the latest one, or older.")));
     }
 
-    /** Old blocks stay what they are, however old the latest one is. */
-    private BlockInfo newest() throws InterruptedException {
-        Optional<BlockInfo> last = names.head().last();
-        return last.isPresent() ? last.get() : names.head().latest();
+    /** Whether there is such a block, only a latest block that is not too old can tell. */
+    private Optional<Place> none() throws InterruptedException {
+        var _ = names.head().latest();
+        return Optional.empty();
     }
 
     private BlockHeader header(BlockInfo latest, long number) throws InterruptedException {
@@ -132,7 +132,9 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
             return filter.select(receipts(new BlockName.OfHash(filter.block().get()))
                     .orElseThrow(() -> RpcError.failed("unknown block")));
         }
-        BlockInfo latest = filter.to() instanceof BlockName.Tag ? names.head().latest() : newest();
+        BlockInfo latest = filter.to() instanceof BlockName.Tag
+                ? names.head().latest()
+                : names.head().latestOfAnyAge();
         BlockRange range = new BlockRange(number(filter.from(), latest), number(filter.to(), latest));
         if (range.size() < 1) {
             throw RpcError.parameters("invalid block range params");

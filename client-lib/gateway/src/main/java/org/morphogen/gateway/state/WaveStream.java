@@ -291,9 +291,9 @@ final class WaveStream implements AutoCloseable {
         wrongAnswers.note(outcome, now);
     }
 
-    /** Repeats a burst at the latest block, because the parties have left its own. Returns false if it may not. */
+    /** Repeats a burst at the latest block, because its own is gone. Returns false if it may not. */
     private boolean move(Burst burst, MorphogenException why) throws InterruptedException {
-        Optional<Head> target = head.unheld().filter(next -> burst.mayMoveTo(next.latest()));
+        Optional<Head> target = head.replacementOf(burst.block()).filter(next -> burst.mayMoveTo(next.latest()));
         if (target.isEmpty()) {
             return false;
         }
