@@ -222,8 +222,7 @@ class HeldChunksTest {
         removed.countDown();
         node.awaitComplete(1);
         apply(100, Set.copyOf(others));
-        await().ignoreExceptionsInstanceOf(IOException.class)
-                .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        await().ignoreExceptionsMatching(e -> e instanceof IOException || e instanceof UncheckedIOException)
                 .until(() -> logBytes() < 6 * LOG_BYTES);
         others.forEach(id -> assertHolds(id, chain.head()));
     }
