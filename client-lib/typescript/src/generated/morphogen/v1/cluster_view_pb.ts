@@ -14,7 +14,7 @@ import type { Message } from '@bufbuild/protobuf';
 export const file_morphogen_v1_cluster_view: GenFile =
   /*@__PURE__*/
   fileDesc(
-    'Ch9tb3JwaG9nZW4vdjEvY2x1c3Rlcl92aWV3LnByb3RvEgxtb3JwaG9nZW4udjEiKgoRR2V0SGVhZGVyc1JlcXVlc3QSFQoNYmxvY2tfbnVtYmVycxgBIAMoBCIfCgxCbG9ja0hlYWRlcnMSDwoHaGVhZGVycxgBIAMoDCIqChRHZXRBY2Nlc3NMaXN0UmVxdWVzdBISCgpibG9ja19oYXNoGAEgASgMIiAKEFBhY2tlZEFjY2Vzc0xpc3QSDAoEZ3ppcBgBIAEoDCLLAQoLQ2x1c3RlclZpZXcSDQoFcGFydHkYASABKA0SDwoHdmVyc2lvbhgCIAEoBBIvCgdzZXJ2aW5nGAMgASgLMh4ubW9ycGhvZ2VuLnYxLlNlcnZlZEdlbmVyYXRpb24SLwoHZWFybGllchgEIAMoCzIeLm1vcnBob2dlbi52MS5TZXJ2ZWRHZW5lcmF0aW9uEhIKCmNsdXN0ZXJfaWQYBSABKAkSDgoGcGF1c2VkGAYgASgJEhYKDm1heF9jb2RlX2J5dGVzGAcgASgNIqsCChBTZXJ2ZWRHZW5lcmF0aW9uEhIKCmdlbmVyYXRpb24YASABKAQSFwoPc25hcHNob3RfZGlnZXN0GAIgASgMEi4KCmJhc2VfZXBvY2gYAyABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEigKBGhlYWQYBCABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEhoKEmFzc2lnbm1lbnRfdmVyc2lvbhgFIAEoBBIjCgZzaGFyZHMYBiADKAsyEy5tb3JwaG9nZW4udjEuU2hhcmQSKgoGd2luZG93GAcgAygLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIPCgdzdGFsbGVkGAggASgJEhIKCmhlYWRfc2luY2UYCSABKAQifQoMRXBvY2hCaW5kaW5nEg0KBWVwb2NoGAEgASgEEhQKDGJsb2NrX251bWJlchgCIAEoBBISCgpibG9ja19oYXNoGAMgASgMEhIKCnN0YXRlX3Jvb3QYBCABKAwSDgoGZGlnZXN0GAUgASgMEhAKCG92ZXJmbG93GAYgASgMImUKBVNoYXJkEgoKAmlkGAEgASgNEicKBmNodW5rcxgCIAMoCzIXLm1vcnBob2dlbi52MS5XYXlDaHVua3MSJwoIcmVwbGljYXMYAyADKAsyFS5tb3JwaG9nZW4udjEuUmVwbGljYSJRCglXYXlDaHVua3MSDQoFdGFibGUYASABKAkSCwoDd2F5GAIgASgNEigKBnJhbmdlcxgDIAMoCzIYLm1vcnBob2dlbi52MS5DaHVua1JhbmdlImAKB1JlcGxpY2ESDwoHbm9kZV9pZBgBIAEoCRIQCghlbmRwb2ludBgCIAEoCRINCgVyZWFkeRgDIAEoCBIUCgx3ZWJfZW5kcG9pbnQYBCABKAkSDQoFbGFuZXMYBSABKAhCHQoZb3JnLm1vcnBob2dlbi5wcm90b2NvbC52MVABYgZwcm90bzM',
+    'Ch9tb3JwaG9nZW4vdjEvY2x1c3Rlcl92aWV3LnByb3RvEgxtb3JwaG9nZW4udjEiKgoRR2V0SGVhZGVyc1JlcXVlc3QSFQoNYmxvY2tfbnVtYmVycxgBIAMoBCIfCgxCbG9ja0hlYWRlcnMSDwoHaGVhZGVycxgBIAMoDCIqChRHZXRBY2Nlc3NMaXN0UmVxdWVzdBISCgpibG9ja19oYXNoGAEgASgMIiAKEFBhY2tlZEFjY2Vzc0xpc3QSDAoEZ3ppcBgBIAEoDCIqChRHZXRDaGFuZ2VMaXN0UmVxdWVzdBISCgpibG9ja19oYXNoGAEgASgMIjsKD0dldEJsb2NrUmVxdWVzdBIUCgxibG9ja19udW1iZXIYASABKAQSEgoKYmxvY2tfaGFzaBgCIAEoDCLvAgoLQ2x1c3RlclZpZXcSDQoFcGFydHkYASABKA0SDwoHdmVyc2lvbhgCIAEoBBIvCgdzZXJ2aW5nGAMgASgLMh4ubW9ycGhvZ2VuLnYxLlNlcnZlZEdlbmVyYXRpb24SLwoHZWFybGllchgEIAMoCzIeLm1vcnBob2dlbi52MS5TZXJ2ZWRHZW5lcmF0aW9uEhIKCmNsdXN0ZXJfaWQYBSABKAkSDgoGcGF1c2VkGAYgASgJEhYKDm1heF9jb2RlX2J5dGVzGAcgASgNEhcKCnNhZmVfYmxvY2sYCCABKARIAIgBARIcCg9maW5hbGl6ZWRfYmxvY2sYCSABKARIAYgBARIxCg1ibG9iX3NjaGVkdWxlGAogASgLMhoubW9ycGhvZ2VuLnYxLkJsb2JTY2hlZHVsZRIVCg1zZXJ2ZXNfYmxvY2tzGAsgASgIQg0KC19zYWZlX2Jsb2NrQhIKEF9maW5hbGl6ZWRfYmxvY2siXAoMQmxvYlNjaGVkdWxlEg0KBXNpbmNlGAEgASgEEg4KBnRhcmdldBgCIAEoDRILCgNtYXgYAyABKA0SIAoYYmFzZV9mZWVfdXBkYXRlX2ZyYWN0aW9uGAQgASgEIsECChBTZXJ2ZWRHZW5lcmF0aW9uEhIKCmdlbmVyYXRpb24YASABKAQSFwoPc25hcHNob3RfZGlnZXN0GAIgASgMEi4KCmJhc2VfZXBvY2gYAyABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEigKBGhlYWQYBCABKAsyGi5tb3JwaG9nZW4udjEuRXBvY2hCaW5kaW5nEhoKEmFzc2lnbm1lbnRfdmVyc2lvbhgFIAEoBBIjCgZzaGFyZHMYBiADKAsyEy5tb3JwaG9nZW4udjEuU2hhcmQSKgoGd2luZG93GAcgAygLMhoubW9ycGhvZ2VuLnYxLkVwb2NoQmluZGluZxIPCgdzdGFsbGVkGAggASgJEhIKCmhlYWRfc2luY2UYCSABKAQSFAoMY2hhbmdlX2xpc3RzGAogAygMIn0KDEVwb2NoQmluZGluZxINCgVlcG9jaBgBIAEoBBIUCgxibG9ja19udW1iZXIYAiABKAQSEgoKYmxvY2tfaGFzaBgDIAEoDBISCgpzdGF0ZV9yb290GAQgASgMEg4KBmRpZ2VzdBgFIAEoDBIQCghvdmVyZmxvdxgGIAEoDCJlCgVTaGFyZBIKCgJpZBgBIAEoDRInCgZjaHVua3MYAiADKAsyFy5tb3JwaG9nZW4udjEuV2F5Q2h1bmtzEicKCHJlcGxpY2FzGAMgAygLMhUubW9ycGhvZ2VuLnYxLlJlcGxpY2EiUQoJV2F5Q2h1bmtzEg0KBXRhYmxlGAEgASgJEgsKA3dheRgCIAEoDRIoCgZyYW5nZXMYAyADKAsyGC5tb3JwaG9nZW4udjEuQ2h1bmtSYW5nZSJgCgdSZXBsaWNhEg8KB25vZGVfaWQYASABKAkSEAoIZW5kcG9pbnQYAiABKAkSDQoFcmVhZHkYAyABKAgSFAoMd2ViX2VuZHBvaW50GAQgASgJEg0KBWxhbmVzGAUgASgIQh0KGW9yZy5tb3JwaG9nZW4ucHJvdG9jb2wudjFQAWIGcHJvdG8z',
     [file_morphogen_v1_query],
   );
 
@@ -91,6 +91,47 @@ export const PackedAccessListSchema: GenMessage<PackedAccessList> =
   messageDesc(file_morphogen_v1_cluster_view, 3);
 
 /**
+ * @generated from message morphogen.v1.GetChangeListRequest
+ */
+export type GetChangeListRequest = Message<'morphogen.v1.GetChangeListRequest'> & {
+  /**
+   * @generated from field: bytes block_hash = 1;
+   */
+  blockHash: Uint8Array;
+};
+
+/**
+ * Describes the message morphogen.v1.GetChangeListRequest.
+ * Use `create(GetChangeListRequestSchema)` to create a new message.
+ */
+export const GetChangeListRequestSchema: GenMessage<GetChangeListRequest> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 4);
+
+/**
+ * @generated from message morphogen.v1.GetBlockRequest
+ */
+export type GetBlockRequest = Message<'morphogen.v1.GetBlockRequest'> & {
+  /**
+   * @generated from field: uint64 block_number = 1;
+   */
+  blockNumber: bigint;
+
+  /**
+   * @generated from field: bytes block_hash = 2;
+   */
+  blockHash: Uint8Array;
+};
+
+/**
+ * Describes the message morphogen.v1.GetBlockRequest.
+ * Use `create(GetBlockRequestSchema)` to create a new message.
+ */
+export const GetBlockRequestSchema: GenMessage<GetBlockRequest> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 5);
+
+/**
  * @generated from message morphogen.v1.ClusterView
  */
 export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
@@ -128,13 +169,66 @@ export type ClusterView = Message<'morphogen.v1.ClusterView'> & {
    * @generated from field: uint32 max_code_bytes = 7;
    */
   maxCodeBytes: number;
+
+  /**
+   * @generated from field: optional uint64 safe_block = 8;
+   */
+  safeBlock?: bigint | undefined;
+
+  /**
+   * @generated from field: optional uint64 finalized_block = 9;
+   */
+  finalizedBlock?: bigint | undefined;
+
+  /**
+   * @generated from field: morphogen.v1.BlobSchedule blob_schedule = 10;
+   */
+  blobSchedule?: BlobSchedule | undefined;
+
+  /**
+   * @generated from field: bool serves_blocks = 11;
+   */
+  servesBlocks: boolean;
 };
 
 /**
  * Describes the message morphogen.v1.ClusterView.
  * Use `create(ClusterViewSchema)` to create a new message.
  */
-export const ClusterViewSchema: GenMessage<ClusterView> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 4);
+export const ClusterViewSchema: GenMessage<ClusterView> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 6);
+
+/**
+ * @generated from message morphogen.v1.BlobSchedule
+ */
+export type BlobSchedule = Message<'morphogen.v1.BlobSchedule'> & {
+  /**
+   * @generated from field: uint64 since = 1;
+   */
+  since: bigint;
+
+  /**
+   * @generated from field: uint32 target = 2;
+   */
+  target: number;
+
+  /**
+   * @generated from field: uint32 max = 3;
+   */
+  max: number;
+
+  /**
+   * @generated from field: uint64 base_fee_update_fraction = 4;
+   */
+  baseFeeUpdateFraction: bigint;
+};
+
+/**
+ * Describes the message morphogen.v1.BlobSchedule.
+ * Use `create(BlobScheduleSchema)` to create a new message.
+ */
+export const BlobScheduleSchema: GenMessage<BlobSchedule> =
+  /*@__PURE__*/
+  messageDesc(file_morphogen_v1_cluster_view, 7);
 
 /**
  * @generated from message morphogen.v1.ServedGeneration
@@ -184,6 +278,11 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
    * @generated from field: uint64 head_since = 9;
    */
   headSince: bigint;
+
+  /**
+   * @generated from field: repeated bytes change_lists = 10;
+   */
+  changeLists: Uint8Array[];
 };
 
 /**
@@ -192,7 +291,7 @@ export type ServedGeneration = Message<'morphogen.v1.ServedGeneration'> & {
  */
 export const ServedGenerationSchema: GenMessage<ServedGeneration> =
   /*@__PURE__*/
-  messageDesc(file_morphogen_v1_cluster_view, 5);
+  messageDesc(file_morphogen_v1_cluster_view, 8);
 
 /**
  * @generated from message morphogen.v1.EpochBinding
@@ -235,7 +334,7 @@ export type EpochBinding = Message<'morphogen.v1.EpochBinding'> & {
  */
 export const EpochBindingSchema: GenMessage<EpochBinding> =
   /*@__PURE__*/
-  messageDesc(file_morphogen_v1_cluster_view, 6);
+  messageDesc(file_morphogen_v1_cluster_view, 9);
 
 /**
  * @generated from message morphogen.v1.Shard
@@ -261,7 +360,7 @@ export type Shard = Message<'morphogen.v1.Shard'> & {
  * Describes the message morphogen.v1.Shard.
  * Use `create(ShardSchema)` to create a new message.
  */
-export const ShardSchema: GenMessage<Shard> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 7);
+export const ShardSchema: GenMessage<Shard> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 10);
 
 /**
  * @generated from message morphogen.v1.WayChunks
@@ -287,7 +386,7 @@ export type WayChunks = Message<'morphogen.v1.WayChunks'> & {
  * Describes the message morphogen.v1.WayChunks.
  * Use `create(WayChunksSchema)` to create a new message.
  */
-export const WayChunksSchema: GenMessage<WayChunks> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 8);
+export const WayChunksSchema: GenMessage<WayChunks> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 11);
 
 /**
  * @generated from message morphogen.v1.Replica
@@ -323,4 +422,4 @@ export type Replica = Message<'morphogen.v1.Replica'> & {
  * Describes the message morphogen.v1.Replica.
  * Use `create(ReplicaSchema)` to create a new message.
  */
-export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 9);
+export const ReplicaSchema: GenMessage<Replica> = /*@__PURE__*/ messageDesc(file_morphogen_v1_cluster_view, 12);
