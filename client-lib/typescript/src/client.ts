@@ -8,6 +8,7 @@ import { MorphogenError } from './failure.js';
 import { contradicted, type Headers, Vouching } from './view/headers.js';
 import { digitsOf, type Hex } from './hex.js';
 import { type EpochLookups, Lookups } from './pir/lookup.js';
+import { BlockPartFetcher } from './transport/block-part-fetcher.js';
 import { Nodes } from './transport/nodes.js';
 import { Overflows } from './pir/overflows.js';
 import { Party } from './transport/party.js';
@@ -75,14 +76,17 @@ const MOST_ATTEMPTS = 3;
 export class Client implements Reader {
   private readonly parties: readonly [Party, Party];
   private readonly nodes: readonly [Nodes, Nodes];
-  private readonly views: CommonViews;
+  /** @internal */
+  readonly views: CommonViews;
   private readonly lookups: Lookups;
   /** @internal */
   readonly vouching: Vouching;
+  /** @internal */
+  readonly blockParts: BlockPartFetcher;
   private readonly corruption: CorruptionLimit;
   private readonly maxCodeBytes: number;
   private readonly latest = this.atBlock('latest');
-  /** Spreads clients over replicas, and over the parties for access lists. */
+  /** Spreads clients over replicas. */
   private readonly anyNumber = Math.floor(Math.random() * 2 ** 30);
   /** Ends the rehearsal, with the first question or when the client is closed. */
   private readonly asked = new AbortController();
@@ -120,6 +124,7 @@ export class Client implements Reader {
     }));
     this.parties = [new Party(doors[0], coordinators[0]), new Party(doors[1], coordinators[1])];
     this.nodes = [new Nodes(doors[0], schemeOf(coordinators[0])), new Nodes(doors[1], schemeOf(coordinators[1]))];
+    this.blockParts = new BlockPartFetcher(this.parties);
     this.views = new CommonViews(this.parties, coordinators);
     this.lookups = new Lookups(this.views, this.nodes, new Overflows(this.nodes), undefined, roundPause);
     this.corruption = new CorruptionLimit(settings.notes ?? usualNotes());
@@ -155,26 +160,11 @@ export class Client implements Reader {
   }
 
   /**
-   * Like `window`, on the parties' word alone.
-   *
-   * @internal
-   */
-  async statedWindow(): ReturnType<Client['window']> {
-    const { epochs, generations } = (await this.views.current()).agreement;
-    return {
-      blocks: epochs.map(({ block }) => blockOf(block)),
-      headSince: Math.min(...generations.map(({ headSince }) => headSince)),
-    };
-  }
-
-  /**
    * Fetches the header that another one names as its parent, from either party: its block need not be in the window.
    * Returns nothing if neither has it. Both parties may see which block.
    */
-  async parentOf({ number, parentHash }: BlockHeader): Promise<BlockHeader | undefined> {
-    const from = async (party: Party): Promise<BlockHeader | undefined> =>
-      (await party.headers([{ number: number - 1, hash: parentHash, stateRoot: '0x' }])).at(0);
-    return number > 0 ? ((await from(this.parties[0])) ?? from(this.parties[1])) : undefined;
+  async parentOf(child: BlockHeader): Promise<BlockHeader | undefined> {
+    return (await this.blockParts.ancestors(child, 1)).at(0);
   }
 
   /**
@@ -182,11 +172,7 @@ export class Client implements Reader {
    * Leaves out those that no party has. Fails with PARTY_MISBEHAVES if one contradicts what the parties state.
    */
   async headers(blocks: readonly Block[]): Promise<BlockHeader[]> {
-    const found = new Map<Hex, BlockHeader>();
-    for (const party of this.parties) {
-      const headers = await party.headers(blocks.filter(({ hash }) => !found.has(hash)));
-      headers.forEach((header) => found.set(header.hash, header));
-    }
+    const found = await this.blockParts.headers(blocks);
     return blocks.flatMap(({ number, hash, stateRoot }) => {
       const header = found.get(hash);
       if (header !== undefined && (header.number !== number || header.stateRoot !== stateRoot)) {
@@ -201,8 +187,8 @@ export class Client implements Reader {
    * its header. Returns nothing if the block has none, or no party sends it. Both parties may see which block.
    */
   async accessList(header: BlockHeader): Promise<Uint8Array | undefined> {
-    const from = (i: number) => this.parties[(this.anyNumber + i) % 2].accessList(header);
-    return header.fields.blockAccessListHash && ((await from(0)) ?? (await from(1)));
+    const digest = header.fields.blockAccessListHash;
+    return digest && this.blockParts.accessList(header.hash, digest);
   }
 
   /**

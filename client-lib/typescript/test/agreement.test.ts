@@ -15,7 +15,15 @@ function epoch(number: number, branch = 'a'): Epoch {
 
 function generation(number: number, snapshot: string, window: Epoch[], endpoint = ''): Generation {
   const replicas = endpoint === '' ? [] : [{ endpoint, web: '', isReady: true, hasLanes: false }];
-  return { number, snapshot, headSince: 0, base: epoch(0, snapshot), window, shards: [{ id: 0, ways: [], replicas }] };
+  return {
+    number,
+    snapshot,
+    changeLists: new Map(),
+    headSince: 0,
+    base: epoch(0, snapshot),
+    window,
+    shards: [{ id: 0, ways: [], replicas }],
+  };
 }
 
 function views(zero: Generation[], one: Generation[], paused = ''): [PartyView, PartyView] {
@@ -24,6 +32,7 @@ function views(zero: Generation[], one: Generation[], paused = ''): [PartyView, 
     version: 1n,
     cluster: '',
     paused,
+    chain: {},
     maxCodeBytes: 0,
     generations,
   });

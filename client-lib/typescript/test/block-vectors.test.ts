@@ -1,11 +1,19 @@
 // Holds blocks, receipts and fees to the vectors that the gateway's are held to. The vectors explain their form.
 import assert from 'node:assert/strict';
+import { hexToBytes } from '@ethereumjs/util';
 import { test } from 'node:test';
+import type { Hex } from '../src/hex.js';
 import { BlobPrices } from '../src/wallet/blocks/blob-prices.js';
+import { BlockReceipts } from '../src/wallet/blocks/block-receipts.js';
+import { ChainBlocks } from '../src/wallet/blocks/chain-blocks.js';
 import { Fees } from '../src/wallet/blocks/fees.js';
 import { HeaderChain } from '../src/wallet/blocks/header-chain.js';
 import { HeaderJson } from '../src/wallet/blocks/header-json.js';
+import { PartyBlocks } from '../src/wallet/blocks/party-blocks.js';
+import type { PartyHistory } from '../src/wallet/blocks/party-history.js';
 import type { Json } from '../src/wallet/blocks/rlp-shape.js';
+import type { Upstream } from '../src/wallet/blocks/upstream.js';
+import { SYSTEM_CLOCK } from '../src/wallet/clock.js';
 import { quantity } from '../src/wallet/rpc/parameters.js';
 import { RecordedUpstream } from './recorded-upstream.js';
 import { vectors } from './vectors.js';
@@ -36,21 +44,75 @@ function recordingOf(fork: string, changes: readonly Change[] = []): Json {
 
 async function givenBy(node: RecordedUpstream): Promise<Json> {
   const verified = await node.verified();
-  const { parent } = node.recording;
-  const header = await node.header();
+  const fees = await feesOf(node.recording, [], new BlobPrices(1), node.upstream);
+  return { parent: node.recording.parent, ...verified, ...fees };
+}
+
+/** @param blocks what the parties send, by number; without any, they serve none */
+async function feesOf(recording: Json, blocks: Hex[], prices: BlobPrices, upstream?: Upstream): Promise<Json> {
   const chain = new HeaderChain(undefined, { hashOf: async () => undefined });
-  chain.add(header);
-  chain.add(HeaderJson.parse(parent));
-  const fees = new Fees(chain, node.upstream);
+  const header = chain.add(HeaderJson.parse(recording.block))!;
+  chain.add(HeaderJson.parse(recording.parent));
+  const parties: PartyHistory = {
+    chain: () => ({ servesBlocks: blocks.length > 0 }),
+    ancestors: async () => [],
+    fetchBlocks: async (headers, accepts) =>
+      void (await Promise.all(headers.map((one) => accepts(one, hexToBytes(blocks[one.number]))))),
+  };
+  const store = new ChainBlocks(
+    chain,
+    new PartyBlocks(parties, chain, prices, undefined, 256, SYSTEM_CLOCK),
+    undefined,
+  );
+  const fees = new Fees(chain, store, prices, upstream);
   const blobPrice = await fees.blobPrice(header);
   return {
-    parent,
-    ...verified,
     eth_maxPriorityFeePerGas: quantity(await fees.tip(header)),
     eth_gasPrice: quantity(await fees.gasPrice(header)),
     eth_blobBaseFee: blobPrice === undefined ? null : quantity(blobPrice),
     eth_feeHistory: await fees.history(header, { first: 0, last: 1 }, VECTORS.percentiles),
   };
+}
+
+const answersOf = (block: BlockReceipts) => ({
+  block: block.block.json(true),
+  receipts: block.block.transactions.map((_, i) => block.receipt(i)),
+});
+
+for (const [fork, { blocks, blobSchedule }] of Object.entries<any>(VECTORS.fromParties)) {
+  const recording = recordingOf(fork);
+  const header = HeaderJson.parse(recording.block)!;
+  const [target, max, baseFeeUpdateFraction] = blobSchedule.map(BigInt);
+  const prices = new BlobPrices(1, () => ({ since: 0, schedule: { target, max, baseFeeUpdateFraction } }), true);
+  const right = hexToBytes(blocks[1]);
+
+  test(`${fork}: computes from a party's blocks what geth sent`, async () => {
+    const answers = answersOf(await BlockReceipts.ofRlp(header, right, prices));
+
+    assert.deepEqual(
+      { parent: recording.parent, ...answers, ...(await feesOf(recording, blocks, prices)) },
+      recordingOf(fork),
+    );
+  });
+
+  test(`${fork}: takes nothing from a party that changes a byte`, async () => {
+    const expected = answersOf(await BlockReceipts.ofRlp(header, right, prices));
+    let taken = 0;
+
+    for (let at = 0; at < right.length; at += 13) {
+      const block = await BlockReceipts.ofRlp(
+        header,
+        right.map((byte, i) => (i === at ? byte ^ 1 : byte)),
+        prices,
+      ).catch(() => undefined);
+      if (block !== undefined) {
+        assert.deepEqual(answersOf(block), expected);
+        taken++;
+      }
+    }
+
+    assert.ok(taken <= 3);
+  });
 }
 
 for (const fork of Object.keys(VECTORS.forks)) {

@@ -10,7 +10,7 @@ const ONLY_JAVA =
   'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods'.split(
     ' ',
   );
-const ONLY_TYPESCRIPT = ['access-list', 'account-methods', 'forwarding', 'node-requests'];
+const ONLY_TYPESCRIPT = ['access-list', 'change-list', 'rlp-items', 'account-methods', 'forwarding', 'node-requests'];
 
 for (const folder of ['blocks', 'head', 'history', 'methods', 'rpc', 'state']) {
   test(`${folder} has the same files in the gateway and the provider`, () => {

@@ -145,7 +145,8 @@ function protocolsOf(token: string): string[] {
 
 /**
  * Sends one request and reads the messages that come, until `take` returns something other than undefined, and returns
- * that. Fails with UNAVAILABLE if the process ends the call before, and with DEADLINE_PASSED if it takes too long.
+ * that. Fails with DEADLINE_PASSED if it takes too long. If the process ends the call before, returns what `atEnd` does, or
+ * else fails with UNAVAILABLE.
  */
 export function ask<T>(
   door: Door,
@@ -154,6 +155,7 @@ export function ask<T>(
   request: Uint8Array,
   millis: number,
   take: (message: Uint8Array) => T | undefined,
+  atEnd?: () => T,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const finish = (settle: () => void) => {
@@ -173,7 +175,8 @@ export function ask<T>(
           finish(() => reject(asFailure(error)));
         }
       },
-      ended: (failure) => finish(() => reject(failure ?? early())),
+      ended: (failure) =>
+        finish(() => (failure === undefined && atEnd ? resolve(atEnd()) : reject(failure ?? early()))),
     });
     const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no answer within ${millis} ms.`);
     const timer = setTimeout(() => finish(() => reject(late())), millis);

@@ -1,29 +1,13 @@
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { keccak_256 } from '@noble/hashes/sha3.js';
-import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
-import type { Block } from '../read/account.js';
-import { type BlockHeader, readHeader } from '../view/block-header.js';
-import { ask, Call, type Door } from './call.js';
+import { bytesToHex, concatBytes } from '@noble/hashes/utils.js';
 import { asFailure, misbehaves, MorphogenError } from '../failure.js';
-import {
-  BlockHeadersSchema,
-  GetAccessListRequestSchema,
-  GetHeadersRequestSchema,
-  PackedAccessListSchema,
-} from '../generated/morphogen/v1/cluster_view_pb.js';
-import { fetchRequest, readPiece } from './messages.js';
 import { type PartyView, readView } from '../view/view.js';
+import { ask, Call, type Door } from './call.js';
+import { fetchRequest, readPiece } from './messages.js';
 
 const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
 const FETCH = 'morphogen.v1.SnapshotService/Fetch';
-const HEADERS = 'morphogen.v1.ClusterViewService/GetHeaders';
-const ACCESS_LIST = 'morphogen.v1.ClusterViewService/GetAccessList';
-const HEADERS_MILLIS = 3_000;
-/** Twice what a block of 200 million gas can list. */
-const MOST_LIST_BYTES = 32 << 20;
-const MOST_HEADERS = 100;
 const EMPTY_REQUEST = new Uint8Array(0);
 const PATIENCE_MILLIS = 10_000;
 const MANIFEST_MILLIS = 30_000;
@@ -34,21 +18,6 @@ const SILENCE_MILLIS = 60_000;
 const ALONE_MILLIS = 6_000;
 /** The time in which a new view reaches all coordinators. */
 const LAG_MILLIS = 10_000;
-
-async function unpacked(gzip: Uint8Array): Promise<Uint8Array> {
-  const reader = new Blob([gzip.slice()]).stream().pipeThrough<Uint8Array>(new DecompressionStream('gzip')).getReader();
-  const pieces: Uint8Array[] = [];
-  for (let length = 0; length <= MOST_LIST_BYTES;) {
-    const { value } = await reader.read();
-    if (value === undefined) {
-      return concatBytes(...pieces);
-    }
-    pieces.push(value);
-    length += value.length;
-  }
-  await reader.cancel();
-  throw new RangeError('a list is too long');
-}
 
 /**
  * Follows the cluster view of one party at one of its coordinators. It asks another one only when a lookup needs the
@@ -127,38 +96,9 @@ export class Party {
     throw last;
   }
 
-  /** Returns the headers of these blocks, as far as the party's coordinators have them. Earlier releases have none. */
-  async headers(blocks: readonly Block[]): Promise<BlockHeader[]> {
-    const lacking = new Map(blocks.map(({ hash, number }) => [hash, BigInt(number)]));
-    const found: BlockHeader[] = [];
-    for (const url of this.coordinators) {
-      for (const asked = [...lacking.values()]; asked.length > 0 && !this.isClosed;) {
-        const blockNumbers = asked.splice(0, MOST_HEADERS);
-        const request = toBinary(GetHeadersRequestSchema, create(GetHeadersRequestSchema, { blockNumbers }));
-        const read = (message: Uint8Array) =>
-          fromBinary(BlockHeadersSchema, message).headers.slice(0, 2 * MOST_HEADERS);
-        const sent = await ask(this.door, url, HEADERS, request, HEADERS_MILLIS, read).catch(() => []);
-        const headers = sent.flatMap((rlp) => readHeader(`0x${bytesToHex(rlp)}`) ?? []);
-        found.push(...headers.filter(({ hash }) => lacking.delete(hash)));
-      }
-    }
-    return found;
-  }
-
-  /** Returns the RLP of a block's access list, if a coordinator sends one with the hash in the header. */
-  async accessList({ hash, fields }: BlockHeader): Promise<Uint8Array | undefined> {
-    const blockHash = hexToBytes(hash.slice(2));
-    const request = toBinary(GetAccessListRequestSchema, create(GetAccessListRequestSchema, { blockHash }));
-    const read = (message: Uint8Array) => fromBinary(PackedAccessListSchema, message).gzip;
-    for (const url of this.isClosed ? [] : this.coordinators) {
-      const list = await ask(this.door, url, ACCESS_LIST, request, HEADERS_MILLIS, read)
-        .then(unpacked)
-        .catch(() => undefined);
-      if (list !== undefined && `0x${bytesToHex(keccak_256(list))}` === fields.blockAccessListHash) {
-        return list;
-      }
-    }
-    return undefined;
+  /** Returns where the party's coordinators are; nowhere once it is closed. */
+  doors(): { readonly door: Door; readonly url: string }[] {
+    return this.isClosed ? [] : this.coordinators.map((url) => ({ door: this.door, url }));
   }
 
   close(): void {

@@ -1,3 +1,4 @@
+import { type StatedChain, statedBy } from './stated-chain.js';
 import { fromBinary } from '@bufbuild/protobuf';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { misbehaves } from '../failure.js';
@@ -53,6 +54,8 @@ export interface Generation {
   /** When its newest epoch came, in seconds since 1970, as the party says. */
   readonly headSince: number;
   readonly shards: readonly Shard[];
+  /** Digests of the change lists that the party states, by the hash of their block. */
+  readonly changeLists: ReadonlyMap<string, string>;
 }
 
 /** What a party says that it answers, and where. */
@@ -64,6 +67,7 @@ export interface PartyView {
   readonly paused: string;
   /** Length of the longest code on the chain, as the party states it; 0 if it does not. */
   readonly maxCodeBytes: number;
+  readonly chain: StatedChain;
   /** Newest first. */
   readonly generations: readonly Generation[];
 }
@@ -87,6 +91,7 @@ export function readView(party: number, encoded: Uint8Array): PartyView {
       cluster: view.clusterId,
       paused: view.paused.slice(0, 1000).replace(/[^ -~]/g, ' '),
       maxCodeBytes: view.maxCodeBytes,
+      chain: statedBy(view),
       generations: serving === undefined ? [] : [serving, ...earlier].map(readGeneration),
     };
   } catch (error) {
@@ -110,7 +115,12 @@ function readGeneration(served: wire.ServedGeneration): Generation {
   require(shards.length <= MOST_SHARDS, 'it has too many shards');
   require(new Set(shards.map((shard) => shard.id)).size === shards.length, 'a shard stands twice');
   const [number, headSince] = [safeNumber(served.generation), Number(served.headSince)];
-  return { number, snapshot: hash(served.snapshotDigest), base, window, headSince, shards };
+  // Digests that do not fit the window cost lookups, and do not make the view invalid.
+  const digests = served.changeLists.length === window.length ? served.changeLists : [];
+  const changeLists = new Map(
+    digests.flatMap((digest, i) => (digest.length === 32 ? [[window[i].block.hash, bytesToHex(digest)] as const] : [])),
+  );
+  return { number, snapshot: hash(served.snapshotDigest), base, window, headSince, shards, changeLists };
 }
 
 /** Returns whether two epochs are equal in everything. */

@@ -1,17 +1,19 @@
 import type { Settings } from '../client.js';
-import type { Fork } from './evm/forks.js';
 import { MorphogenError } from '../failure.js';
-import type { Requests } from '../view/headers.js';
 import type { Events } from '../provider.js';
 import { isExposed } from '../transport/separation.js';
+import type { Requests } from '../view/headers.js';
+import type { Fork } from './evm/forks.js';
 
 export interface WalletSettings extends Settings {
   /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */
   readonly chainId?: number | undefined;
   /** A wallet, or a node or its URL. It gets the user's transactions and what is to be signed, and tells the accounts. */
   readonly fallback?: (Requests & Partial<Events>) | string | undefined;
-  /** Has blocks, receipts and fees, none of which is believed; `fallback` unless you say otherwise. */
+  /** Has the blocks and receipts that the parties do not give, none of which is believed; `fallback` unless you say otherwise. */
   readonly upstream?: Requests | string | undefined;
+  /** With `headers`: whether the parties' change lists spare lookups, although both together could forge one. No unless you say so. */
+  readonly trustChangeLists?: boolean | undefined;
   /** Further methods that `fallback` gets, with all that they tell. */
   readonly forward?: readonly string[] | undefined;
   /** Refuses a latest block that is older: 120 unless you say otherwise. 0, no limit, is for test chains. */

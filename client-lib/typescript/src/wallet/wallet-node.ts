@@ -10,6 +10,7 @@ import { ChainHead, type HeadSettings } from './head/chain-head.js';
 import { HeaderTrust } from './head/header-trust.js';
 import { NamedBlocks } from './head/named-blocks.js';
 import type { Parties } from './head/parties.js';
+import { Usage } from './head/usage.js';
 import { History } from './history/history.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
@@ -24,6 +25,8 @@ import { bytesOf, listOf, type Method } from './rpc/parameters.js';
 import { asProviderError, refused } from './rpc/rpc-error.js';
 import type { WalletSettings } from './settings.js';
 import { PrivateState } from './state/private-state.js';
+
+const SENDING = /^eth_send(Raw)?Transaction$/;
 
 /** Whom the wallet asks, and whom it tells. */
 export interface Peers {
@@ -41,9 +44,12 @@ export interface Peers {
 export class WalletNode {
   readonly state: PrivateState;
   private readonly head: ChainHead;
-  private readonly history: History | undefined;
+  private readonly history: History;
+  private readonly usage: Usage;
   private readonly subscriptions: Subscriptions;
   private readonly relay: Relay | undefined;
+  /** The methods whose call does not count as use. */
+  private readonly ownMethods: Readonly<Record<string, Method>>;
   private readonly methods: Readonly<Record<string, Method>>;
   private isFollowingBlocks = false;
 
@@ -57,18 +63,23 @@ export class WalletNode {
     const { parties, notes, fallback } = peers;
     const upstream = peers.upstream && new Upstream(peers.upstream, chainId);
     const trust = new HeaderTrust(peers.headers);
-    const chain = new HeaderChain(upstream, trust);
+    const chain = new HeaderChain(upstream, trust, parties);
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
-    const names = new NamedBlocks(head, trust, chain, upstream);
+    const names = new NamedBlocks(head, trust, chain, parties, upstream);
+    const usage = (this.usage = new Usage(clock));
     const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
-    this.history = upstream && new History(names, upstream, sent, { searchBlocks, historyBlocks, nullReceipts });
+    this.history = new History(names, sent, { searchBlocks, historyBlocks, nullReceipts }, chainId, usage, clock);
+    // At once, also if a request has caused the poll: the delay would show whether that request needs the block.
+    head.onPolled = () => this.followParties();
     const kept = { notes, chainId, remembers: remember };
-    this.state = new PrivateState(parties, head, chain, kept, roundPause, clock, peers.report);
-    const filters = new FilterMethods(names, this.history, clock);
+    const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
+    this.state = new PrivateState(parties, head, chain, usage, kept, roundPause, trustsLists, clock, peers.report);
+    const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
+    this.ownMethods = nodeMethods(chainId, head);
     this.methods = {
-      ...nodeMethods(chainId, head),
+      ...this.ownMethods,
       ...stateMethods(names, this.state, new EvmCalls(peers.evm, names), sent),
       ...chainMethods(this.history),
       ...filters.methods(),
@@ -78,6 +89,9 @@ export class WalletNode {
 
   /** Answers a call, or fails with an error as EIP-1193 describes it. */
   async request(method: string, params: unknown): Promise<unknown> {
+    if (Object.hasOwn(this.methods, method) ? !Object.hasOwn(this.ownMethods, method) : SENDING.test(method)) {
+      this.noteUse();
+    }
     if (!Object.hasOwn(this.methods, method)) {
       return this.forward(method, params ?? []);
     }
@@ -92,16 +106,17 @@ export class WalletNode {
   /** Follows the chain. Call it on a clock. Whoever needs what fails here hears why when asking for it. */
   async tick(): Promise<void> {
     this.state.tick();
+    if (this.subscriptions.areOpen) {
+      this.usage.note();
+    }
     void this.head.checkSource();
     await this.head.poll();
     const { last, unheld } = this.head;
-    if (last !== undefined) {
-      void this.state.follow(last);
-    }
+    void this.state.follow(last);
     if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
       // The upstream would see a burst if no blocks were fetched while it lasts.
-      await this.history?.follow(unheld).catch(() => {});
+      await this.history.follow(unheld).catch(() => {});
       await this.subscriptions.notify();
       this.isFollowingBlocks = false;
     }
@@ -114,6 +129,25 @@ export class WalletNode {
 
   close(): void {
     this.state.close();
+  }
+
+  private noteUse(): void {
+    const wasInUse = this.usage.isInUse;
+    this.usage.note();
+    if (!wasInUse) {
+      // A page's timers may have slept through the time in which it was not.
+      this.history.blocks.store.parties.rest();
+      this.followParties();
+      void this.state.follow(this.head.last);
+    }
+  }
+
+  /** The parties would see a burst's end if no blocks were fetched while it lasts. Whoever needs a block hears of a failure. */
+  private followParties(): void {
+    const { unheld } = this.head;
+    if (unheld !== undefined) {
+      this.history.followParties(unheld).catch(() => {});
+    }
   }
 
   private async forward(method: string, params: unknown): Promise<unknown> {

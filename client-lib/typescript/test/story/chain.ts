@@ -1,8 +1,11 @@
 import { RLP } from '@ethereumjs/rlp';
-import { bytesToHex, KECCAK256_RLP_ARRAY_S, KECCAK256_RLP_S } from '@ethereumjs/util';
+import { bytesToHex, hexToBytes, KECCAK256_RLP_ARRAY_S, KECCAK256_RLP_S } from '@ethereumjs/util';
+
+import type { Hex } from '../../src/hex.js';
 import { type BlockHeader, HEADER_FIELDS, readHeader } from '../../src/view/block-header.js';
 import { hashOfBytes } from '../../src/wallet/blocks/rlp-shape.js';
-import { quantity } from '../../src/wallet/rpc/parameters.js';
+import { quantity, word } from '../../src/wallet/rpc/parameters.js';
+import { changeListKey } from '../../src/wallet/state/change-list.js';
 import { vectors } from '../vectors.js';
 
 export const GENESIS_MILLIS = Date.parse('2026-06-01T00:00:00Z');
@@ -23,6 +26,26 @@ export function andAncestors(newest: StoryBlock): StoryBlock[] {
     blocks.push(block);
   }
   return blocks;
+}
+
+/** Returns what was last written to a part of an account. */
+export function written(block: StoryBlock, address: string, part: (writes: any) => any): any {
+  const last = andAncestors(block)
+    .map(({ plan }) => plan.writes?.[address] ?? {})
+    .find((writes) => writes.gone || part(writes) !== undefined);
+  return last && part(last);
+}
+
+/** Returns a block with its receipts as a party sends it. */
+export function asSent({ header, plan }: StoryBlock): Uint8Array {
+  const transactions = plan.body ? [RLP.decode(BODY.rawTransaction)] : [];
+  return RLP.encode([[RLP.decode(header.rlp), transactions, [], []], plan.body ? [BODY.rawReceipt] : []]);
+}
+
+function byKey(entries: [Hex, ...any[]][]) {
+  const keyed = entries.map(([name, ...rest]) => [changeListKey(name), ...rest]);
+  keyed.sort(([one], [other]) => (one < other ? -1 : 1));
+  return keyed;
 }
 
 const changes = (value: any) => (value === undefined ? [] : [[1, value]]);
@@ -47,6 +70,19 @@ export class StoryChain {
     const parent = this.byLabel.get(plan.on) ?? this.tip;
     const mined = this.add(typeof plan.mine === 'string' ? plan.mine : `${parent.header.number + 1}`, parent, plan);
     this.tip = plan.offChain ? this.tip : mined;
+  }
+
+  /** Returns the change list that both parties state for a block. */
+  changeList(block: StoryBlock): Uint8Array {
+    const { listed, writes = {}, listOf } = block.plan;
+    const entries = Object.entries<any>(listed ?? writes).map(([address, one]): [Hex, ...any[]] => {
+      const slots = byKey(Object.entries(one.slots ?? {}).map(([slot, value]) => [word(BigInt(slot)), value])).flat();
+      const now = (name: string) => one[name] ?? written(block, address, (of) => of[name]) ?? 0;
+      const codeHash = one.code === undefined ? 0 : hashOfBytes(hexToBytes(one.code));
+      const fields = [now('nonce'), now('balance'), slots.length > 0 ? word(7n) : 0, codeHash, slots];
+      return [address as Hex, ...(one.gone ? [] : fields)];
+    });
+    return RLP.encode([(this.byLabel.get(listOf) ?? block).header.hash, byKey(entries)]);
   }
 
   /** Answers as an execution client whose chain ends in a block. It knows no safe block. */

@@ -1,20 +1,17 @@
-import { hexToBytes } from '@ethereumjs/util';
-import { type Account, type Block, type BlockHeader, type Hex, MorphogenError, type Wave } from '../../src/index.js';
+import { hexToBytes, KECCAK256_RLP_S } from '@ethereumjs/util';
+import { MorphogenError } from '../../src/failure.js';
+import type { Hex } from '../../src/hex.js';
+import type { Account, Block } from '../../src/read/account.js';
+import type { Wave } from '../../src/read/wave.js';
 import { invalidProof } from '../../src/trie/verifier.js';
+import type { BlockHeader } from '../../src/view/block-header.js';
 import { contradicted } from '../../src/view/headers.js';
 import { hashOfBytes } from '../../src/wallet/blocks/rlp-shape.js';
 import type { Parties } from '../../src/wallet/head/parties.js';
 import { word } from '../../src/wallet/rpc/parameters.js';
-import { andAncestors, type StoryBlock, type StoryChain } from './chain.js';
+import { andAncestors, asSent, type StoryBlock, type StoryChain, written } from './chain.js';
 
 const WINDOW = 64;
-
-/** Returns what was last written to a part of an account. */
-function written(block: StoryBlock, address: Hex, part: (writes: any) => any): any {
-  return andAncestors(block)
-    .map(({ plan }) => part(plan.writes?.[address] ?? {}))
-    .find((value) => value !== undefined);
-}
 
 const codeOf = (block: StoryBlock, address: Hex): Hex => written(block, address, ({ code }) => code) ?? '0x';
 
@@ -23,14 +20,18 @@ export class StoryParties implements Parties {
   /** Each wave's shape and block. */
   waves: string[] = [];
   readonly replicas: number[] = [];
-  /** The blocks whose access lists were fetched. */
+  /** The blocks whose lists were fetched. */
   lists: string[] = [];
+  /** The blocks of each request for blocks, and the headers of each request for more than one ancestor. */
+  fetched: string[] = [];
+  /** Whether they serve blocks and change lists. */
+  serve = false;
   behaviour: any = {};
   /** What happens during each wave. */
   events: any = {};
 
   constructor(
-    private readonly chain: StoryChain,
+    private readonly blocks: StoryChain,
     private readonly wallTime: () => number,
     private readonly play: (step: unknown) => Promise<void>,
   ) {}
@@ -41,7 +42,7 @@ export class StoryParties implements Parties {
     if (away) {
       throw new MorphogenError('UNAVAILABLE', 'Away.');
     }
-    const { byLabel, tip } = this.chain;
+    const { byLabel, tip } = this.blocks;
     const listed: StoryBlock[] =
       window?.map((label: string) => byLabel.get(label)) ??
       andAncestors(byLabel.get(head) ?? tip)
@@ -52,7 +53,7 @@ export class StoryParties implements Parties {
 
   async headers(blocks: readonly Block[]) {
     return (this.withholds('headers') ? [] : blocks).map(({ hash, number, stateRoot }) => {
-      const { header } = this.chain.byHash.get(hash)!;
+      const { header } = this.blocks.byHash.get(hash)!;
       if (header.stateRoot !== stateRoot) {
         throw contradicted(number);
       }
@@ -60,19 +61,54 @@ export class StoryParties implements Parties {
     });
   }
 
-  async parentOf({ parentHash }: BlockHeader) {
-    const isWithheld = this.withholds('headers') || this.withholds('ancestors');
-    return isWithheld ? undefined : this.chain.byHash.get(parentHash)?.header;
+  async ancestors({ hash }: BlockHeader, count: number) {
+    if (count > 1) {
+      this.fetched.push(`${count} headers`);
+    }
+    const given = this.withholds('headers') || this.withholds('ancestors') ? 0 : count;
+    return andAncestors(this.blocks.byHash.get(hash)!)
+      .slice(1, 1 + given)
+      .map(({ header }) => header);
+  }
+
+  chain() {
+    const { finalized } = this.behaviour;
+    return { safe: finalized, finalized, servesBlocks: this.serve };
+  }
+
+  async fetchBlocks(headers: readonly BlockHeader[], accepts: Parameters<Parties['fetchBlocks']>[1]) {
+    const numbers = headers.map(({ number }) => number);
+    if (numbers.length > 0) {
+      this.fetched.push(`${numbers.length} of ${Math.min(...numbers)} to ${Math.max(...numbers)}`);
+    }
+    for (const header of headers) {
+      const block = this.blocks.byHash.get(header.hash)!;
+      const sent = asSent(block);
+      const isSpoiled = this.behaviour.spoil?.includes(block.label);
+      sent[sent.length - 1] ^= isSpoiled ? 1 : 0;
+      await accepts(header, isSpoiled && !block.plan.body ? new Uint8Array(1) : sent);
+    }
+  }
+
+  changeListDigests({ hash }: Block) {
+    const digests: any = { right: hashOfBytes(this.blocks.changeList(this.blocks.byHash.get(hash)!)), wrong: word(0n) };
+    return [0, 1].map((party) => digests[this.behaviour.digests?.[party] ?? (this.serve ? 'right' : 'none')]);
+  }
+
+  async changeList({ hash }: Block) {
+    const block = this.blocks.byHash.get(hash)!;
+    this.lists.push(block.label);
+    return this.withholds('lists') ? undefined : this.blocks.changeList(block);
   }
 
   async accessList({ hash }: BlockHeader) {
-    const { label, accessList } = this.chain.byHash.get(hash)!;
+    const { label, accessList } = this.blocks.byHash.get(hash)!;
     this.lists.push(label);
     return this.withholds('lists') ? undefined : accessList;
   }
 
   async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0 }: Wave) {
-    const block = this.chain.byHash.get(hash)!;
+    const block = this.blocks.byHash.get(hash)!;
     const { steps = [], refusal, wrongSeal, unproven } = this.events.each ?? this.events[this.waves.length] ?? {};
     this.waves.push(`${shape.accounts},${shape.slots},${shape.codes} at ${block.label}`);
     this.replicas.push(replica);
@@ -99,7 +135,7 @@ export class StoryParties implements Parties {
   }
 
   private stated(block: StoryBlock): Block {
-    const { stateRoot } = (this.chain.byLabel.get(this.behaviour.stateRoots?.[block.label]) ?? block).header;
+    const { stateRoot } = (this.blocks.byLabel.get(this.behaviour.stateRoots?.[block.label]) ?? block).header;
     return { number: block.header.number, hash: block.header.hash, stateRoot };
   }
 
@@ -109,7 +145,7 @@ export class StoryParties implements Parties {
       address,
       nonce: written(block, address, ({ nonce }) => nonce) ?? 0,
       balance: BigInt(written(block, address, ({ balance }) => balance) ?? 0),
-      storageHash: word(7n),
+      storageHash: block.plan.writes?.[address]?.gone ? KECCAK256_RLP_S : word(7n),
       codeHash: hashOfBytes(hexToBytes(codeOf(block, address))),
       accountProof: [],
       storageProof: slots.map((slot) => ({ key: word(BigInt(slot)), value: BigInt(valueOf(slot) ?? 0), proof: [] })),

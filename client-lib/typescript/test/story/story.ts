@@ -44,7 +44,7 @@ export class Story {
   private wallet: WalletNode;
 
   constructor(
-    { state, fields = 23, blocks = 1, settings }: any,
+    { state, fields = 23, blocks = 1, serving = false, settings }: any,
     private readonly notes = new Map<string, string>(),
   ) {
     this.chain = new StoryChain(this.expanded(state), fields);
@@ -53,6 +53,7 @@ export class Story {
       await this.play(step);
       this.isInWave = false;
     });
+    this.parties.serve = serving;
     for (let i = 0; i < blocks; i++) {
       this.chain.mine({});
       this.millis += 12_000;
@@ -131,6 +132,9 @@ export class Story {
       case 'relay':
         this.relayError = value;
         return;
+      case 'serving':
+        this.parties.serve = value;
+        return this.pass(4);
       case 'wait':
         return this.pass(value);
       case 'restart':
@@ -162,14 +166,15 @@ export class Story {
     const calls = all.reduce((before, one) => before.then(() => this.call(one)), Promise.resolve());
     await this.sendWaves(calls);
     await calls;
-    const { waves, replicas: used, lists } = this.parties;
+    await settled();
+    const { waves, replicas: used, lists, fetched } = this.parties;
     const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
-    const seen = { bursts: this.bursts(), lists, replicas, upstreamAsked: this.upstreamAsked.length };
+    const seen = { bursts: this.bursts(), lists, fetched, replicas, upstreamAsked: this.upstreamAsked.length };
     for (const [name, value] of Object.entries(seen).filter(([one]) => one in step)) {
       assert.deepEqual(value, step[name], `${JSON.stringify(step)} gave ${JSON.stringify(value)}`);
     }
     assert.ok(!step.upstreamNever || !this.upstreamAsked.join().includes(this.expanded(step.upstreamNever)));
-    this.parties.lists = [];
+    Object.assign(this.parties, { lists: [], fetched: [] });
   }
 
   /** Lets time pass whenever nothing else can happen, until the calls are answered and the last burst is over. */

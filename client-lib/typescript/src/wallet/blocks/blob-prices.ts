@@ -1,15 +1,46 @@
 import type { BlockHeader } from '../../view/block-header.js';
+import { type BlobSchedule, isSameSchedule, type StatedChain } from '../../view/stated-chain.js';
 import { BLOB_FRACTIONS, blobPrice, SCHEDULES } from '../evm/forks.js';
 import { HeaderJson } from './header-json.js';
 import { isQuantity } from './rlp-shape.js';
 
+export const GAS_PER_BLOB = 1n << 17n;
+/** The execution gas whose price is a blob's reserve price (EIP-7918). */
+const BLOB_BASE_COST = 1n << 13n;
+const CANCUN: BlobSchedule = { target: 3n, max: 6n, baseFeeUpdateFraction: BLOB_FRACTIONS.cancun };
+const PRAGUE: BlobSchedule = { target: 6n, max: 9n, baseFeeUpdateFraction: BLOB_FRACTIONS.prague };
+const BPO1: BlobSchedule = { target: 10n, max: 15n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo1 };
+const BPO2: BlobSchedule = { target: 14n, max: 21n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo2 };
+
 /**
- * The price of blob gas in a chain's blocks. It follows from the header's excess and a constant that no header states
- * (EIP-4844, EIP-7892). On mainnet, Sepolia and Hoodi the block's fork tells the constant. On other chains it may be any
+ * The price of blob gas in a chain's blocks. It follows from the header's excess and a schedule that no header states
+ * (EIP-4844, EIP-7892). On mainnet, Sepolia and Hoodi the block's fork tells the schedule. On other chains it may be any
  * that Ethereum has had.
  */
 export class BlobPrices {
-  constructor(private readonly chainId: number) {}
+  /**
+   * @param stated the current schedule, if both parties state one
+   * @param trustsParties whether that is believed, as it is without a source of headers. Else it must be one of the above
+   */
+  constructor(
+    private readonly chainId: number,
+    private readonly stated: () => StatedChain['blobs'] = () => undefined,
+    private readonly trustsParties = false,
+  ) {}
+
+  /** Returns the price in the block after this one, if no fork comes; nothing if several remain possible. */
+  after(header: BlockHeader): bigint | undefined {
+    return header.fields.excessBlobGas === undefined
+      ? 0n
+      : this.agreed(header, (schedule) =>
+          blobPrice(nextExcess(header, schedule, this.chainId), schedule.baseFeeUpdateFraction),
+        );
+  }
+
+  /** Returns which share of its room for blobs a block has used; nothing if several remain possible. */
+  usedRatio(header: BlockHeader): number | undefined {
+    return this.agreed(header, ({ max }) => Number(header.fields.blobGasUsed ?? 0) / Number(max * GAS_PER_BLOB));
+  }
 
   /**
    * Returns the price in a block, given the prices that a node states for it. Returns nothing if the node contradicts the
@@ -37,23 +68,62 @@ export class BlobPrices {
     if (excess === undefined) {
       return [0n];
     }
-    return [...new Set(this.fractions(header).map((fraction) => blobPrice(excess, fraction)))];
+    return [...new Set(this.schedules(header).map((one) => blobPrice(excess, one.baseFeeUpdateFraction)))];
+  }
+
+  private agreed<T>(header: BlockHeader, value: (schedule: BlobSchedule) => T): T | undefined {
+    const values = this.schedules(header).map(value);
+    return new Set(values).size === 1 ? values[0] : undefined;
+  }
+
+  /** Returns the schedules that a block can have. */
+  private schedules(header: BlockHeader): BlobSchedule[] {
+    const known = this.knownSchedules(header);
+    const blobs = this.stated();
+    if (blobs === undefined || blobs.since > header.timestamp || !isUsable(blobs.schedule)) {
+      return known;
+    }
+    const isBelieved = this.trustsParties || known.some((one) => isSameSchedule(one, blobs.schedule));
+    return isBelieved ? [blobs.schedule] : [...known, blobs.schedule];
   }
 
   /** The header's fields count before its time, since development chains take mainnet's id with other rules. */
-  private fractions({ fields, timestamp }: BlockHeader): bigint[] {
-    const schedule = SCHEDULES[this.chainId];
-    if (schedule === undefined) {
-      return Object.values(BLOB_FRACTIONS);
+  private knownSchedules({ fields, timestamp }: BlockHeader): BlobSchedule[] {
+    const forks = SCHEDULES[this.chainId];
+    if (forks === undefined) {
+      return [CANCUN, PRAGUE, BPO1, BPO2];
     }
     if (fields.requestsHash === undefined) {
-      return [BLOB_FRACTIONS.cancun];
+      return [CANCUN];
     }
-    if (fields.blockAccessListHash !== undefined || timestamp >= schedule.bpo2) {
-      return [BLOB_FRACTIONS.bpo2];
+    if (fields.blockAccessListHash !== undefined || timestamp >= forks.bpo2) {
+      return [BPO2];
     }
-    return [timestamp >= schedule.bpo1 ? BLOB_FRACTIONS.bpo1 : BLOB_FRACTIONS.prague];
+    return [timestamp >= forks.bpo1 ? BPO1 : PRAGUE];
   }
+}
+
+/** With a smaller fraction than any fork has had, the series of a price would not end in time. */
+function isUsable({ target, max, baseFeeUpdateFraction }: BlobSchedule): boolean {
+  return target > 0n && max >= target && baseFeeUpdateFraction >= CANCUN.baseFeeUpdateFraction;
+}
+
+/** Headers of Prague and Osaka look alike. On an unknown chain the newer rules count, as they do for calls. */
+function nextExcess(
+  header: BlockHeader,
+  { target, max, baseFeeUpdateFraction }: BlobSchedule,
+  chainId: number,
+): bigint {
+  const [excess, used] = [BigInt(header.fields.excessBlobGas!), BigInt(header.fields.blobGasUsed!)];
+  const beyondTarget = excess + used - target * GAS_PER_BLOB;
+  if (beyondTarget < 0n) {
+    return 0n;
+  }
+  const isBelowReserve =
+    header.fields.requestsHash !== undefined &&
+    header.timestamp >= (SCHEDULES[chainId]?.osaka ?? 0) &&
+    blobPrice(excess, baseFeeUpdateFraction) * GAS_PER_BLOB < HeaderJson.baseFee(header) * BLOB_BASE_COST;
+  return isBelowReserve ? excess + (used * (max - target)) / max : beyondTarget;
 }
 
 function statedPrice(stated: unknown): bigint | undefined {

@@ -1,10 +1,12 @@
+import { bytesToBigInt } from '@ethereumjs/util';
 import type { BlockHeader } from '../../view/block-header.js';
 import { isAbsent, quantity } from '../rpc/parameters.js';
-import type { BlobPrices } from './blob-prices.js';
+import { type BlobPrices, GAS_PER_BLOB } from './blob-prices.js';
+import { rlpItems } from './rlp-items.js';
 import { type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
+import { Transaction } from './transaction.js';
 import { VerifiedBlock } from './verified-block.js';
 
-const BLOB_GAS = 1 << 17;
 const LOG = Struct.of('address topics data', {
   address: Scalar.BYTES,
   topics: new ListOf(Scalar.BYTES),
@@ -17,12 +19,20 @@ const RECEIPT = Struct.of('status cumulativeGasUsed logsBloom logs', {
 
 /** A block with the receipts that its header commits to. All that a receipt tells beyond them is derived. */
 export class BlockReceipts {
+  private readonly firstLogs = [0];
+  private readonly gasBefore = [0n];
+
   private constructor(
     readonly block: VerifiedBlock,
     private readonly receipts: readonly Uint8Array[],
-    private readonly firstLogs: readonly number[],
     private readonly blobPrice: bigint | undefined,
-  ) {}
+  ) {
+    for (const [i, receipt] of receipts.entries()) {
+      const [, gas, , logs] = rlpItems(rlpItems(receipt)[0].content);
+      this.gasBefore.push(bytesToBigInt(gas.content));
+      this.firstLogs.push(this.firstLogs[i] + rlpItems(logs.content, Infinity).length);
+    }
+  }
 
   /** Verifies what a node has sent; fails unless these are the block's receipts. */
   static async of(block: VerifiedBlock, sent: unknown, blobPrices: BlobPrices): Promise<BlockReceipts> {
@@ -30,22 +40,31 @@ export class BlockReceipts {
       throw new RangeError('it has not one receipt for each transaction');
     }
     const receipts = sent.map((one) => RECEIPT.encode(one));
-    await VerifiedBlock.requireRoot(
-      block.header,
-      'receipts',
-      receipts.map((rlp, i) => block.transactions[i].typed(rlp)),
-    );
-    const firstLogs = [0];
-    sent.forEach(({ logs }, i) => firstLogs.push(firstLogs[i] + (Array.isArray(logs) ? logs.length : 0)));
+    await requireRoot(block, receipts);
     // Some nodes state a price of 0 for transactions without blobs.
     const stated = sent
       .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
       .map((one) => one.blobGasPrice);
-    return new BlockReceipts(block, receipts, firstLogs, blobPrices.of(block.header, stated));
+    return new BlockReceipts(block, receipts, blobPrices.of(block.header, stated));
+  }
+
+  /** Verifies a block with its receipts as a party sends it; fails unless they are this header's. */
+  static async ofRlp(header: BlockHeader, rlp: Uint8Array, blobPrices: BlobPrices): Promise<BlockReceipts> {
+    const [sentBlock, sentReceipts] = rlpItems(rlpItems(rlp)[0].content);
+    const block = await VerifiedBlock.ofRlp(header, sentBlock.content);
+    const listed = rlpItems(sentReceipts.content);
+    const receipts = block.transactions.map((_, i) => Transaction.untyped(listed[i].content));
+    await requireRoot(block, receipts);
+    return new BlockReceipts(block, receipts, blobPrices.of(header, []));
   }
 
   get header(): BlockHeader {
     return this.block.header;
+  }
+
+  /** Returns the gas that a transaction has used. */
+  gasUsed(index: number): bigint {
+    return this.gasBefore[index + 1] - this.gasBefore[index];
   }
 
   /** Returns a transaction's receipt as nodes do. */
@@ -53,7 +72,6 @@ export class BlockReceipts {
     const { blockHash, blockNumber, transactionIndex, from, to, type, hash, gasPrice, blobVersionedHashes } =
       this.block.transaction(index);
     const receipt = this.decoded(index);
-    const before = index === 0 ? 0n : BigInt(this.decoded(index - 1).cumulativeGasUsed);
     return {
       ...receipt,
       blockHash,
@@ -64,9 +82,9 @@ export class BlockReceipts {
       type,
       transactionHash: hash,
       effectiveGasPrice: gasPrice,
-      gasUsed: quantity(BigInt(receipt.cumulativeGasUsed) - before),
+      gasUsed: quantity(this.gasUsed(index)),
       contractAddress: to === null ? this.block.transactions[index].created : null,
-      ...(blobVersionedHashes && { blobGasUsed: quantity(blobVersionedHashes.length * BLOB_GAS) }),
+      ...(blobVersionedHashes && { blobGasUsed: quantity(BigInt(blobVersionedHashes.length) * GAS_PER_BLOB) }),
       ...(blobVersionedHashes && this.blobPrice !== undefined && { blobGasPrice: quantity(this.blobPrice) }),
     };
   }
@@ -86,4 +104,12 @@ export class BlockReceipts {
     }));
     return { ...receipt, logs };
   }
+}
+
+function requireRoot(block: VerifiedBlock, receipts: readonly Uint8Array[]): Promise<void> {
+  return VerifiedBlock.requireRoot(
+    block.header,
+    'receipts',
+    receipts.map((rlp, i) => block.transactions[i].typed(rlp)),
+  );
 }

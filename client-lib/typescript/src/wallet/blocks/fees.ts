@@ -1,115 +1,126 @@
+import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
+import { Recent } from '../../recent.js';
 import type { BlockHeader } from '../../view/block-header.js';
-import { isAbsent, quantity } from '../rpc/parameters.js';
+import { quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
-import { BlobPrices } from './blob-prices.js';
-import { type Range, sizeOf } from './block-range.js';
+import type { BlobPrices } from './blob-prices.js';
+import { piecesOf, type Range } from './block-range.js';
+import type { BlockReceipts } from './block-receipts.js';
+import type { ChainBlocks } from './chain-blocks.js';
 import type { HeaderChain } from './header-chain.js';
 import { HeaderJson } from './header-json.js';
-import { isQuantity, type Json } from './rlp-shape.js';
+import type { Json } from './rlp-shape.js';
+import { rewards, suggestedTip, TIP_BLOCKS } from './tips.js';
+import { UpstreamFees } from './upstream-fees.js';
 import type { Upstream } from './upstream.js';
 
-/** A tip may always be so high, 5 gwei; else twice the base fee. */
-const USUAL_TIP = 5_000_000_000n;
 const BASE_FEE_CHANGE = 8n;
 
-const min = (one: bigint, other: bigint): bigint => (one < other ? one : other);
-const max = (one: bigint, other: bigint): bigint => (one > other ? one : other);
-
-/** Fees. What headers state comes from them; suggestions cannot be proved, and are bounded by them. */
+/** Fees: computed from the parties' blocks, or else the upstream's word. What headers state comes from them. */
 export class Fees {
+  private readonly upstreamFees: UpstreamFees | undefined;
+  /** Wallets ask again and again at one block. */
+  private readonly tips = new Recent<Hex, bigint>(1);
+
   constructor(
     private readonly chain: HeaderChain,
-    private readonly upstream: Upstream,
-  ) {}
+    private readonly blocks: ChainBlocks,
+    private readonly blobPrices: BlobPrices,
+    upstream: Upstream | undefined,
+  ) {
+    this.upstreamFees = upstream && new UpstreamFees(upstream);
+  }
 
   /** Answers eth_maxPriorityFeePerGas. */
   async tip(latest: BlockHeader): Promise<bigint> {
-    return min(number(await this.upstream.call('eth_maxPriorityFeePerGas')), maxTip(latest));
+    if (!this.blocks.areFromParties) {
+      return this.upstream().tip(latest);
+    }
+    const range = { first: Math.max(1, latest.number - TIP_BLOCKS + 1), last: latest.number };
+    const tip = this.tips.get(latest.hash) ?? suggestedTip(await this.blocksOf(latest, range));
+    this.tips.set(latest.hash, tip);
+    return tip;
   }
 
-  /** Answers eth_gasPrice. An upstream that is ahead may know a lower base fee, at which estimates would fail here. */
+  /** Answers eth_gasPrice. */
   async gasPrice(latest: BlockHeader): Promise<bigint> {
-    const suggested = number(await this.upstream.call('eth_gasPrice'));
-    return min(max(suggested, baseFee(latest)), baseFee(latest) + maxTip(latest));
+    return this.blocks.areFromParties
+      ? (await this.tip(latest)) + HeaderJson.baseFee(latest)
+      : this.upstream().gasPrice(latest);
   }
 
   /** Answers eth_blobBaseFee; nothing before Cancun, where nodes answer null. */
   async blobPrice(latest: BlockHeader): Promise<bigint | undefined> {
-    if (HeaderJson.number(latest, 'excessBlobGas') === undefined) {
+    if (latest.fields.excessBlobGas === undefined) {
       return undefined;
     }
-    return min(number(await this.upstream.call('eth_blobBaseFee')), this.blobPrices().maxNext(latest));
+    const price = this.blocks.areFromParties ? this.blobPrices.of(latest, []) : undefined;
+    if (price === undefined && this.upstreamFees === undefined) {
+      throw failed(
+        'The price of blobs is unknown: the parties do not state a blob schedule that fits this chain. Check chainId, ' +
+          "upgrade Morphogen, or set 'upstream'.",
+      );
+    }
+    return price ?? this.upstream().blobPrice(latest);
   }
 
   /** Answers eth_feeHistory. */
-  async history(newest: Pick<Block, 'number' | 'hash'>, range: Range, percentiles: readonly number[]): Promise<Json> {
+  async history(newest: Block, range: Range, percentiles: readonly number[]): Promise<Json> {
     const headers = await this.chain.headers(newest, range);
-    const reply = await this.upstream.call(
-      'eth_feeHistory',
-      quantity(sizeOf(range)),
-      quantity(range.last),
-      percentiles,
-    );
-    const sent = (reply ?? {}) as Json;
     const history: Json = {
       oldestBlock: quantity(range.first),
-      baseFeePerGas: [...headers.map(baseFee), nextBaseFee(headers[headers.length - 1])].map(quantity),
+      baseFeePerGas: [...headers.map(HeaderJson.baseFee), nextBaseFee(headers[headers.length - 1])].map(quantity),
       gasUsedRatio: headers.map(({ fields }) => Number(fields.gasUsed) / Number(fields.gasLimit)),
     };
-    if (percentiles.length > 0) {
-      history.reward = headers.map((header, i) =>
-        percentiles.map((_, j) => quantity(min(number(sent.reward?.[i]?.[j]), maxTip(header)))),
-      );
+    if (!this.blocks.isFromParties(newest, range.first)) {
+      await this.upstream().complete(history, headers, percentiles);
+      return history;
     }
-    this.addBlobs(history, headers, sent);
+    if (percentiles.length > 0) {
+      history.reward = (await this.blocksOf(newest, range)).map((block) => rewards(block, percentiles).map(quantity));
+    }
+    this.addBlobs(history, headers);
     return history;
   }
 
-  /** The prices are left out if one of them does not fit its header. */
-  private addBlobs(history: Json, headers: readonly BlockHeader[], sent: Json): void {
-    const stated = sent.baseFeePerBlobGas;
-    if (isAbsent(stated)) {
-      return;
-    }
+  /** A list is left out if one of its values is not certain. */
+  private addBlobs(history: Json, headers: readonly BlockHeader[]): void {
+    const { blobPrices } = this;
     const prices = [
-      ...headers.map((header, i) => this.blobPrices().of(header, [stated[i]])),
-      this.blobPrices().next(headers[headers.length - 1], stated[headers.length]),
+      ...headers.map((header) => blobPrices.of(header, [])),
+      blobPrices.after(headers[headers.length - 1]),
     ];
     if (prices.every((price) => price !== undefined)) {
       history.baseFeePerBlobGas = prices.map(quantity);
     }
-    history.blobGasUsedRatio = headers.map((_, i) => ratio(sent.blobGasUsedRatio?.[i]));
+    const ratios = headers.map((header) => blobPrices.usedRatio(header));
+    if (!ratios.includes(undefined)) {
+      history.blobGasUsedRatio = ratios;
+    }
   }
 
-  private blobPrices(): BlobPrices {
-    return new BlobPrices(this.upstream.chainId);
+  private async blocksOf(newest: Block, range: Range): Promise<BlockReceipts[]> {
+    const all: BlockReceipts[] = [];
+    for (const piece of piecesOf(range)) {
+      all.push(...(await this.blocks.withReceipts(newest, piece)));
+    }
+    return all;
   }
-}
 
-function number(sent: unknown): bigint {
-  if (!isQuantity(sent)) {
-    throw failed('The upstream sent fees that cannot be read. Ask again, or name another one.');
+  private upstream(): UpstreamFees {
+    if (this.upstreamFees === undefined) {
+      throw this.blocks.lacksUpstream();
+    }
+    return this.upstreamFees;
   }
-  return BigInt(sent);
-}
-
-function ratio(sent: unknown): number {
-  return typeof sent === 'number' && sent > 0 ? Math.min(sent, 1) : 0;
-}
-
-function baseFee(header: BlockHeader): bigint {
-  return HeaderJson.number(header, 'baseFeePerGas') ?? 0n;
-}
-
-function maxTip(header: BlockHeader): bigint {
-  return max(USUAL_TIP, 2n * baseFee(header));
 }
 
 /** EIP-1559. */
 function nextBaseFee(header: BlockHeader): bigint {
-  const target = max((HeaderJson.number(header, 'gasLimit') ?? 0n) / 2n, 1n);
-  const above = (HeaderJson.number(header, 'gasUsed') ?? 0n) - target;
-  const change = (baseFee(header) * above) / target / BASE_FEE_CHANGE;
-  return baseFee(header) + (above > 0n ? max(change, 1n) : change);
+  const baseFee = HeaderJson.baseFee(header);
+  const target = BigInt(header.fields.gasLimit!) / 2n || 1n;
+  const above = BigInt(header.fields.gasUsed!) - target;
+  const change = (baseFee * above) / target / BASE_FEE_CHANGE;
+  return baseFee + (above > 0n ? change || 1n : change);
 }

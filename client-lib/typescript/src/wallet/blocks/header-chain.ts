@@ -1,12 +1,15 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
+import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { failed } from '../rpc/rpc-error.js';
 import { ALIGNED, around, contains, forAll, lacksBlock, only, type Range, sizeOf } from './block-range.js';
+import { MAX_PARTY_BLOCKS, MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import type { Upstream } from './upstream.js';
 
-const MAX_HEADERS = 8192;
+/** All that the parties keep, and room for those that come while they are walked. */
+const MAX_HEADERS = MAX_PARTY_BLOCKS + 2048;
 const MAX_NUMBERS = 1 << 16;
 /** A year and a half of mainnet. */
 const MAX_SKIPS = 1 << 16;
@@ -21,8 +24,8 @@ export interface Anchors {
 }
 
 /**
- * The headers of the chain that ends in a given block: each is taken only if its child names its hash. Those that the
- * parties do not serve come from the upstream.
+ * The headers of the chain that ends in a given block: each is taken only if its child names its hash. The newest come
+ * from the parties, and older ones from the upstream.
  */
 export class HeaderChain {
   private readonly byHash = new Recent<Hex, BlockHeader>(MAX_HEADERS);
@@ -30,10 +33,12 @@ export class HeaderChain {
   private readonly numbers = new Recent<Hex, number>(MAX_NUMBERS);
   /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
   private readonly skips = new Recent<Hex, Hex>(MAX_SKIPS);
+  private readonly fetching = new Turns(1);
 
   constructor(
     private readonly upstream: Upstream | undefined,
     private readonly anchors: Anchors,
+    private readonly parties?: PartyHistory,
   ) {}
 
   /** Keeps a header, if there is one, and returns it. */
@@ -108,6 +113,9 @@ export class HeaderChain {
         at = { number: at.number - ALIGNED, hash: skip };
         continue;
       }
+      if (this.known(at.hash) === undefined && newest.number - at.number < MAX_SUFFIX) {
+        await this.fetchFromParties(newest, newest.number - MAX_SUFFIX + 1);
+      }
       const header = await this.fetch(at);
       if (contains(range, at.number)) {
         found.unshift(header);
@@ -115,6 +123,21 @@ export class HeaderChain {
       at = { number: at.number - 1, hash: header.parentHash };
     }
     return found;
+  }
+
+  /** Fetches the headers that are not at hand from this number on, as far as parties that serve blocks have them. */
+  fetchFromParties(newest: Link, first: number): Promise<void> {
+    return this.fetching.run(async () => {
+      const oldest = this.knownFrom(newest.hash, newest.number - first + 1).at(-1);
+      if (oldest !== undefined && oldest.number > Math.max(0, first) && this.parties?.chain().servesBlocks) {
+        (await this.parties.ancestors(oldest, oldest.number - first)).forEach((header) => this.add(header));
+      }
+    });
+  }
+
+  /** Returns the number of a block whose header was at hand, on the chain or not. Asks nobody. */
+  numberOf(hash: Hex): number | undefined {
+    return this.numbers.get(hash);
   }
 
   private async anchor(newest: Link, number: number): Promise<Link | undefined> {

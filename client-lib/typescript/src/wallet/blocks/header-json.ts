@@ -17,6 +17,9 @@ export const HeaderJson = {
   number: ({ fields }: BlockHeader, name: (typeof HEADER_FIELDS)[number]): bigint | undefined =>
     fields[name] === undefined ? undefined : BigInt(fields[name]),
 
+  /** Returns the base fee, which was 0 before London. */
+  baseFee: ({ fields }: BlockHeader): bigint => BigInt(fields.baseFeePerGas ?? 0),
+
   /** Encodes the header of a block that a node has sent. Its hash is computed, whatever the node says. */
   parse: (block: unknown): BlockHeader | undefined => {
     try {

@@ -60,6 +60,16 @@ export class Transaction {
     return new Transaction(type, shapeOf(type).encode({ yParity: json.v, ...json }));
   }
 
+  /** Reads the bytes that a block's trie holds. */
+  static ofRaw(raw: Uint8Array): Transaction {
+    return new Transaction(raw[0] < 0x80 ? raw[0] : 0, Transaction.untyped(raw));
+  }
+
+  /** Returns the RLP of a transaction or a receipt, without the type before it (EIP-2718). */
+  static untyped(raw: Uint8Array): Uint8Array {
+    return raw[0] > 0 && raw[0] < 0x80 ? raw.subarray(1) : raw;
+  }
+
   /** Reads what a wallet sends; nothing if that is no signed transaction of a known type. Blobs are dropped. */
   static parse(raw: Hex): Transaction | undefined {
     try {
@@ -95,6 +105,14 @@ export class Transaction {
   keepSender(): Hex {
     this.signer ??= this.signerOrNobody();
     return this.signer;
+  }
+
+  /** Returns what it pays for each unit of gas beyond a base fee (EIP-1559). */
+  tip(baseFee: bigint): bigint {
+    const shape = shapeOf(this.type);
+    const { gasPrice, maxFeePerGas, maxPriorityFeePerGas } = shape.first(shape.names.indexOf('gas')).decode(this.rlp);
+    const room = BigInt(gasPrice ?? maxFeePerGas) - baseFee;
+    return gasPrice === undefined && BigInt(maxPriorityFeePerGas) < room ? BigInt(maxPriorityFeePerGas) : room;
   }
 
   /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */

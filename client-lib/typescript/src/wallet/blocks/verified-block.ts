@@ -5,7 +5,8 @@ import { afterPendingEvents } from '../event-loop.js';
 import { type Fields, listOf, quantity } from '../rpc/parameters.js';
 import { HeaderJson } from './header-json.js';
 import { ListTrie } from './list-trie.js';
-import { type Json, Scalar, Struct } from './rlp-shape.js';
+import { rlpItems } from './rlp-items.js';
+import { hashOfBytes, type Json, Scalar, Struct } from './rlp-shape.js';
 import { Transaction } from './transaction.js';
 
 const WITHDRAWAL = Struct.of('index validatorIndex address amount', { address: Scalar.BYTES });
@@ -30,9 +31,31 @@ export class VerifiedBlock {
       'transactions',
       transactions.map(({ raw }) => raw),
     );
-    const withdrawals =
-      header.fields.withdrawalsRoot &&
-      listOf('withdrawals', sent.withdrawals ?? []).map((one) => WITHDRAWAL.encode(one));
+    return VerifiedBlock.withWithdrawals(header, transactions, () =>
+      listOf('withdrawals', sent.withdrawals ?? []).map((one) => WITHDRAWAL.encode(one)),
+    );
+  }
+
+  /** Verifies the content of a block's RLP likewise. */
+  static async ofRlp(header: BlockHeader, content: Uint8Array): Promise<VerifiedBlock> {
+    const [sentHeader, transactions, uncles, withdrawals] = rlpItems(content);
+    if (hashOfBytes(sentHeader.encoded) !== header.hash || uncles.content.length > 0) {
+      throw new RangeError('it has another header');
+    }
+    const raw = rlpItems(transactions.content).map((one) => (one.isList ? one.encoded : one.content));
+    // First, since reading a transaction decodes all that is in it.
+    await VerifiedBlock.requireRoot(header, 'transactions', raw);
+    return VerifiedBlock.withWithdrawals(header, raw.map(Transaction.ofRaw), () =>
+      rlpItems(withdrawals.content).map(({ encoded }) => encoded),
+    );
+  }
+
+  private static async withWithdrawals(
+    header: BlockHeader,
+    transactions: Transaction[],
+    paid: () => Uint8Array[],
+  ): Promise<VerifiedBlock> {
+    const withdrawals = header.fields.withdrawalsRoot && paid();
     if (withdrawals !== undefined) {
       await VerifiedBlock.requireRoot(header, 'withdrawals', withdrawals);
     }
@@ -78,8 +101,8 @@ export class VerifiedBlock {
   transaction(index: number): Json {
     const json = this.located(this.transactions[index].json(), index);
     if (json.maxFeePerGas !== undefined) {
-      const offered = (HeaderJson.number(this.header, 'baseFeePerGas') ?? 0n) + BigInt(json.maxPriorityFeePerGas);
-      json.gasPrice = offered < BigInt(json.maxFeePerGas) ? quantity(offered) : json.maxFeePerGas;
+      const baseFee = HeaderJson.baseFee(this.header);
+      json.gasPrice = quantity(baseFee + this.transactions[index].tip(baseFee));
     }
     return json;
   }

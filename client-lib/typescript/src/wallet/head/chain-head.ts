@@ -5,8 +5,8 @@ import { type Clock, sleep } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
 import { Freshness, MAX_LAG } from './freshness.js';
-import { type Head, isSame } from './head.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
+import { type Head, isSame } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
 
@@ -30,6 +30,8 @@ export interface HeadSettings {
  * next burst would tell in which wave a call has ended.
  */
 export class ChainHead {
+  /** Hears of each poll's end, whoever has caused it. */
+  onPolled = (): void => {};
   private readonly poller: HeadPoller;
   private readonly freshness: Freshness;
   private live: PollResult = { partiesNumber: 0 };
@@ -69,6 +71,7 @@ export class ChainHead {
       this.polledAt = this.clock.now();
       this.live = result ?? this.live;
       this.lastGood = this.live.head ?? this.lastGood;
+      this.onPolled();
     });
     return this.polling;
   }

@@ -1,5 +1,5 @@
-import { contradicted } from '../../view/headers.js';
 import type { Block } from '../../read/account.js';
+import { contradicted } from '../../view/headers.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
 import { type Head, isSame } from './head.js';
@@ -9,7 +9,7 @@ import type { Parties } from './parties.js';
 /** Asks again after this time although the parties have nothing new. */
 const RECHECK_MILLIS = 4000;
 const RETRY_MILLIS = 250;
-/** Access lists carry values over at most so many blocks. */
+/** Lists carry values over at most so many blocks. */
 const MAX_GAP = 64;
 
 /** What a poll has found. */
@@ -87,11 +87,11 @@ export class HeadPoller {
     }
   }
 
-  /** A party that leaves blocks out of its window would otherwise break the chain of access lists, and so force lookups. */
+  /** A party that leaves blocks out of its window would otherwise break the chain of lists, and so force lookups. */
   private async fetchAncestors(newest: Block): Promise<void> {
     let child = this.chain.known(newest.hash);
     for (let left = Math.min(MAX_GAP - 1, newest.number - this.firstNumber); left > 0 && child !== undefined; left--) {
-      child = this.chain.known(child.parentHash) ?? this.chain.add(await this.parties.parentOf(child));
+      child = this.chain.known(child.parentHash) ?? this.chain.add((await this.parties.ancestors(child, 1)).at(0));
     }
   }
 

@@ -3,6 +3,7 @@ import type { Block } from '../../read/account.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { contradicted } from '../../view/headers.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
+import type { PartyHistory } from '../blocks/party-history.js';
 import type { Upstream } from '../blocks/upstream.js';
 import { type BlockName, type BlockTag, isHash } from '../rpc/block-name.js';
 import { failed } from '../rpc/rpc-error.js';
@@ -20,7 +21,8 @@ export class NamedBlocks {
     readonly head: ChainHead,
     readonly trust: HeaderTrust,
     readonly chain: HeaderChain,
-    private readonly upstream: Upstream | undefined,
+    readonly parties: PartyHistory,
+    readonly upstream: Upstream | undefined,
   ) {}
 
   /** Returns a block whose state both parties answer for. Waits a while for one that they may get soon. */
@@ -47,7 +49,10 @@ export class NamedBlocks {
     return { block: await this.among(now, (one) => one.number === number, `The ${name} block, ${number},`), staleness };
   }
 
-  /** Returns the number of the block with a tag. Finality cannot be proved here: it is the source's or the upstream's word. */
+  /**
+   * Returns the number of the block with a tag. Finality cannot be proved here: it is the word of the source of headers, or
+   * else of both parties, or else of the upstream.
+   */
   async number(tag: BlockTag, latest: Block): Promise<number> {
     if (tag === 'latest') {
       return latest.number;
@@ -93,8 +98,12 @@ export class NamedBlocks {
     if (this.trust.hasNode) {
       return this.trust.tagged(tag);
     }
+    const number = this.parties.chain()[tag];
+    if (number !== undefined) {
+      return { number };
+    }
     if (this.upstream === undefined) {
-      throw failed(`The parties do not tell which block is ${tag}. Set 'upstream'.`);
+      throw failed(`Not both parties tell which block is ${tag}. Set 'upstream'.`);
     }
     return (await this.upstream.call('eth_getBlockByNumber', tag, false)) as object | null;
   }

@@ -1,17 +1,46 @@
 import type { Client } from '../../client.js';
+import type { Block } from '../../read/account.js';
+import type { Agreement } from '../../view/agreement.js';
+import type { CommonView } from '../../view/common.js';
+import { statedByBoth } from '../../view/stated-chain.js';
 import type { Parties } from './parties.js';
 
 /** Returns the parties that a client is connected to. */
 export function partiesOf(client: Client): Parties {
+  // As of the last poll, so that no request waits for a view.
+  let last: CommonView | undefined;
+  const changeListDigests = ({ hash }: Block): (string | undefined)[] =>
+    last?.agreement.generations.map(({ changeLists }) => changeLists.get(hash.slice(2))) ?? [];
   return {
-    window: () => client.statedWindow(),
+    async window() {
+      last = await client.views.current();
+      return statedWindow(last.agreement);
+    },
+    chain: () => (last === undefined ? {} : statedByBoth(last.views[0].chain, last.views[1].chain)),
     headers: (blocks) => client.headers(blocks),
-    parentOf: (child) => client.parentOf(child),
+    ancestors: (child, count) => client.blockParts.ancestors(child, count),
+    fetchBlocks: (headers, accepts) => client.blockParts.blocks(headers, accepts),
+    changeListDigests,
+    async changeList(block) {
+      const [zero, one] = changeListDigests(block);
+      return zero !== undefined && zero === one ? client.blockParts.changeList(block.hash, `0x${zero}`) : undefined;
+    },
     accessList: (header) => client.accessList(header),
     wave(block, wave) {
       // The source has vouched for it on a clock. Asking again now would tell the source that the wallet reads.
       client.vouching.accept(block);
       return client.wave(block.hash, wave);
     },
+  };
+}
+
+function statedWindow({ epochs, generations }: Agreement): Awaited<ReturnType<Parties['window']>> {
+  return {
+    blocks: epochs.map(({ block }) => ({
+      number: block.number,
+      hash: `0x${block.hash}`,
+      stateRoot: `0x${block.stateRoot}`,
+    })),
+    headSince: Math.min(...generations.map(({ headSince }) => headSince)),
   };
 }

@@ -1,15 +1,15 @@
+import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import type { BlockHeader } from '../../view/block-header.js';
-import type { VerifiedBlock } from '../blocks/verified-block.js';
-import { ALIGNED, only, piecesOf, sizeOf } from '../blocks/block-range.js';
+import { ALIGNED, piecesOf, sizeOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
+import type { ChainBlocks } from '../blocks/chain-blocks.js';
 import type { Json } from '../blocks/rlp-shape.js';
-import type { BlockStore } from '../blocks/block-store.js';
-import type { Hex } from '../../hex.js';
+import type { VerifiedBlock } from '../blocks/verified-block.js';
+import type { NamedBlocks } from '../head/named-blocks.js';
 import { type BlockName, isHash } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import type { LogFilter } from './log-filter.js';
-import type { NamedBlocks } from '../head/named-blocks.js';
 import type { SentStore } from './sent-store.js';
 
 const MAX_LOGS = 10_000;
@@ -35,22 +35,25 @@ interface Place {
 export class BlockQueries {
   constructor(
     readonly names: NamedBlocks,
-    readonly store: BlockStore,
+    readonly store: ChainBlocks,
     private readonly sent: SentStore,
     readonly limits: HistoryLimits,
   ) {}
 
   async block(name: BlockName): Promise<VerifiedBlock | undefined> {
     const place = await this.find(name);
-    return place && (place.alone ? this.store.single(place.alone) : this.store.block(place.latest, place.number));
+    return (
+      place &&
+      (place.alone ? this.store.tagged(place.latest, place.alone) : this.store.block(place.latest, place.number))
+    );
   }
 
   async receipts(name: BlockName): Promise<BlockReceipts | undefined> {
     const place = await this.find(name);
     if (place?.alone !== undefined) {
-      return this.store.singleWithReceipts(place.alone);
+      return this.store.taggedWithReceipts(place.latest, place.alone);
     }
-    return place && (await this.store.withReceipts(place.latest, only(place.number)))[0];
+    return place && this.store.one(place.latest, place.number);
   }
 
   /** Answers eth_getLogs. */
@@ -88,7 +91,9 @@ export class BlockQueries {
     return logs;
   }
 
+  /** Fails unless a block can be had, and its header verified. */
   async requireReach(latest: Block, number: number): Promise<void> {
+    this.store.requireSource(latest, number);
     const { historyBlocks } = this.limits;
     if (!(await this.names.chain.reaches(latest, number, historyBlocks))) {
       throw failed(
@@ -139,12 +144,25 @@ export class BlockQueries {
     if (own === undefined) {
       await this.requireReach(latest, number);
     }
+    this.store.requireSource(latest, number);
     const isOnChain = (await this.names.chain.header(latest, number)).hash === hash;
     return isOnChain ? { latest, number } : this.none();
   }
 
   /** Returns the number of the block with a hash; nothing if the whole chain lacks it. The upstream never gets the hash. */
   private async search(latest: Block, hash: Hex): Promise<number | undefined> {
+    const { store, names } = this;
+    const known = names.chain.numberOf(hash);
+    if (store.areFromParties && (known === undefined || !store.isFollowed(latest, known))) {
+      // How long a suffix is fetched must not tell where the block is.
+      await store.suffix(latest);
+      if (store.upstream === undefined) {
+        if (names.chain.numberOf(hash) === undefined && store.firstOfSuffix(latest) > 0) {
+          throw store.lacksUpstream();
+        }
+        return names.chain.numberOf(hash);
+      }
+    }
     const { historyBlocks } = this.limits;
     const oldest = Math.max(0, latest.number - historyBlocks);
     const found = await this.names.chain.search(latest, hash, oldest);

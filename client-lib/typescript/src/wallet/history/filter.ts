@@ -1,15 +1,15 @@
 import { bytesToBigInt } from '@ethereumjs/util';
 import { randomBytes } from '@noble/hashes/utils.js';
 import type { Block } from '../../read/account.js';
+import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { Json } from '../blocks/rlp-shape.js';
+import type { NamedBlocks } from '../head/named-blocks.js';
 import { quantity } from '../rpc/parameters.js';
-import { invalid } from '../rpc/rpc-error.js';
-import { Turns } from '../../turns.js';
+import { failed, invalid } from '../rpc/rpc-error.js';
 import type { History } from './history.js';
 import type { LogFilter } from './log-filter.js';
-import type { NamedBlocks } from '../head/named-blocks.js';
 
 /** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
 const MAX_BLOCKS = 2 * ALIGNED;
@@ -31,12 +31,16 @@ export class Filter {
   private told: readonly { readonly block: Block; readonly logs: Items }[];
 
   private constructor(
-    private readonly names: NamedBlocks,
+    private readonly history: History,
     start: Block,
     private readonly content: Content,
     readonly logs?: LogFilter,
   ) {
     this.told = [{ block: start, logs: NONE }];
+  }
+
+  private get names(): NamedBlocks {
+    return this.history.blocks.names;
   }
 
   /** Returns an id for a filter or a subscription that no other caller can guess. */
@@ -45,32 +49,37 @@ export class Filter {
   }
 
   /** Opens a filter with one item for each block after the latest. */
-  static async ofHeaders(names: NamedBlocks, item: (header: BlockHeader) => unknown): Promise<Filter> {
-    return new Filter(names, await names.head.latest(), async (_, headers) =>
+  static async ofHeaders(history: History, item: (header: BlockHeader) => unknown): Promise<Filter> {
+    return new Filter(history, await history.blocks.names.head.latest(), async (_, headers) =>
       headers.map((header) => () => [item(header)]),
     );
   }
 
   /** Opens a filter of the logs after the latest block. */
-  static async ofLogs({ blocks, follower }: History, filter: LogFilter): Promise<Filter> {
+  static async ofLogs(history: History, filter: LogFilter): Promise<Filter> {
+    const { blocks } = history;
     if (filter.block !== undefined) {
       throw invalid("A filter of new logs cannot name a block's hash.");
     }
     const start = await blocks.names.head.latest();
-    follower.keepGoing(start);
+    history.keepGoing(start);
     const content: Content = async (latest, headers) => {
-      follower.keepGoing(latest);
+      history.keepGoing(latest);
       const range = { first: headers[0].number, last: headers[headers.length - 1].number };
       const found = await blocks.store.withReceipts(latest, range);
       return found.map((block) => () => (filter.covers(block.header.number) ? filter.select(block) : []));
     };
-    return new Filter(blocks.names, start, content, filter);
+    return new Filter(history, start, content, filter);
   }
 
   /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
   changes(): Promise<unknown[]> {
     return this.polling.run(async () => {
       const latest = await this.names.head.latest();
+      if (!this.history.reaches(latest, this.told[this.told.length - 1].block.number)) {
+        this.told = [{ block: latest, logs: NONE }];
+        throw failed('filter not found: it has missed more blocks than can be had without an upstream.');
+      }
       const kept = [...this.told];
       let changes: unknown[] = [];
       while (kept.length > 0 && !(await this.isOnChain(kept[kept.length - 1].block, latest))) {

@@ -1,40 +1,86 @@
 import type { Block } from '../../read/account.js';
+import { BlobPrices } from '../blocks/blob-prices.js';
 import { BlockStore } from '../blocks/block-store.js';
+import { ChainBlocks } from '../blocks/chain-blocks.js';
 import { Fees } from '../blocks/fees.js';
-import type { Upstream } from '../blocks/upstream.js';
+import { PartyBlocks } from '../blocks/party-blocks.js';
+import type { Clock } from '../clock.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
+import type { Usage } from '../head/usage.js';
 import { refused } from '../rpc/rpc-error.js';
 import { BlockFollower } from './block-follower.js';
 import { BlockQueries, type HistoryLimits } from './block-queries.js';
 import type { SentStore } from './sent-store.js';
 import { TransactionQueries } from './transaction-queries.js';
 
-/** All that needs an upstream. */
+/** All that needs blocks and receipts, from the parties or an upstream. */
 export class History {
   readonly blocks: BlockQueries;
   readonly fees: Fees;
-  readonly follower: BlockFollower;
   readonly transactions: TransactionQueries;
+  private readonly store: ChainBlocks;
+  private readonly upstreamFollower: BlockFollower | undefined;
 
-  constructor(names: NamedBlocks, upstream: Upstream, sent: SentStore, limits: HistoryLimits) {
-    const store = new BlockStore(names.chain, upstream, limits.searchBlocks);
-    this.blocks = new BlockQueries(names, store, sent, limits);
-    this.fees = new Fees(names.chain, upstream);
-    this.follower = new BlockFollower(store);
-    this.transactions = new TransactionQueries(this.blocks, this.follower, sent);
+  constructor(
+    names: NamedBlocks,
+    sent: SentStore,
+    limits: HistoryLimits,
+    chainId: number,
+    private readonly usage: Usage,
+    clock: Clock,
+  ) {
+    const { chain, parties, trust, upstream } = names;
+    const blobPrices = new BlobPrices(chainId, () => parties.chain().blobs, !trust.hasSource);
+    this.store = new ChainBlocks(
+      chain,
+      new PartyBlocks(parties, chain, blobPrices, upstream, limits.searchBlocks, clock),
+      upstream && new BlockStore(chain, upstream, limits.searchBlocks),
+    );
+    this.blocks = new BlockQueries(names, this.store, sent, limits);
+    this.fees = new Fees(chain, this.store, blobPrices, upstream);
+    this.upstreamFollower = this.store.upstream && new BlockFollower(this.store.upstream);
+    this.transactions = new TransactionQueries(this.blocks, (latest) => this.keepGoing(latest), sent);
   }
 
-  /** Refuses a method if there is no upstream. */
-  static require(history: History | undefined, method: string): History {
-    if (history === undefined) {
-      throw refused(method, "it needs an execution client, which will learn nothing but blocks. Set 'upstream'.");
+  /** Returns this, or refuses a method if nobody has blocks. What the parties serve is known once there is a head. */
+  async require(method: string): Promise<History> {
+    const lacksSource = (): boolean => this.store.upstream === undefined && !this.store.areFromParties;
+    if (lacksSource()) {
+      await this.blocks.names.head.latestOfAnyAge();
     }
-    return history;
+    if (lacksSource()) {
+      throw refused(
+        method,
+        "neither party serves blocks, so it needs an execution client, which will learn nothing but blocks. Set 'upstream'.",
+      );
+    }
+    return this;
   }
 
-  /** Does what a new latest block calls for. One at a time. */
+  /** Returns whether a filter can go on after this block. Without any source of blocks, the headers at hand decide. */
+  reaches(latest: Block, number: number): boolean {
+    const { store } = this;
+    return store.upstream !== undefined || !store.areFromParties || store.isFromParties(latest, number + 1);
+  }
+
+  /** Says that a transaction or a filter is open. Only the upstream's blocks are followed for that. */
+  keepGoing(latest: Block): void {
+    if (!this.store.areFromParties) {
+      this.upstreamFollower?.keepGoing(latest);
+    }
+  }
+
+  /** Fetches the parties' blocks that are due. Call it on a clock. */
+  async followParties(latest: Block): Promise<void> {
+    const { parties } = this.store;
+    return this.usage.isInUse && parties.areServed ? parties.follow(latest) : parties.rest();
+  }
+
+  /** Does what a new latest block calls for at the upstream, and for own transactions. One at a time. */
   async follow(latest: Block): Promise<void> {
-    await this.follower.follow(latest);
-    this.transactions.advance(latest);
+    await this.upstreamFollower?.follow(latest);
+    if (this.store.areFromParties ? this.usage.isInUse : this.upstreamFollower !== undefined) {
+      this.transactions.advance(latest);
+    }
   }
 }

@@ -35,6 +35,11 @@ export class SentSearch {
     }
   }
 
+  /** Returns whether the search for a transaction can go on in blocks that are fetched anyway. */
+  needsNoFetch({ searched, sentAt }: SentTransaction, latest: Block): boolean {
+    return this.blocks.store.isFollowed(latest, searched?.number ?? (sentAt ?? latest.number - ALIGNED) - EARLIER);
+  }
+
   /** Searches for a transaction when the search for it that runs has ended. */
   private inTurn(hash: Hex): Promise<SentTransaction | undefined> {
     const next = (): Promise<SentTransaction | undefined> => this.searchOwn(hash);
@@ -82,7 +87,7 @@ export class SentSearch {
       return false;
     }
     if (!one.isSettled) {
-      return (await chain.header(latest, number)).hash === hash;
+      return (await this.blocks.store.headerSinceSent(latest, number)).hash === hash;
     }
     // No reorg is that deep, but a test chain may have begun anew.
     const known = chain.knownFrom(latest.hash, latest.number - number + 1).at(-1);
@@ -92,7 +97,7 @@ export class SentSearch {
   private async search(from: SentTransaction, first: number, latest: Block): Promise<SentTransaction> {
     let one = from;
     for (const piece of piecesOf({ first, last: latest.number })) {
-      for (const block of await this.blocks.store.withReceipts(latest, piece)) {
+      for (const block of await this.blocks.store.sinceSent(latest, piece)) {
         const { number, hash } = block.header;
         one = { ...one, searched: { number, hash }, outcome: outcomeIn(block, one) };
         if (one.outcome !== undefined) {

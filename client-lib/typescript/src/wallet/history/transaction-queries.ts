@@ -1,10 +1,10 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
-import { ALIGNED, around, only, piecesOf, type Range } from '../blocks/block-range.js';
+import { ALIGNED, around, piecesOf } from '../blocks/block-range.js';
+import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
-import type { BlockFollower } from './block-follower.js';
 import type { BlockQueries } from './block-queries.js';
 import { SentSearch } from './sent-search.js';
 import type { SentStore } from './sent-store.js';
@@ -18,9 +18,10 @@ export class TransactionQueries {
   private readonly awaited = new Recent<Hex, true>(MAX_AWAITED);
   private readonly search: SentSearch;
 
+  /** @param keepGoing hears at which block a transaction is open */
   constructor(
     private readonly blocks: BlockQueries,
-    private readonly follower: BlockFollower,
+    private readonly keepGoing: (latest: Block) => void,
     private readonly sent: SentStore,
   ) {
     this.search = new SentSearch(sent, blocks);
@@ -49,9 +50,10 @@ export class TransactionQueries {
   /** Looks for the transactions that are open in new blocks, and keeps the follower going for them. */
   advance(latest: Block): void {
     for (const one of this.sent.all()) {
-      if (!one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
+      const isFree = !this.blocks.store.areFromParties || this.search.needsNoFetch(one, latest);
+      if (isFree && !one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
         if (one.outcome === undefined) {
-          this.follower.keepGoing(latest);
+          this.keepGoing(latest);
         }
         this.search.advance(one.hash);
       }
@@ -60,10 +62,14 @@ export class TransactionQueries {
 
   /** Returns what a wallet gets for a hash; nothing if the transaction may be older than the search has reached. */
   private async find(hash: Hex): Promise<Outcome | undefined> {
-    const latest = await this.blocks.names.head.latest();
+    const { store, names } = this.blocks;
+    const latest = await names.head.latest();
     const own = await this.own(hash, latest);
     let outcome = own?.outcome;
-    if (outcome === undefined && !(own !== undefined && isExpected(own, latest))) {
+    if (outcome === undefined && own !== undefined && store.areFromParties) {
+      // A relay may take one that was mined before. A suffix would tell the parties that the wallet waits.
+      outcome = outcomeIn(store.parties.atHand(), hash, ({ header }) => names.chain.links(latest, header));
+    } else if (outcome === undefined && !(own !== undefined && isExpected(own, latest))) {
       outcome = await this.ofOthers(hash, latest);
     }
     if (outcome !== undefined) {
@@ -72,14 +78,14 @@ export class TransactionQueries {
     if (own !== undefined && this.sent.isPending(own, latest)) {
       return { transaction: own.pending ?? null, receipt: null };
     }
-    const isAbsent = own !== undefined || this.searched(latest).first === 0 || this.blocks.limits.nullReceipts;
+    const isAbsent = own !== undefined || this.searchedFrom(latest) === 0 || this.blocks.limits.nullReceipts;
     return isAbsent ? NONE : undefined;
   }
 
   private async own(hash: Hex, latest: Block): Promise<SentTransaction | undefined> {
     const known = this.sent.find(hash);
     if (known?.outcome === undefined) {
-      this.follower.keepGoing(latest);
+      this.keepGoing(latest);
     }
     // A copy, since libraries change what they get.
     return known && structuredClone(await this.search.await(hash));
@@ -87,40 +93,59 @@ export class TransactionQueries {
 
   private async ofOthers(hash: Hex, latest: Block): Promise<Outcome | undefined> {
     const { store, names } = this.blocks;
-    const searched = this.searched(latest);
+    const inSuffix = store.areFromParties ? outcomeIn(await store.suffix(latest), hash) : undefined;
+    if (inSuffix !== undefined) {
+      return inSuffix;
+    }
+    const last = store.areFromParties ? store.firstOfSuffix(latest) - 1 : latest.number;
+    const searched = { first: this.searchedFrom(latest), last };
     for (const block of store.findAtHand(hash)) {
       // The newer blocks are searched in whole ranges below, whichever of them are at hand.
       if (block.number < searched.first && (await names.chain.header(latest, block.number)).hash === block.hash) {
-        return this.outcomeIn(block, hash, latest);
+        return outcomeIn([await store.one(latest, block.number)], hash);
       }
     }
     for (const range of piecesOf(searched).reverse()) {
       const block = await store.find(latest, range, hash);
       if (block !== undefined) {
-        return this.outcomeIn(block, hash, latest);
+        return outcomeIn([await store.one(latest, block.number)], hash);
       }
     }
     return undefined;
   }
 
-  private async outcomeIn({ number }: Block, hash: Hex, latest: Block): Promise<Outcome> {
-    const [receipts] = await this.blocks.store.withReceipts(latest, only(number));
-    const index = receipts.block.transactions.findIndex((one) => one.hash === hash);
-    return outcomeOf(receipts, index);
-  }
-
-  private searched(latest: Block): Range {
-    const oldest = Math.max(0, latest.number - this.blocks.limits.searchBlocks + 1);
-    return { first: around(oldest, latest.number).first, last: latest.number };
+  /** Returns the oldest block in which a transaction of others is searched. */
+  private searchedFrom(latest: Block): number {
+    const { store, limits } = this.blocks;
+    const oldest = Math.max(0, latest.number - limits.searchBlocks + 1);
+    return store.areFromParties && (store.upstream === undefined || oldest >= store.firstOfSuffix(latest))
+      ? store.firstOfSuffix(latest)
+      : around(oldest, oldest).first;
   }
 
   /** Null would mean that there is no such transaction; a wallet would call a paid one dropped. */
   private notFound(): ProviderError {
+    const { store, limits } = this.blocks;
+    const count = store.upstream ? limits.searchBlocks : store.parties.reach;
     return failed(
-      `The transaction is not in the last ${this.blocks.limits.searchBlocks} blocks (searchBlocks), and was not sent ` +
+      `The transaction is not in the last ${count} blocks (searchBlocks, with an upstream), and was not sent ` +
         'through this provider. It may be pending, or older. To get null instead, set nullReceipts.',
     );
   }
+}
+
+function outcomeIn(
+  searched: readonly BlockReceipts[],
+  hash: Hex,
+  counts: (block: BlockReceipts) => boolean = () => true,
+): Outcome | undefined {
+  for (const block of searched) {
+    const index = block.block.transactions.findIndex((one) => one.hash === hash);
+    if (index >= 0 && counts(block)) {
+      return outcomeOf(block, index);
+    }
+  }
+  return undefined;
 }
 
 /**

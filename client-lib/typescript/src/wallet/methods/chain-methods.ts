@@ -1,11 +1,11 @@
-import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { Fees } from '../blocks/fees.js';
-import { type BlockName, blockNameOf } from '../rpc/block-name.js';
-import { failed } from '../rpc/rpc-error.js';
-import { countOf, flagOf, hashOf, listOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
+import type { VerifiedBlock } from '../blocks/verified-block.js';
 import { History } from '../history/history.js';
 import { LogFilter } from '../history/log-filter.js';
+import { type BlockName, blockNameOf } from '../rpc/block-name.js';
+import { countOf, flagOf, hashOf, listOf, type Method, quantity, requireAtMost } from '../rpc/parameters.js';
+import { failed } from '../rpc/rpc-error.js';
 
 const MAX_FEE_BLOCKS = 1024;
 const MAX_PERCENTILES = 100;
@@ -69,6 +69,9 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
     if (count === 0) {
       return { oldestBlock: '0x0', gasUsedRatio: null };
     }
+    if (!percentiles.every((one, i) => one >= 0 && one <= 100 && (i === 0 || one > percentiles[i - 1]))) {
+      throw failed('invalid reward percentile: they must ascend from 0 to 100.');
+    }
     const latest = await blocks.names.head.latest();
     const last = await blocks.number(blockNameOf(block), latest);
     if (last > latest.number) {
@@ -88,12 +91,12 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
   eth_getLogs: async ({ blocks }, [filter]) => blocks.logs(new LogFilter(filter)),
 };
 
-/** Returns the methods about blocks, transactions, logs and fees. Without a history they are refused. */
-export function chainMethods(history: History | undefined): Record<string, Method> {
+/** Returns the methods about blocks, transactions, logs and fees. */
+export function chainMethods(history: History): Record<string, Method> {
   return Object.fromEntries(
     Object.entries(METHODS).map(([name, answer]): [string, Method] => [
       name,
-      async (params) => answer(History.require(history, name), params),
+      async (params) => answer(await history.require(name), params),
     ]),
   );
 }

@@ -1,6 +1,5 @@
 import { HeaderJson } from '../blocks/header-json.js';
 import type { Clock } from '../clock.js';
-import type { NamedBlocks } from '../head/named-blocks.js';
 import { Filter } from '../history/filter.js';
 import { History } from '../history/history.js';
 import { LogFilter } from '../history/log-filter.js';
@@ -16,31 +15,30 @@ export class FilterMethods {
   private readonly installed = new Map<unknown, { readonly filter: Filter; askedAt: number }>();
 
   constructor(
-    private readonly names: NamedBlocks,
-    private readonly history: History | undefined,
+    private readonly history: History,
     private readonly clock: Clock,
   ) {}
 
   methods(): Record<string, Method> {
-    const { names, history } = this;
+    const { history } = this;
     return {
-      eth_newBlockFilter: async () => this.install(await Filter.ofHeaders(names, ({ hash }) => hash)),
+      eth_newBlockFilter: async () => this.install(await Filter.ofHeaders(history, ({ hash }) => hash)),
       eth_newFilter: async ([logs]) =>
-        this.install(await Filter.ofLogs(History.require(history, 'eth_newFilter'), new LogFilter(logs))),
+        this.install(await Filter.ofLogs(await history.require('eth_newFilter'), new LogFilter(logs))),
       eth_getFilterChanges: async ([id]) => this.find(id).changes(),
       eth_getFilterLogs: async ([id]) =>
-        History.require(history, 'eth_getFilterLogs').blocks.logs(this.find(id).logs ?? notFound()),
+        (await history.require('eth_getFilterLogs')).blocks.logs(this.find(id).logs ?? notFound()),
       eth_uninstallFilter: async ([id]) => this.installed.delete(id),
     };
   }
 
   /** Opens the filter that eth_subscribe names. */
-  ofSubscription([kind, logs]: readonly unknown[]): Promise<Filter> {
+  async ofSubscription([kind, logs]: readonly unknown[]): Promise<Filter> {
     switch (kind) {
       case 'newHeads':
-        return Filter.ofHeaders(this.names, (header) => HeaderJson.of(header));
+        return Filter.ofHeaders(this.history, (header) => HeaderJson.of(header));
       case 'logs':
-        return Filter.ofLogs(History.require(this.history, 'eth_subscribe'), new LogFilter(logs ?? {}));
+        return Filter.ofLogs(await this.history.require('eth_subscribe'), new LogFilter(logs ?? {}));
       default:
         throw refused('eth_subscribe', 'there are subscriptions to newHeads and logs alone.');
     }

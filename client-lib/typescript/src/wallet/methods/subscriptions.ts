@@ -19,6 +19,10 @@ export class Subscriptions {
     private readonly send: (notification: Notification) => void,
   ) {}
 
+  get areOpen(): boolean {
+    return this.running.size > 0;
+  }
+
   methods(): Record<string, Method> {
     return {
       eth_subscribe: async (parameters) => this.subscribe(await this.filters.ofSubscription(parameters)),

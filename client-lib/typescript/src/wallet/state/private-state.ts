@@ -5,6 +5,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { Parties } from '../head/parties.js';
+import type { Usage } from '../head/usage.js';
 import { BackOff } from './back-off.js';
 import type { CallProfile } from './call-profile.js';
 import { CodeStore } from './code-store.js';
@@ -23,7 +24,7 @@ export interface StateNotes {
   readonly remembers: boolean;
 }
 
-/** The chain's state as wallets ask for it. The parties see bursts of waves, and that access lists are followed. */
+/** The chain's state as wallets ask for it. The parties see bursts of waves, and that lists are followed. */
 export class PrivateState {
   private readonly stream: WaveStream;
   private readonly lists: ListFollower;
@@ -36,8 +37,10 @@ export class PrivateState {
     parties: Parties,
     head: ChainHead,
     chain: HeaderChain,
+    usage: Usage,
     { notes, chainId, remembers }: StateNotes,
     roundPause: number,
+    trustsChangeLists: boolean,
     private readonly clock: Clock,
     wrongAnswer: (problem: MorphogenError) => void,
   ) {
@@ -45,7 +48,7 @@ export class PrivateState {
     this.codes = new CodeStore(secret('morphogen-code'));
     this.remembered = new RememberedReads(secret(`morphogen-reads-${chainId}`));
     const cache = new StateCache(this.codes);
-    this.lists = new ListFollower(parties, chain, cache, clock);
+    this.lists = new ListFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
     this.stream = new WaveStream(parties, head, this.lists, cache, this.remembered, roundPause, clock, {
       wrongAnswer,
       backOffChanged: (backOff) => this.saveBackOff(backOff),
@@ -68,7 +71,7 @@ export class PrivateState {
   }
 
   /** Carries what is known to a new block, if the wallet is in use. */
-  follow(latest: Block): Promise<void> {
+  follow(latest: Block | undefined): Promise<void> {
     return this.lists.follow(latest);
   }
 

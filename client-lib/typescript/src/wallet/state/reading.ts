@@ -34,7 +34,7 @@ export class Reading {
    * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
    */
   async begin(block: Block, namesLatest: boolean): Promise<void> {
-    await this.lists.use(block);
+    await this.lists.follow(block);
     if (this.pending === undefined) {
       this.pending = this.stream.open(block, namesLatest, this.history.isNew(this.profile), this.profile.dataBytes);
     } else {

@@ -1,42 +1,52 @@
-import type { Account, Block, Slot } from '../../read/account.js';
-import type { BlockHeader } from '../../view/block-header.js';
-import { type AccountLeaf, CODE_OF, type Leaf } from '../evm/leaves.js';
 import type { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
-import { Recent } from '../../recent.js';
-import { quantity, word } from '../rpc/parameters.js';
+import type { Account, Block, Slot } from '../../read/account.js';
 import type { ProvenWave, Wave } from '../../read/wave.js';
-import type { AccountWrites } from './access-list.js';
+import { Recent } from '../../recent.js';
+import type { BlockHeader } from '../../view/block-header.js';
+import { type AccountLeaf, CODE_OF, type Leaf } from '../evm/leaves.js';
 import { isSame } from '../head/head.js';
+import { quantity, word } from '../rpc/parameters.js';
+import type { BlockWrites } from './block-writes.js';
 import type { CodeStore } from './code-store.js';
-import { accountOf, isCode, slotOf } from './leaf.js';
+import { accountOf, isCode } from './leaf.js';
 
 /** An account, a slot's word, or code. */
 export type Value = AccountLeaf | Hex;
 export type Proof = Account | Slot;
 
 /** The parties' usual window, and some blocks that reorgs have replaced. */
-const MAX_BLOCKS = 72;
+const MAX_BLOCKS = 136;
 const MAX_VALUES_OF_A_BLOCK = 16_384;
 const MAX_ENTRIES = 1 << 18;
 const MAX_PROOFS = 4096;
-/** In place of a storage root that a block has changed: a list has none. */
-const UNKNOWN_ROOT = word(1n);
 
 interface Known {
   readonly block: Block;
   readonly values: Recent<Leaf, Value>;
-  link?:
-    { readonly parent: Known; readonly writes: ReadonlyMap<Hex, AccountWrites>; readonly entries: number } | undefined;
+  /** Its parent, and what has changed since. */
+  link?: { readonly parent: Known; readonly writes: BlockWrites } | undefined;
+  /** Whether a change list has carried some of its values to it. */
+  restsOnChangeList?: boolean;
+}
+
+/** Returns the accounts and slots of a wave, with their proofs and their values. */
+export function provenBy({
+  accounts,
+}: ProvenWave): { readonly leaf: Leaf; readonly proof: Proof; readonly value: Value }[] {
+  return [...accounts].flatMap(([address, account]) => {
+    const { nonce, balance, storageHash, codeHash, storageProof } = account;
+    const value = { nonce: quantity(nonce), balance: quantity(balance), storageHash, codeHash };
+    return [
+      { leaf: address, proof: { ...account, storageProof: [] }, value },
+      ...storageProof.map((slot) => ({ leaf: address + slot.key, proof: slot, value: word(slot.value) })),
+    ];
+  });
 }
 
 const placeOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
 
-/**
- * Values that were proven at some block, and the access lists (EIP-7928) of the blocks after it. A header commits to its
- * list, so a value stays proven at each block that lists lead to. A list never makes
- * a leaf known that was not looked up. Secret.
- */
+/** Values that were proven at some block, and the lists of the blocks after it, which carry each value on. Secret. */
 export class StateCache {
   private readonly blocks = new Map<Hex, Known>();
   private readonly proofs = new Recent<string, Proof>(MAX_PROOFS);
@@ -57,7 +67,7 @@ export class StateCache {
       return known;
     }
     const entries = () =>
-      [...this.blocks.values()].reduce((sum, one) => sum + one.values.size + (one.link?.entries ?? 0), 0);
+      [...this.blocks.values()].reduce((sum, one) => sum + one.values.size + (one.link?.writes.weight ?? 0), 0);
     for (const oldest of this.blocks.values()) {
       if (this.blocks.size < MAX_BLOCKS && (this.blocks.size === 1 || entries() <= MAX_ENTRIES)) {
         break;
@@ -69,32 +79,37 @@ export class StateCache {
     return added;
   }
 
-  /** Adds a block with what its access list says, which the caller has checked. */
-  follow(header: BlockHeader, writes: ReadonlyMap<Hex, AccountWrites>): void {
+  /** Adds a block with what its list says, which the caller has checked. */
+  follow(header: BlockHeader, writes: BlockWrites): void {
     const known = this.addBlock(header);
     const parent = this.blocks.get(header.parentHash);
-    const entries = [...writes.values()].reduce(
-      (sum, { slots, code = '' }) => sum + 1 + slots.size + (code.length >> 9),
-      0,
-    );
-    known.link = parent && { parent, writes, entries };
+    known.link = parent && { parent, writes };
+    known.restsOnChangeList = writes.isChangeList || parent?.restsOnChangeList === true;
   }
 
-  /** Keeps what a wave has proved. */
-  add(asked: Wave, { block, accounts, codes, failures }: ProvenWave): void {
+  /** Returns whether what is known at a block may rest on the parties' change lists. */
+  restsOnChangeList({ hash }: Block): boolean {
+    return this.blocks.get(hash)?.restsOnChangeList === true;
+  }
+
+  /** Forgets all values, but for those with proofs. */
+  clear(): void {
+    this.blocks.clear();
+  }
+
+  /** Keeps what a wave has proved, but for the leaves that were only spot-checked. */
+  add(asked: Wave, proven: ProvenWave, spotChecked: ReadonlySet<Leaf>): void {
+    const { block, codes, failures } = proven;
     const { values } = this.addBlock(block);
     codes.forEach((code) => this.codes.add(code));
-    for (const [address, account] of accounts) {
-      const { nonce, balance, storageHash, codeHash, storageProof } = account;
-      this.proofs.set(placeOf(block, address), { ...account, storageProof: [] });
-      values.set(address, { nonce: quantity(nonce), balance: quantity(balance), storageHash, codeHash });
-      for (const slot of storageProof) {
-        this.proofs.set(placeOf(block, address + slot.key), slot);
-        values.set(address + slot.key, word(slot.value));
-      }
+    for (const { leaf, proof, value } of provenBy(proven).filter((one) => !spotChecked.has(one.leaf))) {
+      this.proofs.set(placeOf(block, leaf), proof);
+      values.set(leaf, value);
     }
     for (const { address, slots = [] } of asked.leaves.filter((one) => failures.has(one.address))) {
-      const leaves = [address, ...slots.map((slot) => address + slot)].filter((leaf) => !this.proof(block, leaf));
+      const leaves = [address, ...slots.map((slot) => address + slot)].filter(
+        (leaf) => !spotChecked.has(leaf) && !this.proof(block, leaf),
+      );
       const lacksCode = asked.codes?.includes(address) && this.find(block, CODE_OF + address) === undefined;
       for (const leaf of lacksCode ? [...leaves, CODE_OF + address] : leaves) {
         this.failures.set(placeOf(block, leaf), failures.get(address)!);
@@ -125,20 +140,7 @@ export class StateCache {
   private findIn({ values, link }: Known, leaf: Leaf): Value | undefined {
     const own = values.get(leaf);
     const before = own === undefined && link ? this.findIn(link.parent, leaf) : undefined;
-    return own ?? (before && this.after(link!.writes, leaf, before));
-  }
-
-  private after(all: ReadonlyMap<Hex, AccountWrites>, leaf: Leaf, before: Value): Value {
-    const writes = all.get(accountOf(leaf));
-    if (writes === undefined || typeof before === 'string') {
-      return writes?.slots.get(slotOf(leaf)!) ?? before;
-    }
-    return {
-      nonce: writes.nonce ?? before.nonce,
-      balance: writes.balance ?? before.balance,
-      storageHash: writes.slots.size === 0 ? before.storageHash : UNKNOWN_ROOT,
-      codeHash: writes.code === undefined ? before.codeHash : this.codes.add(writes.code),
-    };
+    return own ?? (before && link!.writes.after(leaf, before));
   }
 
   /** Hands a block's values on to its children. */
@@ -147,7 +149,7 @@ export class StateCache {
     for (const child of this.blocks.values()) {
       if (child.link?.parent === old) {
         const { writes } = child.link;
-        const carried = [...old.values].map(([leaf, value]) => [leaf, this.after(writes, leaf, value)] as const);
+        const carried = [...old.values].map(([leaf, value]) => [leaf, writes.after(leaf, value)] as const);
         [...carried, ...child.values].forEach(([leaf, value]) => child.values.set(leaf, value));
         child.link = undefined;
       }

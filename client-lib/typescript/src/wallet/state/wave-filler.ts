@@ -1,9 +1,9 @@
-import type { Account, Block } from '../../read/account.js';
-import type { Leaf } from '../evm/leaves.js';
 import type { Hex } from '../../hex.js';
+import type { Account, Block } from '../../read/account.js';
 import type { Wave, WaveShape } from '../../read/wave.js';
-import type { StateCache } from './state-cache.js';
+import type { Leaf } from '../evm/leaves.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
+import type { StateCache } from './state-cache.js';
 
 /** Gives a wave's places to leaves in the order in which they are offered. Secret; used once. */
 export class WaveFiller {
@@ -41,6 +41,11 @@ export class WaveFiller {
         this.slotCount++;
       }
     }
+  }
+
+  /** Returns the accounts and slots that have a place. */
+  leaves(): Leaf[] {
+    return [...this.slots].flatMap(([account, slots]) => [account, ...[...slots].map((slot) => account + slot)]);
   }
 
   wave(replica: number): Wave {

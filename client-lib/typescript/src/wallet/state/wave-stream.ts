@@ -15,6 +15,7 @@ import { type Failure, PendingRead } from './pending-read.js';
 import type { RememberedReads } from './remembered-reads.js';
 import { Schedule } from './schedule.js';
 import { ScheduledCall } from './scheduled-call.js';
+import { SpotChecks } from './spot-checks.js';
 import type { StateCache } from './state-cache.js';
 import { WaveFiller } from './wave-filler.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
@@ -32,6 +33,11 @@ export function hasLeftBlock(error: unknown): boolean {
   return /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/.test(asFailure(error).reason);
 }
 
+interface Filled {
+  readonly wave: Wave;
+  readonly spotChecked: ReadonlySet<Leaf>;
+}
+
 /** What a stream tells the outside. */
 export interface StreamListener {
   wrongAnswer(problem: MorphogenError): void;
@@ -41,6 +47,7 @@ export interface StreamListener {
 /** Sends the waves that the schedule calls for, and wakes the requests that they serve. Secret. */
 export class WaveStream {
   private readonly schedule: Schedule;
+  private readonly spotChecks: SpotChecks;
   private readonly reads = new Map<ScheduledCall, PendingRead>();
   private replica = Math.floor(Math.random() * 2 ** 30);
   private cancelTimer = (): void => {};
@@ -58,6 +65,7 @@ export class WaveStream {
     private readonly clock: Clock,
     private readonly listener: StreamListener,
   ) {
+    this.spotChecks = new SpotChecks(cache);
     this.schedule = new Schedule(roundPause, { began: () => this.began(), ended: (burst) => this.ended(burst) });
   }
 
@@ -196,7 +204,7 @@ export class WaveStream {
     }
   }
 
-  private fill(burst: Burst): Wave {
+  private fill(burst: Burst): Filled {
     const filler = new WaveFiller(burst.shape.places, burst.block, this.cache);
     const served = this.readsOf(burst).filter(({ block, failure }) => isSame(block, burst.block) && !failure);
     served.forEach(({ needs, withProofs }) => filler.offer(needs, withProofs));
@@ -205,7 +213,8 @@ export class WaveStream {
     if (!burst.hasCode) {
       filler.offer(this.remembered.newest(MAX_PREFETCHED));
     }
-    return filler.wave(this.replica);
+    const spotChecked = this.spotChecks.fill(filler, burst.block, this.remembered.newest(MAX_PREFETCHED));
+    return { wave: filler.wave(this.replica), spotChecked };
   }
 
   private readsOf(burst: Burst): PendingRead[] {
@@ -214,13 +223,13 @@ export class WaveStream {
 
   private async send(burst: Burst): Promise<void> {
     try {
-      const wave = this.fill(burst);
-      const proven = await this.parties.wave(burst.block, wave);
+      const filled = this.fill(burst);
+      const proven = await this.parties.wave(burst.block, filled.wave);
       // The parties name a block by its hash, and could state another root for it than was vouched for.
       if (!isSame(proven.block, burst.block)) {
         throw contradicted(burst.block.number);
       }
-      this.answered(burst, wave, proven);
+      this.answered(burst, filled, proven);
     } catch (error) {
       const why = asFailure(error);
       if (!hasLeftBlock(why) || !(await this.move(burst, why))) {
@@ -229,7 +238,7 @@ export class WaveStream {
     }
   }
 
-  private answered(burst: Burst, wave: Wave, proven: ProvenWave): void {
+  private answered(burst: Burst, { wave, spotChecked }: Filled, proven: ProvenWave): void {
     this.answeredAt = this.clock.now();
     const outcome = outcomeOf(proven);
     burst.returned(outcome, this.answeredAt);
@@ -241,7 +250,10 @@ export class WaveStream {
       this.listener.wrongAnswer(unproven());
     }
     if (!burst.isDamaged) {
-      this.cache.add(wave, proven);
+      if (this.spotChecks.findsFault(proven)) {
+        this.lists.distrust();
+      }
+      this.cache.add(wave, proven, spotChecked);
     }
   }
 

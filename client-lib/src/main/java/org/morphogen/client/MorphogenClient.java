@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.query.Lookups;
@@ -31,6 +32,7 @@ import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.HeaderSource;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.round.Rounds;
 import org.morphogen.client.tokens.Holdings;
 import org.morphogen.client.tokens.Token;
@@ -199,7 +201,48 @@ public final class MorphogenClient implements AutoCloseable {
      * {@link #blocks}. Empty if neither has it. Both parties may see which block.
      */
     public Optional<BlockHeader> parentOf(BlockHeader child) {
-        return blockParts.parentOf(child);
+        return ancestors(child, 1).stream().findFirst();
+    }
+
+    /**
+     * Fetches up to so many headers before this one, newest first, as far as the parties have them without a gap. They keep
+     * those of 8,192 blocks. Both parties may see which.
+     */
+    public List<BlockHeader> ancestors(BlockHeader child, int count) {
+        return blockParts.ancestors(child, count);
+    }
+
+    /** Returns what the parties state of the chain beside its blocks, such as which one is finalized. Asks nobody. */
+    public StatedChain chain() {
+        return view().chain();
+    }
+
+    /**
+     * Fetches blocks with their receipts, each as the RLP that docs/protocol.md describes, over connections of their own. Both
+     * parties may see which blocks.
+     *
+     * @param accepts must verify the bytes against the header. Another coordinator is asked for a block that it refuses. Several
+     *     threads call it
+     */
+    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+        blockParts.blocks(List.copyOf(headers), accepts);
+    }
+
+    /** Returns the digest that party 0 states for the change list of one of the {@link #blocks}, and party 1's. Asks nobody. */
+    public List<Optional<Bytes32>> changeListDigests(BlockInfo block) {
+        return view().changeListDigests(block);
+    }
+
+    /**
+     * Fetches the change list of one of the {@link #blocks}: the RLP of the accounts and slots that differ from its parent's.
+     * No header commits to it, so both parties together could forge it. Empty unless both state the same digest, and one sends
+     * the list. Both parties may see which block.
+     */
+    public Optional<byte[]> changeList(BlockInfo block) {
+        List<Optional<Bytes32>> digests = changeListDigests(block);
+        return digests.getFirst()
+                .filter(digest -> digests.getLast().equals(Optional.of(digest)))
+                .flatMap(digest -> blockParts.changeList(block, digest));
     }
 
     /**

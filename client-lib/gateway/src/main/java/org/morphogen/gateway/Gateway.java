@@ -1,5 +1,6 @@
 package org.morphogen.gateway;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -8,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -31,6 +33,7 @@ import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcCounts;
 import org.morphogen.gateway.rpc.RpcMethods;
+import org.morphogen.gateway.state.ListOutcome;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
@@ -98,6 +101,12 @@ public final class Gateway implements AutoCloseable {
                         asked -> asked.node().state().isAsking() ? 1 : 0)
                 .description("1 while a burst of reads is sent to the parties.")
                 .register(registry);
+        for (ListOutcome outcome : ListOutcome.values()) {
+            FunctionCounter.builder("morphogen.gateway.lists", wallet, of -> of.node().state().lists().count(outcome))
+                    .description("Blocks whose access list or change list was wanted, by what came of it.")
+                    .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                    .register(registry);
+        }
         Gateway gateway = start(
                 new Services(wallet.node().methods(), wallet.node()::subscribe, wallet, wallet::close),
                 registry,

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
@@ -43,7 +44,7 @@ public record GatewaySettings(
     /**
      * Whom the gateway talks to besides the parties.
      *
-     * @param upstream an execution client that may see which blocks and fees the user asks for
+     * @param upstream an execution client that may see which old blocks the user asks for
      * @param relay one that gets the user's transactions
      * @param headers one that is believed about the chain
      * @param helios a light client that is believed about the chain
@@ -80,18 +81,20 @@ public record GatewaySettings(
                 folder,
                 true,
                 USUAL_ROUND_PAUSE,
-                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout()),
+                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false),
                 HistoryLimits.USUAL);
     }
 
     /** Returns a sentence for each thing that wallets cannot do with these settings, and how to change that. */
-    public List<String> lacks() {
+    public List<String> lacks(boolean partiesServeBlocks) {
         List<String> lacks = new ArrayList<>();
         if (evm.isEmpty()) {
             lacks.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
         }
         if (peers.upstream().isEmpty()) {
-            lacks.add("Fees, blocks and past transactions are missing: add --upstream URL.");
+            lacks.add(partiesServeBlocks
+ ? "Blocks, logs and others' transactions reach " + PartyBlocks.reach(limits.searchBlocks()) + " blocks back; for older ones, add --upstream URL."
+ : "Fees, blocks and past transactions are missing while neither party serves blocks: add --upstream URL.");
         }
         if (peers.relay().isEmpty()) {
             lacks.add("Transactions cannot be sent: add --relay URL.");

@@ -3,6 +3,8 @@ package org.morphogen.gateway;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.evm.Evm;
@@ -12,6 +14,7 @@ import org.morphogen.gateway.head.HeaderTrust;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.TrustedSource;
+import org.morphogen.gateway.head.Usage;
 import org.morphogen.gateway.history.Filter;
 import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.Relay;
@@ -39,9 +42,11 @@ final class WalletNode implements AutoCloseable {
     private final HeaderTrust trust;
     private final ChainHead head;
     private final PrivateState state;
-    private final Optional<History> history;
+    private final History history;
+    private final Usage usage;
     private final FilterMethods filters;
     private final RpcMethods methods;
+    private final boolean trustsChangeLists;
 
     /** Whom the wallet asks. */
     record Peers(
@@ -55,20 +60,55 @@ final class WalletNode implements AutoCloseable {
         Optional<Upstream> upstream =
                 peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId()));
         this.trust = new HeaderTrust(peers.sources());
-        HeaderChain chain = new HeaderChain(upstream, trust);
+        HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust);
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
-        NamedBlocks names = new NamedBlocks(head, trust, chain, upstream);
+        NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
+        this.usage = new Usage(clock);
         SentStore sent = new SentStore(settings.folder().resolve("private/sent-" + settings.chainId()));
         Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last));
-        this.history = upstream.map(node -> History.of(names, node, sent, settings.limits()));
+        this.history = new History(names, sent, settings.limits(), settings.chainId(), usage, clock);
         StateFiles files = new StateFiles(settings.folder(), settings.chainId(), settings.remembers());
-        this.state = new PrivateState(peers.parties(), head, chain, files, settings.roundPause(), clock, wallClock);
+        this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
+        this.state = new PrivateState(peers.parties(), head, chain, usage, files, settings.roundPause(), trustsChangeLists, clock, wallClock);
         this.filters = new FilterMethods(names, history, clock);
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
-        this.methods = new NodeMethods(
-                settings.chainId(),
-                head,
-                new StateMethods(names, state, calls, relay, new ChainMethods(names, history, relay, filters)));
+        RpcMethods ofChain = new StateMethods(names, state, calls, relay, new ChainMethods(names, history, relay, filters));
+        this.methods = new NodeMethods(settings.chainId(), head, (method, parameters) -> {
+            usage.note();
+            return ofChain.answer(method, parameters);
+        });
+    }
+
+    /** Returns on whose word values rest that were proven at an earlier block, on a chain without access lists. */
+    String carriedValues() {
+        if (!trust.hasSources()) {
+            return "Values are carried from block to block by access lists, or by change lists that both parties state.";
+        }
+        return trustsChangeLists
+                ? "Without access lists, values that are carried from block to block rest on the word of both parties, who could"
+                        + " lie together (--trust-change-lists)."
+                : "Without access lists, values are proven anew at every block. --trust-change-lists spares those lookups, on the"
+                        + " word of both parties.";
+    }
+
+    /** Carries what is known to the latest block, if the wallet is in use. */
+    void followLists() throws InterruptedException {
+        Optional<BlockInfo> latest = head.last();
+        if (latest.isPresent()) {
+            state.lists().follow(latest.get());
+        }
+    }
+
+    /** Begins to fetch the parties' blocks that are due, and returns when that will have ended. Call it on a clock. */
+    CompletableFuture<Void> followParties() throws InterruptedException {
+        // The parties would see a burst's end if no blocks were fetched while it lasts.
+        Optional<BlockInfo> latest = head.unheld();
+        try {
+            return latest.isPresent() ? history.followParties(latest.get()) : CompletableFuture.completedFuture(null);
+        } catch (RpcError | MorphogenException e) {
+            LOG.debug("The parties' new blocks were not fetched; whoever needs them hears why.");
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     RpcMethods methods() {
@@ -90,9 +130,7 @@ final class WalletNode implements AutoCloseable {
     /** Fetches the blocks that a new latest block calls for. One thread calls this. */
     void followBlocks(BlockInfo latest) throws InterruptedException {
         try {
-            if (history.isPresent()) {
-                history.get().follow(latest);
-            }
+            history.follow(latest);
         } catch (RpcError e) {
             LOG.debug("New blocks were not fetched; whoever needs them hears why.");
         }
@@ -100,9 +138,13 @@ final class WalletNode implements AutoCloseable {
 
     /** Opens what eth_subscribe names. */
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
+        usage.note();
         Filter filter = filters.ofSubscription(parameters);
         HeadChanges changes = new HeadChanges(head, ChainHead::last);
-        return () -> changes.await().isEmpty() ? List.of() : filter.changes(head);
+        return () -> {
+            usage.note();
+            return changes.await().isEmpty() ? List.of() : filter.changes(head);
+        };
     }
 
     @Override

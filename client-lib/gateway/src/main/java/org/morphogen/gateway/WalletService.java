@@ -107,7 +107,12 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         repeat("waves", Duration.ZERO, node.state()::sendNextWave);
-        followHead("list-follower", ChainHead::last, node.state()::follow);
+        followHead("list-follower", ChainHead::last, node.state().lists()::follow);
+        repeat("party-blocks", HEAD_POLL, () -> {
+            var _ = node.followParties();
+        });
+        // The lists of a pause come when use begins, and not only with the next block.
+        repeat("list-catch-up", HEAD_POLL, node::followLists);
         // The upstream would see a burst if no blocks were fetched while it lasts.
         followHead("block-follower", ChainHead::unheld, node::followBlocks);
     }
@@ -142,7 +147,9 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return Stream.of(
                         List.of("The chain is " + chain + ". Answers rest on the word of " + trust.whose() + "."),
                         trust.caveats(),
-                        settings.lacks())
+                        List.of(node.carriedValues()),
+                        node.state().lists().miss().stream().toList(),
+                        settings.lacks(parties.chain().servesBlocks()))
                 .flatMap(List::stream)
                 .toList();
     }

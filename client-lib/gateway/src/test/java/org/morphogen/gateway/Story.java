@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,9 @@ final class Story implements AutoCloseable {
     static final Path VECTORS = Path.of("../../proto/src/test/resources/vectors/wallet");
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** Lists are fetched side by side. */
+    private static final Comparator<String> BY_LABEL = Comparator.comparing((String label) -> Integer.parseInt(label.replaceAll("\\D", ""))).thenComparing(label -> label);
+
     private final Path folder;
     private final StoryChain chain;
     private final StoryParties parties;
@@ -68,6 +72,7 @@ final class Story implements AutoCloseable {
         this.chain = new StoryChain(
                 expanded(story.path("state")), story.path("fields").asInt(23));
         this.parties = new StoryParties(chain, clock, this::play);
+        parties.serve = story.path("serving").asBoolean();
         for (int i = 0; i < story.path("blocks").asInt(1); i++) {
             chain.mine(JSON.createObjectNode());
             millis.addAndGet(12_000);
@@ -122,7 +127,8 @@ final class Story implements AutoCloseable {
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),
                         Duration.ofSeconds(settings.path("maxAgeSeconds").asLong(120)),
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        settings.path("trustChangeLists").asBoolean()),
                 new HistoryLimits(
                         settings.path("searchBlocks").asInt(256),
                         settings.path("historyBlocks").asInt(8192),
@@ -184,6 +190,10 @@ final class Story implements AutoCloseable {
                 pass(4);
             }
             case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
+            case "serving" -> {
+                parties.serve = value.asBoolean();
+                pass(4);
+            }
             case "wait" -> pass(value.asLong());
             case "restart" -> {
                 wallet.close();
@@ -192,7 +202,7 @@ final class Story implements AutoCloseable {
             }
             case "resume" -> wallet.state().resume();
             case "problem" ->
-                assertThat(wallet.state().problem()).get().asString().contains(value.asText());
+                assertThat(wallet.state().problem().or(wallet.state().lists()::miss)).get().asString().contains(value.asText());
             case "stored" -> assertThat(hasStoredReads()).isEqualTo(value.asBoolean());
             default -> throw new IllegalArgumentException("no step: " + step);
         }
@@ -204,10 +214,7 @@ final class Story implements AutoCloseable {
         try {
             wallet.head().poll();
             wallet.head().checkSources();
-            Optional<BlockInfo> latest = wallet.head().last();
-            if (latest.isPresent()) {
-                wallet.state().follow(latest.get());
-            }
+            followParties();
             Optional<BlockInfo> unheld = wallet.head().unheld();
             if (unheld.isPresent()) {
                 wallet.followBlocks(unheld.get());
@@ -236,12 +243,13 @@ final class Story implements AutoCloseable {
                 Thread::startVirtualThread);
         sendWaves(calls);
         calls.join();
+        followParties();
         List<Integer> replicas = parties.sent.stream()
                 .skip(parties.sent.size() - parties.waves.size())
                 .map(wave -> wave.replica() - parties.sent.getFirst().replica())
                 .distinct()
                 .toList();
-        Map.of("bursts", bursts(), "lists", parties.lists, "replicas", replicas, "upstreamAsked", upstreamAsked.size())
+        Map.of("bursts", bursts(), "lists", parties.lists.stream().sorted(BY_LABEL).toList(), "fetched", parties.fetched, "replicas", replicas, "upstreamAsked", upstreamAsked.size())
                 .forEach((name, seen) -> {
                     if (step.has(name)) {
                         assertThat(JSON.<JsonNode>valueToTree(seen))
@@ -254,6 +262,17 @@ final class Story implements AutoCloseable {
                     .doesNotContain(expanded(step.path("upstreamNever")).asText());
         }
         parties.lists.clear();
+        parties.fetched.clear();
+    }
+
+    /** The gateway looks for lists and blocks that are due many times a second. */
+    private void followParties() {
+        try {
+            wallet.followLists();
+            wallet.followParties().join();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Sends waves until the calls are answered and the last burst is over. */

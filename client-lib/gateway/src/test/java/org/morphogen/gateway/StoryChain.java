@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.bouncycastle.util.BigIntegers;
@@ -22,6 +24,7 @@ import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.server.ethereum.HeaderFields;
 import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.ChangeList;
 
 /** The blocks of a story, with real headers and access lists, and an execution client that has them. Thread-safe. */
 final class StoryChain {
@@ -34,7 +37,7 @@ final class StoryChain {
     private volatile Block tip;
 
     /** A block; a class, since a record would compare all its ancestors. */
-    static final class Block {
+    final class Block {
         final String label;
         final Optional<Block> parent;
         final JsonNode plan;
@@ -55,12 +58,42 @@ final class StoryChain {
                     .flatMap(Optional::stream);
         }
 
+        /** Returns the block with its receipts as a party sends it. */
+        byte[] asSent() {
+            boolean hasBody = plan.has("body");
+            byte[] transactions = hasBody ? Rlp.list(Hex.bytes(BODY.path("rawTransaction"))) : Rlp.list();
+            byte[] receipts = hasBody ? Rlp.list(Rlp.string(Hex.bytes(BODY.path("rawReceipt")))) : Rlp.list();
+            return Rlp.list(Rlp.list(header.rlp(), transactions, Rlp.list(), Rlp.list()), receipts);
+        }
+
+        /** Returns the change list that both parties state. */
+        byte[] changeList() {
+            SortedMap<ChangeList.Key, Optional<ChangeList.Account>> accounts = new TreeMap<>();
+            plan.path(plan.has("listed") ? "listed" : "writes").forEachEntry((address, writes) -> accounts.put(
+                    ChangeList.Key.of(Keccak256.of(Hex.bytes(JSON.textNode(address)))),
+                    Optional.of(changed(address, writes)).filter(_ -> !writes.has("gone"))));
+            return new ChangeList(block(plan.path("listOf").asText(label)).header.block().hash(), accounts).encode();
+        }
+
+        private ChangeList.Account changed(String address, JsonNode writes) {
+            SortedMap<ChangeList.Key, Bytes32> slots = new TreeMap<>();
+            writes.path("slots").forEachEntry((slot, word) -> slots.put(
+                    ChangeList.Key.of(Keccak256.of(Story.word(Long.parseLong(slot)).bytes())), Story.word(word.asLong())));
+            return new ChangeList.Account(
+                    writes.path("nonce").asLong(written(address, "/nonce").asLong()),
+                    BigInteger.valueOf(writes.path("balance").asLong(written(address, "/balance").asLong())),
+                    Optional.of(Story.word(7)).filter(_ -> !slots.isEmpty()),
+                    Optional.ofNullable(writes.get("code")).map(code -> Keccak256.of(Hex.bytes(code))),
+                    slots);
+        }
+
         /** Returns what was last written at a path below an account; missing if nothing was. */
         JsonNode written(String account, String path) {
             return andAncestors()
-                    .map(block -> block.plan.path("writes").path(account).at(path))
-                    .filter(value -> !value.isMissingNode())
+                    .map(block -> block.plan.path("writes").path(account))
+                    .filter(writes -> writes.has("gone") || !writes.at(path).isMissingNode())
                     .findFirst()
+                    .map(writes -> writes.at(path))
                     .orElse(JSON.missingNode());
         }
     }

@@ -7,10 +7,14 @@ import java.math.BigInteger;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
@@ -21,6 +25,7 @@ import org.morphogen.client.proof.ProofRoot;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.client.proof.WaveShape;
 import org.morphogen.epoch.Epoch;
@@ -29,6 +34,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.state.Leaf;
+import org.morphogen.gateway.state.Value;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
@@ -42,8 +48,14 @@ final class StoryParties implements Parties {
     final List<Wave> sent = new CopyOnWriteArrayList<>();
     /** Each wave's shape and block. */
     final List<String> waves = new CopyOnWriteArrayList<>();
-    /** The blocks whose access lists were fetched. */
+    /** The blocks whose lists were fetched. */
     final List<String> lists = new CopyOnWriteArrayList<>();
+
+    /** The blocks of each request for blocks, and the headers of each request for more than one ancestor. */
+    final List<String> fetched = new CopyOnWriteArrayList<>();
+
+    /** Whether they serve blocks and change lists. */
+    volatile boolean serve;
 
     volatile JsonNode behaviour = MissingNode.getInstance();
     /** What happens during each wave. */
@@ -110,10 +122,54 @@ final class StoryParties implements Parties {
     }
 
     @Override
-    public Optional<BlockHeader> parentOf(BlockHeader child) {
-        return chain.find(child.parentHash())
+    public List<BlockHeader> ancestors(BlockHeader child, int count) {
+        if (count > 1) {
+            fetched.add(count + " headers");
+        }
+        return block(child.block().hash()).andAncestors()
+                .skip(1)
+                .limit(withholds("headers") || withholds("ancestors") ? 0 : count)
                 .map(parent -> parent.header)
-                .filter(_ -> !withholds("headers") && !withholds("ancestors"));
+                .toList();
+    }
+
+    @Override
+    public StatedChain chain() {
+        OptionalLong finalized = behaviour.has("finalized") ? OptionalLong.of(behaviour.path("finalized").asLong()) : OptionalLong.empty();
+        return new StatedChain(finalized, finalized, Optional.empty(), serve);
+    }
+
+    @Override
+    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+        LongSummaryStatistics numbers = headers.stream().mapToLong(one -> one.block().number()).summaryStatistics();
+        if (!headers.isEmpty()) {
+            fetched.add(headers.size() + " of " + numbers.getMin() + " to " + numbers.getMax());
+        }
+        for (BlockHeader header : headers) {
+            StoryChain.Block block = block(header.block().hash());
+            byte[] sent = block.asSent();
+            boolean isSpoiled = behaviour.path("spoil").valueStream().anyMatch(one -> one.asText().equals(block.label));
+            sent[sent.length - 1] ^= (byte) (isSpoiled ? 1 : 0);
+            var _ = accepts.test(header, isSpoiled && !block.plan.has("body") ? new byte[1] : sent);
+        }
+    }
+
+    @Override
+    public List<Optional<Bytes32>> changeListDigests(BlockInfo at) {
+        return IntStream.range(0, 2)
+                .mapToObj(party -> switch (behaviour.path("digests").path(party).asText(serve ? "right" : "none")) {
+                    case "right" -> Optional.of(Keccak256.of(block(at.hash()).changeList()));
+                    case "wrong" -> Optional.of(Bytes32.ZERO);
+                    default -> Optional.<Bytes32>empty();
+                })
+                .toList();
+    }
+
+    @Override
+    public Optional<byte[]> changeList(BlockInfo at) {
+        StoryChain.Block block = block(at.hash());
+        lists.add(block.label);
+        return Optional.of(block.changeList()).filter(_ -> !withholds("lists"));
     }
 
     @Override
@@ -176,7 +232,7 @@ final class StoryParties implements Parties {
 
     private static ProvenAccount account(StoryChain.Block block, StateVersion asOf, AccountSlots wanted) {
         String name = Leaf.account(wanted.account()).name();
-        AccountLeaf leaf = new AccountLeaf(
+        AccountLeaf leaf = block.plan.at("/writes/" + name).has("gone") ? Value.NO_ACCOUNT : new AccountLeaf(
                 block.written(name, "/nonce").asLong(),
                 BigInteger.valueOf(block.written(name, "/balance").asLong()),
                 Story.word(7),

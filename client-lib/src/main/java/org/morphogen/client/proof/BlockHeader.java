@@ -18,6 +18,7 @@ public final class BlockHeader {
     private static final int PARENT_HASH = 0;
     private static final int STATE_ROOT = 3;
     private static final int NUMBER = 8;
+    private static final int GAS_USED = 10;
     private static final int TIMESTAMP = 11;
     private static final int ACCESS_LIST_HASH = 21;
     private static final int FRONTIER_FIELDS = 15;
@@ -64,6 +65,11 @@ public final class BlockHeader {
     /** Returns the block's timestamp. */
     public Instant time() {
         return time;
+    }
+
+    /** Returns the gas that the block's transactions have used. */
+    public BigInteger gasUsed() {
+        return new BigInteger(1, fields().get(GAS_USED));
     }
 
     /** Returns the Keccak-256 of the block's access list (EIP-7928); empty before Amsterdam. */

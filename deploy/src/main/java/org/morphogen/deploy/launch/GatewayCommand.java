@@ -71,11 +71,17 @@ final class GatewayCommand implements Callable<Integer> {
     private @Nullable URI headers;
 
     @Option(
+            names = "--trust-change-lists",
+            description = "With --headers or --consensus: still refresh without lookups on a chain without access lists."
+                    + " Both parties together could then forge a value.")
+    private boolean trustsChangeLists;
+
+    @Option(
             names = "--upstream",
             paramLabel = "URL",
             description =
-                    "Execution client for fees, blocks, receipts and logs, all verified. It learns which ranges of blocks"
-                            + " you look at.")
+                    "Execution client for older blocks, receipts and logs than the parties give, all verified. The ranges of"
+                            + " blocks that it sees can identify you.")
     private @Nullable URI upstream;
 
     @Option(
@@ -214,7 +220,7 @@ final class GatewayCommand implements Callable<Integer> {
                 folder,
                 !noRemember,
                 client.roundPause(),
-                new HeadSettings(Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout()),
+                new HeadSettings(Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout(), trustsChangeLists),
                 new HistoryLimits(searchBlocks, historyBlocks, nullReceipts));
     }
 

@@ -2,13 +2,14 @@ package org.morphogen.gateway.blocks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.RlpShape.ListOf;
 import org.morphogen.gateway.blocks.RlpShape.Scalar;
 import org.morphogen.gateway.blocks.RlpShape.Struct;
@@ -17,7 +18,6 @@ import org.morphogen.rlp.RlpReader;
 
 /** A block with the receipts that its header commits to. All that a receipt tells beyond them is derived. Immutable. */
 public final class BlockReceipts {
-    private static final long BLOB_GAS = 1 << 17;
     private static final Struct LOG = Struct.of(
             "address topics data",
             Map.of("address", Scalar.BYTES, "topics", new ListOf(Scalar.BYTES), "data", Scalar.BYTES));
@@ -27,29 +27,67 @@ public final class BlockReceipts {
     private final VerifiedBlock block;
     private final List<byte[]> receipts;
     private final int[] firstLogs;
+    private final long[] gasBefore;
     private final Optional<BigInteger> blobPrice;
 
     /** Verifies what a node has sent; fails with IllegalArgumentException unless these are the block's receipts. */
     BlockReceipts(VerifiedBlock block, JsonNode sent, BlobPrices blobPrices) {
-        this.block = block;
-        this.receipts = sent.valueStream().map(RECEIPT::encode).toList();
-        if (!sent.isArray() || receipts.size() != block.transactions().size()) {
+        this(
+                block,
+                sent.valueStream().map(RECEIPT::encode).toList(),
+                blobPrices.of(block.header(), statedPrices(block, sent)));
+        if (!sent.isArray()) {
             throw new IllegalArgumentException("it has not one receipt for each transaction");
         }
-        this.firstLogs = new int[receipts.size() + 1];
-        List<byte[]> typed = new ArrayList<>();
-        for (int i = 0; i < receipts.size(); i++) {
-            typed.add(block.transactions().get(i).typed(receipts.get(i)));
-            firstLogs[i + 1] = firstLogs[i] + sent.path(i).path("logs").size();
-        }
-        VerifiedBlock.requireRoot(HeaderJson.of(block.header()), "receipts", typed);
-        // Some nodes state a price of 0 for transactions without blobs.
-        List<JsonNode> stated = IntStream.range(0, receipts.size())
-                .filter(i ->
-                        block.transactions().get(i).hasBlobs() && sent.path(i).hasNonNull("blobGasPrice"))
+    }
+
+    /** Some nodes state a price of 0 for transactions without blobs. */
+    private static List<JsonNode> statedPrices(VerifiedBlock block, JsonNode sent) {
+        return IntStream.range(0, block.transactions().size())
+                .filter(i -> block.transactions().get(i).hasBlobs() && sent.path(i).hasNonNull("blobGasPrice"))
                 .mapToObj(i -> sent.path(i).path("blobGasPrice"))
                 .toList();
-        this.blobPrice = blobPrices.of(block.header(), stated);
+    }
+
+    /** Verifies a block with its receipts as a party sends it; fails with IllegalArgumentException or RlpException. */
+    static BlockReceipts ofRlp(BlockHeader header, byte[] rlp, BlobPrices blobPrices) {
+        RlpReader parts = new RlpReader(rlp).list();
+        VerifiedBlock block = VerifiedBlock.ofRlp(header, parts.list());
+        RlpReader listed = parts.list();
+        List<byte[]> receipts = block.transactions().stream()
+                .map(_ -> Transaction.untyped(listed.string()))
+                .toList();
+        return new BlockReceipts(block, receipts, blobPrices.of(header));
+    }
+
+    private BlockReceipts(VerifiedBlock block, List<byte[]> receipts, Optional<BigInteger> blobPrice) {
+        if (receipts.size() != block.transactions().size()) {
+            throw new IllegalArgumentException("it has not one receipt for each transaction");
+        }
+        VerifiedBlock.requireRoot(
+                HeaderJson.of(block.header()),
+                "receipts",
+                Streams.zip(block.transactions().stream(), receipts.stream(), Transaction::typed).toList());
+        this.block = block;
+        this.receipts = receipts;
+        this.blobPrice = blobPrice;
+        this.firstLogs = new int[receipts.size() + 1];
+        this.gasBefore = new long[receipts.size() + 1];
+        for (int i = 0; i < receipts.size(); i++) {
+            RlpReader fields = new RlpReader(receipts.get(i)).list();
+            fields.skip();
+            gasBefore[i + 1] = fields.number();
+            fields.skip();
+            firstLogs[i + 1] = firstLogs[i];
+            for (RlpReader logs = fields.list(); logs.hasNext(); logs.skip()) {
+                firstLogs[i + 1]++;
+            }
+        }
+    }
+
+    /** Returns the gas that a transaction has used. */
+    long gasUsed(int index) {
+        return gasBefore[index + 1] - gasBefore[index];
     }
 
     public VerifiedBlock block() {
@@ -60,22 +98,18 @@ public final class BlockReceipts {
     public ObjectNode receipt(int index) {
         ObjectNode transaction = block.transaction(index);
         ObjectNode receipt = decoded(index);
-        BigInteger before =
-                index == 0 ? BigInteger.ZERO : Hex.number(decoded(index - 1).path("cumulativeGasUsed"));
         Stream.of("blockHash", "blockNumber", "transactionIndex", "from", "to", "type")
                 .forEach(name -> receipt.set(name, transaction.get(name)));
         receipt.put("transactionHash", transaction.path("hash").asText())
                 .put("effectiveGasPrice", transaction.path("gasPrice").asText())
-                .put(
-                        "gasUsed",
-                        Hex.of(Hex.number(receipt.path("cumulativeGasUsed")).subtract(before)))
+                .put("gasUsed", Hex.of(gasUsed(index)))
                 .putNull("contractAddress");
         if (transaction.path("to").isNull()) {
             receipt.put("contractAddress", block.transactions().get(index).created());
         }
         int blobs = transaction.path("blobVersionedHashes").size();
         if (blobs > 0) {
-            receipt.put("blobGasUsed", Hex.of(blobs * BLOB_GAS));
+            receipt.put("blobGasUsed", Hex.of(blobs * BlobPrices.GAS_PER_BLOB));
             blobPrice.ifPresent(price -> receipt.put("blobGasPrice", Hex.of(price)));
         }
         return receipt;

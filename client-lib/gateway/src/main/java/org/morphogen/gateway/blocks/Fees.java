@@ -1,6 +1,5 @@
 package org.morphogen.gateway.blocks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,28 +7,46 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Fees. What headers state comes from them; suggestions cannot be proved, and are bounded by them. Thread-safe. */
-public record Fees(HeaderChain chain, Upstream upstream) {
-    /** A tip may always be so high, 5 gwei; else twice the base fee. */
-    private static final BigInteger USUAL_TIP = BigInteger.valueOf(5_000_000_000L);
-
+/** Fees: computed from the parties' blocks, or else the upstream's word. What headers state comes from them. Thread-safe. */
+public final class Fees {
     private static final BigInteger BASE_FEE_CHANGE = BigInteger.valueOf(8);
+
+    private final HeaderChain chain;
+    private final ChainBlocks blocks;
+    private final BlobPrices blobPrices;
+    private final Optional<UpstreamFees> upstream;
+    /** Wallets ask again and again at one block. */
+    private final Recent<Bytes32, BigInteger> tips = new Recent<>(1);
+
+    public Fees(HeaderChain chain, ChainBlocks blocks, BlobPrices blobPrices, Optional<Upstream> upstream) {
+        this.chain = chain;
+        this.blocks = blocks;
+        this.blobPrices = blobPrices;
+        this.upstream = upstream.map(UpstreamFees::new);
+    }
 
     /** Answers eth_maxPriorityFeePerGas. */
     public BigInteger tip(BlockHeader latest) throws InterruptedException {
-        return number(upstream.call("eth_maxPriorityFeePerGas")).min(maxTip(latest));
+        if (!blocks.areFromParties()) {
+            return upstream().tip(latest);
+        }
+        BlockInfo newest = latest.block();
+        Optional<BigInteger> known = tips.find(newest.hash());
+        BlockRange range = new BlockRange(Math.max(1, newest.number() - Tips.BLOCKS + 1), newest.number());
+        return known.isPresent() ? known.get() : tips.add(newest.hash(), Tips.suggested(blocksOf(newest, range)));
     }
 
-    /** Answers eth_gasPrice. An upstream that is ahead may know a lower base fee, at which estimates would fail here. */
+    /** Answers eth_gasPrice. */
     public BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
-        return number(upstream.call("eth_gasPrice"))
-                .max(baseFee(latest))
-                .min(baseFee(latest).add(maxTip(latest)));
+        return blocks.areFromParties() ? tip(latest).add(HeaderJson.baseFee(latest)) : upstream().gasPrice(latest);
     }
 
     /** Answers eth_blobBaseFee; empty before Cancun, where nodes answer null. */
@@ -37,89 +54,72 @@ public record Fees(HeaderChain chain, Upstream upstream) {
         if (HeaderJson.number(latest, "excessBlobGas").isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest)));
+        Optional<BigInteger> price = blobPrices.of(latest).filter(_ -> blocks.areFromParties());
+        if (price.isEmpty() && upstream.isEmpty()) {
+            throw RpcError.failed("The price of blobs is unknown: the parties do not state a blob schedule that fits this"
+                    + " chain. Check --chain-id, upgrade Morphogen, or add --upstream URL.");
+        }
+        return price.isPresent() ? price : Optional.of(upstream().blobPrice(latest));
     }
 
     /** Answers eth_feeHistory. */
     public ObjectNode history(BlockInfo newest, BlockRange range, List<Double> percentiles)
             throws InterruptedException {
         List<BlockHeader> headers = chain.headers(newest, range);
-        JsonNode sent = upstream.call("eth_feeHistory", Hex.of(range.size()), Hex.of(range.last()), percentiles);
         ObjectNode history = JsonNodeFactory.instance.objectNode().put("oldestBlock", Hex.of(range.first()));
-        for (int i = 0; i < headers.size(); i++) {
-            BlockHeader header = headers.get(i);
-            history.withArrayProperty("baseFeePerGas").add(Hex.of(baseFee(header)));
-            history.withArrayProperty("gasUsedRatio")
-                    .add(field(header, "gasUsed").doubleValue()
-                            / field(header, "gasLimit").doubleValue());
-            if (!percentiles.isEmpty()) {
-                ArrayNode rewards = history.withArrayProperty("reward").addArray();
-                for (int j = 0; j < percentiles.size(); j++) {
-                    rewards.add(
-                            Hex.of(number(sent.path("reward").path(i).path(j)).min(maxTip(header))));
-                }
-            }
+        for (BlockHeader header : headers) {
+            history.withArrayProperty("baseFeePerGas").add(Hex.of(HeaderJson.baseFee(header)));
+            history.withArrayProperty("gasUsedRatio").add(header.gasUsed().doubleValue() / gasLimit(header).doubleValue());
         }
         history.withArrayProperty("baseFeePerGas").add(Hex.of(nextBaseFee(headers.getLast())));
-        addBlobs(history, headers, sent);
+        if (!blocks.isFromParties(newest, range.first())) {
+            upstream().complete(history, headers, percentiles);
+            return history;
+        }
+        for (BlockReceipts block : percentiles.isEmpty() ? List.<BlockReceipts>of() : blocksOf(newest, range)) {
+            ArrayNode rewards = history.withArrayProperty("reward").addArray();
+            Tips.rewards(block, percentiles).forEach(tip -> rewards.add(Hex.of(tip)));
+        }
+        addBlobs(history, headers);
         return history;
     }
 
-    /** The prices are left out if one of them does not fit its header. */
-    private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
-        if (!sent.hasNonNull("baseFeePerBlobGas")) {
-            return;
-        }
-        JsonNode stated = sent.path("baseFeePerBlobGas");
-        List<Optional<BigInteger>> prices = new ArrayList<>();
-        for (int i = 0; i < headers.size(); i++) {
-            prices.add(blobPrices().of(headers.get(i), List.of(stated.path(i))));
-        }
-        prices.add(blobPrices().next(headers.getLast(), stated.path(headers.size())));
+    /** A list is left out if one of its values is not certain. */
+    private void addBlobs(ObjectNode history, List<BlockHeader> headers) {
+        List<Optional<BigInteger>> prices = Stream.concat(
+                        headers.stream().map(blobPrices::of), Stream.of(blobPrices.after(headers.getLast())))
+                .toList();
         if (prices.stream().allMatch(Optional::isPresent)) {
-            ArrayNode listed = history.putArray("baseFeePerBlobGas");
-            prices.forEach(price -> listed.add(Hex.of(price.orElseThrow())));
+            prices.forEach(price -> history.withArrayProperty("baseFeePerBlobGas").add(Hex.of(price.orElseThrow())));
         }
-        ArrayNode ratios = history.putArray("blobGasUsedRatio");
-        for (int i = 0; i < headers.size(); i++) {
-            ratios.add(ratio(sent.path("blobGasUsedRatio").path(i)));
-        }
-    }
-
-    private BlobPrices blobPrices() {
-        return new BlobPrices(upstream.chainId());
-    }
-
-    private static double ratio(JsonNode sent) {
-        return Math.clamp(sent.doubleValue(), 0, 1);
-    }
-
-    private static BigInteger number(JsonNode sent) {
-        try {
-            return Hex.number(sent);
-        } catch (IllegalArgumentException e) {
-            throw RpcError.failed("--upstream sent fees that cannot be read. Ask again, or name another one.");
+        List<Optional<Double>> ratios = headers.stream().map(blobPrices::usedRatio).toList();
+        if (ratios.stream().allMatch(Optional::isPresent)) {
+            ratios.forEach(ratio -> history.withArrayProperty("blobGasUsedRatio").add(ratio.orElseThrow()));
         }
     }
 
-    private static BigInteger field(BlockHeader header, String name) {
-        return HeaderJson.number(header, name).orElse(BigInteger.ZERO);
+    private List<BlockReceipts> blocksOf(BlockInfo newest, BlockRange range) throws InterruptedException {
+        List<BlockReceipts> all = new ArrayList<>();
+        for (BlockRange piece : range.pieces()) {
+            all.addAll(blocks.withReceipts(newest, piece));
+        }
+        return all;
     }
 
-    private static BigInteger baseFee(BlockHeader header) {
-        return field(header, "baseFeePerGas");
+    private UpstreamFees upstream() {
+        return upstream.orElseThrow(blocks::lacksUpstream);
     }
 
-    private static BigInteger maxTip(BlockHeader header) {
-        return USUAL_TIP.max(baseFee(header).shiftLeft(1));
+    private static BigInteger gasLimit(BlockHeader header) {
+        return HeaderJson.number(header, "gasLimit").orElseThrow();
     }
 
     /** EIP-1559. */
     private static BigInteger nextBaseFee(BlockHeader header) {
-        BigInteger target = field(header, "gasLimit").shiftRight(1).max(BigInteger.ONE);
-        BigInteger above = field(header, "gasUsed").subtract(target);
-        BigInteger change = baseFee(header).multiply(above).divide(target).divide(BASE_FEE_CHANGE);
-        return baseFee(header).add(above.signum() > 0 ? change.max(BigInteger.ONE) : change);
+        BigInteger baseFee = HeaderJson.baseFee(header);
+        BigInteger target = gasLimit(header).shiftRight(1).max(BigInteger.ONE);
+        BigInteger above = header.gasUsed().subtract(target);
+        BigInteger change = baseFee.multiply(above).divide(target).divide(BASE_FEE_CHANGE);
+        return baseFee.add(above.signum() > 0 ? change.max(BigInteger.ONE) : change);
     }
 }

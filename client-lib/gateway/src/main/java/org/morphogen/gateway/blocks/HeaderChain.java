@@ -12,11 +12,13 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The headers of the chain that ends in a given block: each is taken only if its child names its hash. Those that the parties
- * do not serve come from the upstream. Thread-safe.
+ * The headers of the chain that ends in a given block: each is taken only if its child names its hash. The newest come from the
+ * parties, and older ones from the upstream. Thread-safe.
  */
 public final class HeaderChain {
-    private static final int MAX_HEADERS = 8192;
+    /** All that the parties keep, and room for those that come while they are walked. */
+    private static final int MAX_HEADERS = PartyHistory.MAX_BLOCKS + 2048;
+
     private static final int MAX_NUMBERS = 1 << 16;
     /** A year and a half of mainnet. */
     private static final int MAX_SKIPS = 1 << 16;
@@ -30,6 +32,7 @@ public final class HeaderChain {
     /** Outlasts the headers, so that the search for a hash is not repeated. */
     private final Recent<Bytes32, Long> numbers = new Recent<>(MAX_NUMBERS);
 
+    private final Optional<PartyHistory> parties;
     private final Optional<Upstream> upstream;
     private final Anchors anchors;
 
@@ -41,6 +44,11 @@ public final class HeaderChain {
     private record Link(long number, Bytes32 hash) {}
 
     public HeaderChain(Optional<Upstream> upstream, Anchors anchors) {
+        this(Optional.empty(), upstream, anchors);
+    }
+
+    public HeaderChain(Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors) {
+        this.parties = parties;
         this.upstream = upstream;
         this.anchors = anchors;
     }
@@ -139,6 +147,9 @@ public final class HeaderChain {
                 at = new Link(at.number() - BlockRange.ALIGNED, skip.get());
                 continue;
             }
+            if (known(at.hash()).isEmpty() && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
+                fetchFromParties(newest, newest.number() - PartyBlocks.MAX_SUFFIX + 1);
+            }
             BlockHeader header = fetch(at);
             if (range.contains(at.number())) {
                 found.add(header);
@@ -146,6 +157,22 @@ public final class HeaderChain {
             at = new Link(at.number() - 1, header.parentHash());
         }
         return found.reversed();
+    }
+
+    /** Fetches the headers that are not at hand from this number on, as far as parties that serve blocks have them. */
+    synchronized void fetchFromParties(BlockInfo newest, long first) {
+        Optional<BlockHeader> oldest = knownFrom(newest.hash())
+                .takeWhile(header -> header.block().number() >= first)
+                .reduce((_, earlier) -> earlier)
+                .filter(header -> header.block().number() > Math.max(0, first));
+        if (oldest.isPresent() && parties.isPresent() && parties.get().chain().servesBlocks()) {
+            parties.get().ancestors(oldest.get(), (int) (oldest.get().block().number() - first)).forEach(this::add);
+        }
+    }
+
+    /** Returns the number of a block whose header was at hand, on the chain or not. Asks nobody. */
+    public Optional<Long> numberOf(Bytes32 hash) {
+        return numbers.find(hash);
     }
 
     private Optional<Link> anchor(BlockInfo newest, long number) throws InterruptedException {

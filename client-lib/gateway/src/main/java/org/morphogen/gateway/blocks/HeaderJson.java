@@ -31,6 +31,11 @@ public final class HeaderJson {
         return index < fields.size() ? Optional.of(new BigInteger(1, fields.get(index))) : Optional.empty();
     }
 
+    /** Returns the base fee, which was 0 before London. */
+    static BigInteger baseFee(BlockHeader header) {
+        return number(header, "baseFeePerGas").orElse(BigInteger.ZERO);
+    }
+
     /** Encodes the header of a block that a node has sent. Its hash is computed, whatever the node says. */
     public static Optional<BlockHeader> parse(JsonNode block) {
         try {

@@ -86,11 +86,25 @@ public final class Transaction {
         return new Transaction(type, shapeOf(type).encode(fields));
     }
 
+    /** Reads the bytes that a block's trie holds. */
+    static Transaction ofRaw(byte[] raw) {
+        return new Transaction(typeOf(raw), untyped(raw));
+    }
+
+    private static int typeOf(byte[] raw) {
+        return raw.length > 0 && raw[0] > 0 ? raw[0] : 0;
+    }
+
+    /** Returns the RLP of a transaction or a receipt, without the type before it (EIP-2718). */
+    static byte[] untyped(byte[] raw) {
+        return typeOf(raw) == 0 ? raw : Arrays.copyOfRange(raw, 1, raw.length);
+    }
+
     /** Reads what a wallet sends; empty if that is no signed transaction of a known type. Blobs are dropped. */
     public static Optional<Transaction> parse(byte[] raw) {
         try {
-            int type = raw.length > 0 && raw[0] > 0 ? raw[0] : 0;
-            byte[] rlp = Arrays.copyOfRange(raw, type == 0 ? 0 : 1, raw.length);
+            int type = typeOf(raw);
+            byte[] rlp = untyped(raw);
             RlpReader inside = new RlpReader(rlp).list();
             Transaction parsed = new Transaction(type, type == BLOB_TYPE && inside.nextIsList() ? inside.item() : rlp);
             return Optional.of(parsed).filter(signed -> !signed.sender().equals(NOBODY));
@@ -114,6 +128,17 @@ public final class Transaction {
 
     boolean hasBlobs() {
         return type == BLOB_TYPE;
+    }
+
+    /** Returns what it pays for each unit of gas beyond a base fee (EIP-1559). */
+    BigInteger tip(BigInteger baseFee) {
+        Struct shape = shapeOf(type);
+        ObjectNode prices = shape.first(shape.names().indexOf("gas")).decode(new RlpReader(rlp));
+        return prices.has("gasPrice")
+                ? Hex.number(prices.path("gasPrice")).subtract(baseFee)
+                : Hex.number(prices.path("maxFeePerGas"))
+                        .subtract(baseFee)
+                        .min(Hex.number(prices.path("maxPriorityFeePerGas")));
     }
 
     /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */

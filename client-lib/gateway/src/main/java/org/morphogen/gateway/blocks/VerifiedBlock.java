@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,22 +25,50 @@ public final class VerifiedBlock {
     private static final Struct WITHDRAWAL =
             Struct.of("index validatorIndex address amount", Map.of("address", Scalar.BYTES));
 
+    /** More than a gigagas pays for. Millions of tiny items would fill the memory before the root refutes them. */
+    private static final int MAX_ITEMS = 1 << 17;
+
     private final BlockHeader header;
     private final List<Transaction> transactions;
     private final Optional<byte[]> withdrawals;
 
     /** Verifies what a node has sent; fails with IllegalArgumentException unless it is this header's block. */
     VerifiedBlock(BlockHeader header, JsonNode sent) {
+        this(
+                header,
+                sent.path("transactions").valueStream().map(Transaction::of).toList(),
+                sent.path("withdrawals").valueStream().map(WITHDRAWAL::encode).toList());
+    }
+
+    /** Verifies the items of a block's RLP likewise; may also fail with RlpException. */
+    static VerifiedBlock ofRlp(BlockHeader header, RlpReader items) {
+        if (!Arrays.equals(items.item(), header.rlp())) {
+            throw new IllegalArgumentException("it has another header");
+        }
+        List<byte[]> raw = new ArrayList<>();
+        for (RlpReader listed = items.list(); listed.hasNext() && raw.size() < MAX_ITEMS; ) {
+            raw.add(listed.nextIsList() ? listed.item() : listed.string());
+        }
+        // First, since a forged nonce of megabytes would take minutes to read.
+        requireRoot(HeaderJson.of(header), "transactions", raw);
+        items.list().expectEnd();
+        List<byte[]> paid = new ArrayList<>();
+        if (items.hasNext()) {
+            for (RlpReader listed = items.list(); listed.hasNext() && paid.size() < MAX_ITEMS; ) {
+                paid.add(listed.item());
+            }
+        }
+        return new VerifiedBlock(header, raw.stream().map(Transaction::ofRaw).toList(), paid);
+    }
+
+    private VerifiedBlock(BlockHeader header, List<Transaction> transactions, List<byte[]> paid) {
         ObjectNode fields = HeaderJson.of(header);
         this.header = header;
-        this.transactions =
-                sent.path("transactions").valueStream().map(Transaction::of).toList();
+        this.transactions = transactions;
         requireRoot(
                 fields,
                 "transactions",
                 transactions.stream().map(Transaction::raw).toList());
-        List<byte[]> paid =
-                sent.path("withdrawals").valueStream().map(WITHDRAWAL::encode).toList();
         this.withdrawals =
                 Optional.of(Rlp.list(paid.toArray(byte[][]::new))).filter(_ -> fields.has("withdrawalsRoot"));
         withdrawals.ifPresent(_ -> requireRoot(fields, "withdrawals", paid));
@@ -96,10 +126,8 @@ public final class VerifiedBlock {
     public ObjectNode transaction(int index) {
         ObjectNode json = located(transactions.get(index).json(), index);
         if (json.has("maxFeePerGas")) {
-            BigInteger offered = HeaderJson.number(header, "baseFeePerGas")
-                    .orElse(BigInteger.ZERO)
-                    .add(Hex.number(json.path("maxPriorityFeePerGas")));
-            json.put("gasPrice", Hex.of(offered.min(Hex.number(json.path("maxFeePerGas")))));
+            BigInteger baseFee = HeaderJson.baseFee(header);
+            json.put("gasPrice", Hex.of(baseFee.add(transactions.get(index).tip(baseFee))));
         }
         return json;
     }

@@ -20,7 +20,7 @@ final class HeadPoller {
     private static final Duration RECHECK = Duration.ofSeconds(4);
 
     private static final Duration RETRY = Duration.ofMillis(250);
-    /** Access lists carry values over at most so many blocks. */
+    /** Lists carry values over at most so many blocks. */
     private static final int MAX_GAP = 64;
 
     private final Parties parties;
@@ -116,13 +116,13 @@ final class HeadPoller {
         return chain.known(block.hash()).isPresent();
     }
 
-    /** A party that leaves blocks out of its window would otherwise break the chain of access lists, and so force lookups. */
+    /** A party that leaves blocks out of its window would otherwise break the chain of lists, and so force lookups. */
     private void fetchAncestors(BlockInfo newest) {
         Optional<BlockHeader> child = chain.known(newest.hash());
         for (long left = Math.min(MAX_GAP - 1, newest.number() - firstNumber); left > 0 && child.isPresent(); left--) {
             Bytes32 parent = child.get().parentHash();
             if (chain.known(parent).isEmpty()) {
-                parties.parentOf(child.get()).ifPresent(chain::add);
+                parties.ancestors(child.get(), 1).forEach(chain::add);
             }
             child = chain.known(parent);
         }

@@ -36,7 +36,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         this.sources = List.copyOf(sources);
     }
 
-    boolean hasSources() {
+    public boolean hasSources() {
         return !sources.isEmpty();
     }
 

@@ -1,9 +1,12 @@
 package org.morphogen.gateway.head;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.rpc.BlockName;
 import org.morphogen.gateway.rpc.RpcError;
@@ -11,7 +14,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Finds the blocks that callers name. A named block is that block or an error. Thread-safe. */
-public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, Optional<Upstream> upstream) {
+public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, PartyHistory parties, Optional<Upstream> upstream) {
     /** A caller may know so many blocks before the parties do. */
     private static final int MAX_AHEAD = 64;
 
@@ -62,26 +65,28 @@ public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, 
         }
     }
 
-    /** Returns the number of the block with a tag. Finality cannot be proved here: it is the source's or the upstream's word. */
+    /** Returns the number of the block with a tag. Finality cannot be proved here: it is the word of the source of headers,
+     * or else of both parties, or else of the upstream. */
     public long number(BlockName.Tag tag, BlockInfo latest) throws InterruptedException {
         if (tag == BlockName.Tag.LATEST) {
             return latest.number();
         }
-        return Math.min(
-                tagged(tag)
-                        .orElseThrow(() -> RpcError.failed(tag + " block not found"))
-                        .number(),
-                latest.number());
+        return Math.min(tagged(tag).orElseThrow(() -> RpcError.failed(tag + " block not found")), latest.number());
     }
 
-    private Optional<BlockInfo> tagged(BlockName.Tag tag) throws InterruptedException {
+    private Optional<Long> tagged(BlockName.Tag tag) throws InterruptedException {
         if (trust.hasSources()) {
-            return trust.tagged(tag);
+            return trust.tagged(tag).map(BlockInfo::number);
+        }
+        StatedChain stated = parties.chain();
+        OptionalLong number = tag == BlockName.Tag.SAFE ? stated.safeBlock() : stated.finalizedBlock();
+        if (number.isPresent()) {
+            return Optional.of(number.getAsLong());
         }
         Upstream node = upstream.orElseThrow(() -> RpcError.failed(
-                "The parties do not tell which block is " + tag + ". Start the gateway with --upstream URL."));
+                "Not both parties tell which block is " + tag + ". Start the gateway with --upstream URL."));
         return TrustedSource.read(tag.toString(), node.call("eth_getBlockByNumber", tag.toString(), false))
-                .map(TrustedSource.Block::info);
+                .map(block -> block.info().number());
     }
 
     /** Returns a block's header, or fails with the reason why there is none. */

@@ -2,19 +2,25 @@ package org.morphogen.gateway.head;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The client for both parties. It connects when blocks are asked for, so a gateway can start before them. Thread-safe. */
 public final class PartyConnection implements Parties, AutoCloseable {
     private final Supplier<MorphogenClient> connect;
     private volatile Optional<MorphogenClient> client = Optional.empty();
+    /** As of the last poll, so that no request waits for a view. */
+    private volatile StatedChain chain = StatedChain.NOTHING;
+
     private boolean isClosed;
 
     public PartyConnection(Supplier<MorphogenClient> connect) {
@@ -31,6 +37,7 @@ public final class PartyConnection implements Parties, AutoCloseable {
         if (client.isEmpty()) {
             keep(connect.get());
         }
+        chain = client().chain();
         return client().blocks();
     }
 
@@ -47,8 +54,28 @@ public final class PartyConnection implements Parties, AutoCloseable {
     }
 
     @Override
-    public Optional<BlockHeader> parentOf(BlockHeader child) {
-        return client().parentOf(child);
+    public StatedChain chain() {
+        return chain;
+    }
+
+    @Override
+    public List<BlockHeader> ancestors(BlockHeader child, int count) {
+        return client().ancestors(child, count);
+    }
+
+    @Override
+    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+        client().fetchBlocks(headers, accepts);
+    }
+
+    @Override
+    public List<Optional<Bytes32>> changeListDigests(BlockInfo block) {
+        return client().changeListDigests(block);
+    }
+
+    @Override
+    public Optional<byte[]> changeList(BlockInfo block) {
+        return client().changeList(block);
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
-import org.morphogen.gateway.blocks.BlockStore;
+import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.NamedBlocks;
 import org.morphogen.gateway.rpc.BlockName;
@@ -16,7 +16,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The blocks and logs that callers name, up to the latest block. Thread-safe. */
-public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, HistoryLimits limits) {
+public record BlockQueries(NamedBlocks names, ChainBlocks store, SentStore sent, HistoryLimits limits) {
     private static final int MAX_LOGS = 10_000;
 
     /** A block of the chain. It has a header if it may be fetched without its range. */
@@ -31,7 +31,7 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         Place place = found.get();
         return Optional.of(
                 place.alone().isPresent()
-                        ? store.single(place.alone().get())
+                        ? store.tagged(place.latest(), place.alone().get())
                         : store.block(place.latest(), place.number()));
     }
 
@@ -44,9 +44,8 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         Place place = found.get();
         return Optional.of(
                 place.alone().isPresent()
-                        ? store.singleWithReceipts(place.alone().get())
-                        : store.withReceipts(place.latest(), new BlockRange(place.number(), place.number()))
-                                .getFirst());
+                        ? store.taggedWithReceipts(place.latest(), place.alone().get())
+                        : store.one(place.latest(), place.number()));
     }
 
     private Optional<Place> find(BlockName name) throws InterruptedException {
@@ -80,6 +79,7 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         if (own.isEmpty()) {
             requireReach(latest, number.get());
         }
+        store.requireSource(latest, number.get());
         boolean isOnChain =
                 names.chain().header(latest, number.get()).block().hash().equals(hash);
         return isOnChain ? Optional.of(new Place(latest, number.get(), Optional.empty())) : none();
@@ -87,6 +87,17 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
 
     /** Returns the number of the block with a hash; empty if the whole chain lacks it. The upstream never gets the hash. */
     private Optional<Long> search(BlockInfo latest, Bytes32 hash) throws InterruptedException {
+        if (store.areFromParties() && names.chain().numberOf(hash).filter(one -> store.isFollowed(latest, one)).isEmpty()) {
+            // How long a suffix is fetched must not tell where the block is.
+            var _ = store.suffix(latest);
+            if (store.upstream().isEmpty()) {
+                Optional<Long> number = names.chain().numberOf(hash);
+                if (number.isEmpty() && store.firstOfSuffix(latest) > 0) {
+                    throw store.lacksUpstream();
+                }
+                return number;
+            }
+        }
         long oldest = Math.max(0, latest.number() - limits.historyBlocks());
         Optional<Long> found = names.chain().search(latest, hash, oldest);
         if (found.isPresent() || oldest < BlockRange.ALIGNED) {
@@ -109,8 +120,9 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         return names.chain().header(latest, number);
     }
 
-    /** Fails unless a block's header can be verified. */
+    /** Fails unless a block can be had, and its header verified. */
     public void requireReach(BlockInfo latest, long number) throws InterruptedException {
+        store.requireSource(latest, number);
         if (!names.chain().reaches(latest, number, limits.historyBlocks())) {
             throw RpcError.failed("Block " + number + " is more than " + limits.historyBlocks()
                     + " blocks old, so it cannot be verified. Raise --history-blocks, or add --headers URL.");

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.blocks.BlockRange;
@@ -32,6 +33,7 @@ public final class Filter {
     private final HeaderChain chain;
     private final Optional<LogFilter> logs;
     private final Content content;
+    private final BiPredicate<BlockInfo, Long> reaches;
     private final ReentrantLock polling = new ReentrantLock();
     private List<Told> told;
 
@@ -48,7 +50,9 @@ public final class Filter {
 
     private record Told(BlockInfo block, Items items) {}
 
-    Filter(HeaderChain chain, BlockInfo start, Optional<LogFilter> logs, Content content) {
+    /** @param reaches whether a block can be had at a latest block */
+    Filter(HeaderChain chain, BlockInfo start, Optional<LogFilter> logs, BiPredicate<BlockInfo, Long> reaches, Content content) {
+        this.reaches = reaches;
         this.logs = logs;
         this.chain = chain;
         this.content = content;
@@ -61,12 +65,13 @@ public final class Filter {
     }
 
     /** Opens a filter with one item for each block after the latest. */
-    public static Filter ofHeaders(NamedBlocks names, Function<BlockHeader, JsonNode> item)
+    public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item)
             throws InterruptedException {
         Content content = (_, headers) -> headers.stream()
                 .<Items>map(header -> () -> List.of(item.apply(header)))
                 .toList();
-        return new Filter(names.chain(), names.head().latest(), Optional.empty(), content);
+        NamedBlocks names = history.blocks().names();
+        return new Filter(names.chain(), names.head().latest(), Optional.empty(), history::reaches, content);
     }
 
     /** Opens a filter of the logs after the latest block. */
@@ -76,9 +81,9 @@ public final class Filter {
         }
         NamedBlocks names = history.blocks().names();
         BlockInfo start = names.head().latest();
-        history.follower().keepGoing(start);
-        return new Filter(names.chain(), start, Optional.of(logs), (latest, headers) -> {
-            history.follower().keepGoing(latest);
+        history.keepGoing(start);
+        return new Filter(names.chain(), start, Optional.of(logs), history::reaches, (latest, headers) -> {
+            history.keepGoing(latest);
             BlockRange range = new BlockRange(
                     headers.getFirst().block().number(),
                     headers.getLast().block().number());
@@ -97,7 +102,12 @@ public final class Filter {
     public List<JsonNode> changes(ChainHead head) throws InterruptedException {
         polling.lockInterruptibly();
         try {
-            return changes(head.latest());
+            BlockInfo latest = head.latest();
+            if (!reaches.test(latest, told.getLast().block().number())) {
+                told = List.of(new Told(latest, List::of));
+                throw RpcError.failed("filter not found: it has missed more blocks than can be had without --upstream.");
+            }
+            return changes(latest);
         } finally {
             polling.unlock();
         }

@@ -14,8 +14,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
-import org.morphogen.gateway.blocks.BlockStore;
-import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.rpc.RpcError;
@@ -31,14 +30,12 @@ final class SentSearch {
 
     private final SentStore sent;
     private final ChainHead head;
-    private final HeaderChain chain;
-    private final BlockStore store;
+    private final ChainBlocks store;
     private final Striped<Lock> searching = Striped.lazyWeakLock(1 << 16);
 
-    SentSearch(SentStore sent, ChainHead head, HeaderChain chain, BlockStore store) {
+    SentSearch(SentStore sent, ChainHead head, ChainBlocks store) {
         this.sent = sent;
         this.head = head;
-        this.chain = chain;
         this.store = store;
     }
 
@@ -54,6 +51,12 @@ final class SentSearch {
             Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
             throw new InterruptedException();
         }
+    }
+
+    /** Returns whether the search for a transaction can go on in blocks that are fetched anyway. */
+    boolean needsNoFetch(SentTransaction one, BlockInfo latest) {
+        long sentAt = one.sentAt().orElse(latest.number() - BlockRange.ALIGNED);
+        return store.isFollowed(latest, one.searched().map(BlockInfo::number).orElse(sentAt - EARLIER));
     }
 
     private static RpcError stillSearching() {
@@ -107,10 +110,10 @@ final class SentSearch {
             return false;
         }
         if (!one.isSettled()) {
-            return chain.header(latest, block.number()).block().equals(block);
+            return store.headerSinceSent(latest, block.number()).block().equals(block);
         }
         // No reorg is that deep, but a test chain may have begun anew.
-        return chain.knownFrom(latest.hash())
+        return store.chain().knownFrom(latest.hash())
                 .filter(header -> header.block().number() == block.number())
                 .limit(1)
                 .allMatch(header -> header.block().equals(block));
@@ -120,7 +123,7 @@ final class SentSearch {
             throws InterruptedException {
         SentTransaction one = from;
         for (BlockRange piece : range.pieces()) {
-            for (BlockReceipts block : store.withReceipts(latest, piece)) {
+            for (BlockReceipts block : store.sinceSent(latest, piece)) {
                 one = one.searched(block.block().header().block(), outcomeIn(block, one.transaction()));
                 if (one.outcome().isPresent()) {
                     sent.update(one, true);

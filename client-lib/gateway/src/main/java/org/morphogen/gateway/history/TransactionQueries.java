@@ -5,8 +5,13 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.BlockReceipts;
+import org.morphogen.gateway.blocks.ChainBlocks;
+import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
@@ -17,17 +22,18 @@ public final class TransactionQueries {
     private static final int MAX_AWAITED = 4096;
 
     private final BlockQueries blocks;
-    private final BlockFollower follower;
+    private final Consumer<BlockInfo> keepGoing;
     private final SentStore sent;
     private final SentSearch search;
     /** Hashes whose receipts were asked for in vain. Secret. */
     private final Recent<Bytes32, Boolean> awaited = new Recent<>(MAX_AWAITED);
 
-    public TransactionQueries(BlockQueries blocks, BlockFollower follower, SentStore sent) {
+    /** @param keepGoing hears at which block a transaction is open */
+    TransactionQueries(BlockQueries blocks, Consumer<BlockInfo> keepGoing, SentStore sent) {
         this.blocks = blocks;
-        this.follower = follower;
+        this.keepGoing = keepGoing;
         this.sent = sent;
-        this.search = new SentSearch(sent, blocks.names().head(), blocks.names().chain(), blocks.store());
+        this.search = new SentSearch(sent, blocks.names().head(), blocks.store());
     }
 
     /** Answers eth_getTransactionReceipt. */
@@ -53,9 +59,10 @@ public final class TransactionQueries {
     /** Looks for the transactions that are open in new blocks, and keeps the follower going for them. */
     public void advance(BlockInfo latest) throws InterruptedException {
         for (SentTransaction one : sent.all()) {
-            if (!one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
+            boolean isFree = !blocks.store().areFromParties() || search.needsNoFetch(one, latest);
+            if (isFree && !one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
                 if (one.outcome().isEmpty()) {
-                    follower.keepGoing(latest);
+                    keepGoing.accept(latest);
                 }
                 var _ = search.advance(one.transaction().hash(), Duration.ZERO);
             }
@@ -67,7 +74,10 @@ public final class TransactionQueries {
         BlockInfo latest = blocks.names().head().latest();
         Optional<SentTransaction> own = own(hash, latest);
         Optional<SentTransaction.Outcome> outcome = own.flatMap(SentTransaction::outcome);
-        if (outcome.isEmpty() && own.filter(one -> isExpected(one, latest)).isEmpty()) {
+        if (outcome.isEmpty() && own.isPresent() && blocks.store().areFromParties()) {
+            // A relay may take one that was mined before. A suffix would tell the parties that the wallet waits.
+            outcome = outcomeIn(blocks.store().atHand().stream().filter(one -> blocks.names().chain().links(latest, one.block().header().block())), hash);
+        } else if (outcome.isEmpty() && own.filter(one -> isExpected(one, latest)).isEmpty()) {
             outcome = ofOthers(hash, latest);
         }
         if (outcome.isPresent()) {
@@ -78,7 +88,7 @@ public final class TransactionQueries {
                     new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
         }
         boolean isAbsent = own.isPresent()
-                || searched(latest).first() == 0
+                || searchedFrom(latest) == 0
                 || blocks.limits().nullReceipts();
         return isAbsent ? Optional.of(SentTransaction.Outcome.NONE) : Optional.empty();
     }
@@ -96,7 +106,7 @@ public final class TransactionQueries {
     private Optional<SentTransaction> own(Bytes32 hash, BlockInfo latest) throws InterruptedException {
         Optional<SentTransaction> known = sent.find(hash);
         if (known.flatMap(SentTransaction::outcome).isEmpty()) {
-            follower.keepGoing(latest);
+            keepGoing.accept(latest);
         }
         return known.isEmpty() ? known : search.await(hash);
     }
@@ -110,7 +120,15 @@ public final class TransactionQueries {
     }
 
     private Optional<SentTransaction.Outcome> ofOthers(Bytes32 hash, BlockInfo latest) throws InterruptedException {
-        BlockRange searched = searched(latest);
+        long last = latest.number();
+        if (blocks.store().areFromParties()) {
+            Optional<SentTransaction.Outcome> outcome = outcomeIn(blocks.store().suffix(latest).stream(), hash);
+            if (outcome.isPresent()) {
+                return outcome;
+            }
+            last = blocks.store().firstOfSuffix(latest) - 1;
+        }
+        BlockRange searched = new BlockRange(searchedFrom(latest), last);
         for (BlockInfo block : blocks.store().findAtHand(hash)) {
             // The newer blocks are searched in whole ranges below, whichever of them are at hand.
             if (block.number() < searched.first()
@@ -133,28 +151,32 @@ public final class TransactionQueries {
 
     private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest)
             throws InterruptedException {
-        BlockReceipts receipts = blocks.store()
-                .withReceipts(latest, new BlockRange(block.number(), block.number()))
-                .getFirst();
-        return SentTransaction.Outcome.of(
-                receipts,
-                Iterables.indexOf(
-                        receipts.block().transactions(), one -> one.hash().equals(hash)));
+        return outcomeIn(Stream.of(blocks.store().one(latest, block.number())), hash).orElseThrow();
     }
 
-    private BlockRange searched(BlockInfo latest) {
+    private static Optional<SentTransaction.Outcome> outcomeIn(Stream<BlockReceipts> searched, Bytes32 hash) {
+        return searched.flatMap(block -> IntStream.of(Iterables.indexOf(block.block().transactions(), one -> one.hash().equals(hash)))
+                        .filter(index -> index >= 0)
+                        .mapToObj(index -> SentTransaction.Outcome.of(block, index)))
+                .findFirst();
+    }
+
+    /** Returns the oldest block in which a transaction of others is searched. */
+    private long searchedFrom(BlockInfo latest) {
         long oldest = Math.max(0, latest.number() - blocks.limits().searchBlocks() + 1);
-        return new BlockRange(
-                BlockRange.around(/* number= */ oldest, /* newest= */ latest.number())
-                        .first(),
-                latest.number());
+        ChainBlocks store = blocks.store();
+        return store.areFromParties() && (store.upstream().isEmpty() || oldest >= store.firstOfSuffix(latest))
+                ? store.firstOfSuffix(latest)
+                : BlockRange.around(oldest, oldest).first();
     }
 
     /** Null would mean that there is no such transaction; a wallet would call a paid one dropped. */
     private RpcError notFound() {
+        int wanted = blocks.limits().searchBlocks();
+        int count = blocks.store().upstream().isPresent() ? wanted : PartyBlocks.reach(wanted);
         return RpcError.failed(
-                "The transaction is not in the last " + blocks.limits().searchBlocks()
-                        + " blocks (--search-blocks), and was not sent through this gateway. It may be pending, or older."
+                "The transaction is not in the last " + count
+                        + " blocks (--search-blocks, with --upstream), and was not sent through this gateway. It may be pending, or older."
                         + " To get null instead, start the gateway with --null-receipts.");
     }
 }

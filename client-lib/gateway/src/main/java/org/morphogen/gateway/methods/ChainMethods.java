@@ -24,7 +24,7 @@ import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The methods about blocks, transactions, logs and fees. The upstream is asked for whole blocks alone, so it does not learn
+ * The methods about blocks, transactions, logs and fees. Others are asked for whole blocks alone, so they do not learn
  * what is looked for. All other methods are passed on. Thread-safe.
  */
 public final class ChainMethods implements RpcMethods {
@@ -33,12 +33,12 @@ public final class ChainMethods implements RpcMethods {
     private static final int MAX_PERCENTILES = 100;
 
     private final NamedBlocks names;
-    private final Optional<History> history;
+    private final History history;
     private final Optional<Relay> relay;
     private final RpcMethods others;
 
-    /** Without a history or a relay, their methods are refused. */
-    public ChainMethods(NamedBlocks names, Optional<History> history, Optional<Relay> relay, RpcMethods others) {
+    /** Without a relay, its method is refused. */
+    public ChainMethods(NamedBlocks names, History history, Optional<Relay> relay, RpcMethods others) {
         this.names = names;
         this.history = history;
         this.relay = relay;
@@ -48,15 +48,15 @@ public final class ChainMethods implements RpcMethods {
     @Override
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
         return switch (method) {
-            case "eth_gasPrice" -> number(history(method).fees().gasPrice(latestHeader()));
-            case "eth_maxPriorityFeePerGas" -> number(history(method).fees().tip(latestHeader()));
+            case "eth_gasPrice" -> number(history.require(method).fees().gasPrice(latestHeader()));
+            case "eth_maxPriorityFeePerGas" -> number(history.require(method).fees().tip(latestHeader()));
             case "eth_blobBaseFee" ->
-                history(method)
+                history.require(method)
                         .fees()
                         .blobPrice(latestHeader())
                         .<JsonNode>map(ChainMethods::number)
                         .orElse(NullNode.getInstance());
-            case "eth_feeHistory" -> feeHistory(history(method), parameters);
+            case "eth_feeHistory" -> feeHistory(history.require(method), parameters);
             case "eth_getBlockByNumber", "eth_getBlockByHash" ->
                 ofBlock(method, parameters, block -> block.json(Parameters.flag(parameters.at(1))));
             case "eth_getBlockTransactionCountByNumber", "eth_getBlockTransactionCountByHash" ->
@@ -74,16 +74,16 @@ public final class ChainMethods implements RpcMethods {
                         block -> index < block.transactions().size() ? block.transaction(index) : JSON.nullNode());
             }
             case "eth_getBlockReceipts" ->
-                history(method)
+                history.require(method)
                         .blocks()
                         .receipts(parameters.block(0))
                         .map(ChainMethods::receipts)
                         .orElse(JSON.nullNode());
             case "eth_getTransactionByHash" ->
-                history(method).transactions().transaction(Parameters.hash("hash", parameters.at(0)));
+                history.require(method).transactions().transaction(Parameters.hash("hash", parameters.at(0)));
             case "eth_getTransactionReceipt" ->
-                history(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
-            case "eth_getLogs" -> list(history(method).blocks().logs(LogFilter.of(parameters.at(0))));
+                history.require(method).transactions().receipt(Parameters.hash("hash", parameters.at(0)));
+            case "eth_getLogs" -> list(history.require(method).blocks().logs(LogFilter.of(parameters.at(0))));
             case "eth_sendRawTransaction" ->
                 relay.orElseThrow(() -> RpcError.refused(
                                 method,
@@ -99,7 +99,7 @@ public final class ChainMethods implements RpcMethods {
         BlockName name = method.contains("Hash")
                 ? new BlockName.OfHash(Parameters.hash("block", parameters.at(0)))
                 : parameters.block(0);
-        return history(method).blocks().block(name).map(answer).orElse(JSON.nullNode());
+        return history.require(method).blocks().block(name).map(answer).orElse(JSON.nullNode());
     }
 
     private static JsonNode receipts(BlockReceipts block) {
@@ -116,6 +116,12 @@ public final class ChainMethods implements RpcMethods {
         if (count == 0) {
             return JSON.objectNode().put("oldestBlock", "0x0").putNull("gasUsedRatio");
         }
+        for (int i = 0; i < percentiles.size(); i++) {
+            double percentile = percentiles.get(i);
+            if (!(percentile >= 0 && percentile <= 100) || (i > 0 && percentile <= percentiles.get(i - 1))) {
+                throw RpcError.failed("invalid reward percentile: they must ascend from 0 to 100.");
+            }
+        }
         BlockInfo latest = names.head().latest();
         long last = of.blocks().number(parameters.block(1), latest);
         if (last > latest.number()) {
@@ -128,10 +134,6 @@ public final class ChainMethods implements RpcMethods {
 
     private BlockHeader latestHeader() throws InterruptedException {
         return names.header(names.head().latest());
-    }
-
-    private History history(String method) {
-        return History.require(history, method);
     }
 
     private static JsonNode list(List<JsonNode> items) {

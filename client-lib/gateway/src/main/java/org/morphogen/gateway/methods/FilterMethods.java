@@ -25,10 +25,10 @@ public final class FilterMethods implements RpcMethods {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private final NamedBlocks names;
-    private final Optional<History> history;
+    private final History history;
     private final Cache<String, Filter> installed;
 
-    public FilterMethods(NamedBlocks names, Optional<History> history, MonotonicClock clock) {
+    public FilterMethods(NamedBlocks names, History history, MonotonicClock clock) {
         this.names = names;
         this.history = history;
         this.installed = CacheBuilder.newBuilder()
@@ -47,13 +47,12 @@ public final class FilterMethods implements RpcMethods {
         JsonNode first = parameters.at(0);
         return switch (method) {
             case "eth_newBlockFilter" ->
-                install(Filter.ofHeaders(
-                        names, header -> JSON.textNode(header.block().hash().toString())));
-            case "eth_newFilter" -> install(Filter.ofLogs(History.require(history, method), LogFilter.of(first)));
+                install(Filter.ofHeaders(history, header -> JSON.textNode(header.block().hash().toString())));
+            case "eth_newFilter" -> install(Filter.ofLogs(history.require(method), LogFilter.of(first)));
             case "eth_getFilterChanges" -> JSON.arrayNode().addAll(find(first).changes(names.head()));
             case "eth_getFilterLogs" ->
                 JSON.arrayNode()
-                        .addAll(History.require(history, method)
+                        .addAll(history.require(method)
                                 .blocks()
                                 .logs(find(first).logs().orElseThrow(FilterMethods::notFound)));
             case "eth_uninstallFilter" -> JSON.booleanNode(installed.asMap().remove(first.asText()) != null);
@@ -69,8 +68,8 @@ public final class FilterMethods implements RpcMethods {
     public Filter ofSubscription(Parameters parameters) throws InterruptedException {
         JsonNode logs = Parameters.isAbsent(parameters.at(1)) ? JSON.objectNode() : parameters.at(1);
         return switch (parameters.at(0).asText()) {
-            case "newHeads" -> Filter.ofHeaders(names, HeaderJson::of);
-            case "logs" -> Filter.ofLogs(History.require(history, "eth_subscribe"), LogFilter.of(logs));
+            case "newHeads" -> Filter.ofHeaders(history, HeaderJson::of);
+            case "logs" -> Filter.ofLogs(history.require("eth_subscribe"), LogFilter.of(logs));
             default -> throw RpcError.refused("eth_subscribe", "there are subscriptions to newHeads and logs alone.");
         };
     }

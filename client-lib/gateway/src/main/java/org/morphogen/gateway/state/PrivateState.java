@@ -14,10 +14,10 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Parties;
+import org.morphogen.gateway.head.Usage;
 import org.morphogen.server.lifecycle.MonotonicClock;
-import org.morphogen.snapshot.BlockInfo;
 
-/** The chain's state as wallets ask for it. The parties see bursts of waves, and that access lists are followed. Thread-safe. */
+/** The chain's state as wallets ask for it. The parties see bursts of waves, and that lists are followed. Thread-safe. */
 public final class PrivateState implements AutoCloseable {
     private static final Set<FailureReason> LEFT_BLOCK =
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
@@ -35,8 +35,10 @@ public final class PrivateState implements AutoCloseable {
             Parties parties,
             ChainHead head,
             HeaderChain chain,
+            Usage usage,
             StateFiles files,
             Duration roundPause,
+            boolean trustsChangeLists,
             MonotonicClock monotonic,
             InstantSource wallClock) {
         if (!files.remembers()) {
@@ -45,9 +47,10 @@ public final class PrivateState implements AutoCloseable {
         long origin = monotonic.nanos();
         this.clock = () -> TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - origin);
         this.wallClock = wallClock;
-        StateCache cache = new StateCache(new CodeStore(files.code()));
+        CodeStore codes = new CodeStore(files.code());
+        StateCache cache = new StateCache(codes);
         this.remembered = new RememberedReads(files.reads());
-        this.lists = new ListFollower(parties, chain, cache, clock);
+        this.lists = new ListFollower(parties, chain, cache, codes, usage, trustsChangeLists);
         this.stream = new WaveStream(parties, head, lists, cache, remembered, roundPause, clock);
         // People restart a program that shows errors, which must not give a liar its next guess.
         this.keptBackOff = files.backOff();
@@ -70,9 +73,8 @@ public final class PrivateState implements AutoCloseable {
         return new Reading(stream, lists, remembered, profile);
     }
 
-    /** Carries what is known to a new block, if the wallet is in use. */
-    public void follow(BlockInfo latest) throws InterruptedException {
-        lists.follow(latest);
+    public ListFollower lists() {
+        return lists;
     }
 
     /** Sends a wave if one is due, or else waits until one may be. One thread calls this, again and again. */
@@ -116,7 +118,7 @@ public final class PrivateState implements AutoCloseable {
 
     /** Returns what the user should know of wrong answers. */
     public Optional<String> problem() {
-        return stream.problem();
+        return lists.problem().or(stream::problem);
     }
 
     /** Returns whether no burst may begin, because a seal was wrong. */

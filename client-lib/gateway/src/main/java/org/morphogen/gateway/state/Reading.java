@@ -26,7 +26,7 @@ public final class Reading implements AutoCloseable {
      * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
      */
     public void begin(BlockInfo block, boolean namesLatest) throws InterruptedException {
-        lists.use(block);
+        lists.follow(block);
         if (pending.isEmpty()) {
             pending = Optional.of(stream.open(block, namesLatest, remembered.isNew(profile), profile.dataBytes()));
         } else {

@@ -1,8 +1,12 @@
 package org.morphogen.gateway.state;
 
 import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
+import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 
@@ -17,6 +21,34 @@ public final class Value {
     /** @param content an AccountLeaf, a word or code; with a proof, a ProvenAccount or ProvenSlot */
     Value(Object content) {
         this.content = content;
+    }
+
+    /** Returns the accounts and slots of a wave, with their proofs. */
+    static Map<Leaf, Value> provenBy(ProvenWave wave) {
+        Map<Leaf, Value> proven = new LinkedHashMap<>();
+        wave.accounts().forEach((address, account) -> {
+            proven.put(
+                    Leaf.account(address),
+                    new Value(new ProvenAccount(account.asOf(), account.root(), account.leaf(), account.proof(), List.of())));
+            account.slots().forEach(slot -> proven.put(Leaf.slot(address, slot.slot()), new Value(slot)));
+        });
+        return proven;
+    }
+
+    /** Returns the account or word of a proof. */
+    Value withoutProof() {
+        return new Value(content instanceof ProvenSlot ? word() : account());
+    }
+
+    /** Returns whether a proof shows that this account or word, which lists have carried, is wrong. */
+    boolean isRefutedBy(Value proof) {
+        if (content instanceof Bytes32 carried) {
+            return !carried.equals(proof.word());
+        }
+        AccountLeaf carried = account();
+        AccountLeaf real = proof.account();
+        Bytes32 root = carried.storageRoot().equals(BlockWrites.UNKNOWN_ROOT) ? real.storageRoot() : carried.storageRoot();
+        return !real.equals(new AccountLeaf(carried.nonce(), carried.balance(), root, carried.codeHash()));
     }
 
     /** Without a proof, the storage root tells only whether there may be any storage. */

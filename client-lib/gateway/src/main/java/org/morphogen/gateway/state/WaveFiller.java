@@ -1,6 +1,7 @@
 package org.morphogen.gateway.state;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,6 +75,16 @@ final class WaveFiller {
                 && Objects.requireNonNull(slots.get(leaf.account())).add(leaf.slot())) {
             slotCount++;
         }
+    }
+
+    /** Returns the accounts and slots that have a place. */
+    Set<Leaf> leaves() {
+        Set<Leaf> leaves = new HashSet<>();
+        slots.forEach((account, wanted) -> {
+            leaves.add(Leaf.account(account));
+            wanted.forEach(slot -> leaves.add(Leaf.slot(account, slot)));
+        });
+        return leaves;
     }
 
     Wave wave(int replica) {

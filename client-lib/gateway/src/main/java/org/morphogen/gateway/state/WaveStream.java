@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -46,6 +47,7 @@ final class WaveStream implements AutoCloseable {
     private final RememberedReads remembered;
     private final LongSupplier clock;
     private final Schedule schedule;
+    private final SpotChecks spotChecks;
     private final WrongAnswers wrongAnswers = new WrongAnswers();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -69,6 +71,7 @@ final class WaveStream implements AutoCloseable {
         this.lists = lists;
         this.cache = cache;
         this.remembered = remembered;
+        this.spotChecks = new SpotChecks(cache);
         this.clock = clock;
         this.schedule = new Schedule(Math.max(1, roundPause.toMillis()), new Schedule.Listener() {
             @Override
@@ -236,7 +239,9 @@ final class WaveStream implements AutoCloseable {
         };
     }
 
-    private Wave fill(Burst burst) {
+    private record Filled(Wave wave, Set<Leaf> spotChecked) {}
+
+    private Filled fill(Burst burst) {
         WaveFiller filler = new WaveFiller(burst.shape().places, burst.block(), cache);
         List<PendingRead> served = readsOf(burst)
                 .filter(read -> read.block.equals(burst.block()) && read.failure.isEmpty())
@@ -247,7 +252,8 @@ final class WaveStream implements AutoCloseable {
         if (!burst.shape().hasCode()) {
             filler.offer(remembered.newest(MAX_PREFETCHED), false);
         }
-        return filler.wave(replica);
+        Set<Leaf> spotChecked = spotChecks.fill(filler, burst.block(), remembered.newest(MAX_PREFETCHED));
+        return new Filled(filler.wave(replica), spotChecked);
     }
 
     private Stream<PendingRead> readsOf(Burst burst) {
@@ -256,15 +262,15 @@ final class WaveStream implements AutoCloseable {
 
     private void send(Burst burst) throws InterruptedException {
         try {
-            Wave wave = locked(() -> fill(burst));
-            ProvenWave proven = parties.wave(burst.block(), wave);
+            Filled filled = locked(() -> fill(burst));
+            ProvenWave proven = parties.wave(burst.block(), filled.wave());
             long now = clock.getAsLong();
             // The parties name a block by its hash, and could state another root for it than was vouched for.
             if (!proven.asOf().block().equals(burst.block())) {
                 throw FailureReason.PARTY_MISBEHAVES.because("Both parties state another state root for block "
                         + burst.block().number() + " than before.");
             }
-            change(() -> answered(burst, wave, proven, now));
+            change(() -> answered(burst, filled, proven, now));
         } catch (MorphogenException e) {
             if (!PrivateState.hasLeftBlock(e) || !move(burst, e)) {
                 change(() -> refused(burst, e));
@@ -277,7 +283,7 @@ final class WaveStream implements AutoCloseable {
         serveAll();
     }
 
-    private void answered(Burst burst, Wave wave, ProvenWave proven, long now) {
+    private void answered(Burst burst, Filled filled, ProvenWave proven, long now) {
         answeredAt = now;
         Burst.Outcome outcome = Burst.Outcome.of(proven);
         burst.returned(outcome, now);
@@ -286,7 +292,10 @@ final class WaveStream implements AutoCloseable {
         }
         if (!burst.isDamaged()) {
             wrongAnswers.forgetWrongSeal();
-            cache.add(wave, proven);
+            if (spotChecks.findsFault(proven)) {
+                lists.distrust();
+            }
+            cache.add(filled.wave(), proven, filled.spotChecked());
         }
         wrongAnswers.note(outcome, now);
     }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,16 +17,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.morphogen.client.proof.BlobSchedule;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.rlp.RlpException;
 
 /** Holds blocks, receipts and fees to the vectors that the provider's are held to. The vectors explain their form. */
 class BlockVectorsTest {
+    private static final int STRIDE = 13;
+    private static final PartyHistory NO_PARTIES = new FakeParties(MissingNode.getInstance());
     private static final JsonNode VECTORS = read(Path.of("../../proto/src/test/resources/vectors/wallet/blocks.json"));
     /** Jackson tells 0 from 0.0, which JSON does not. */
     private static final Comparator<JsonNode> BY_VALUE = (one, other) -> one.isNumber() && other.isNumber()
@@ -87,13 +97,82 @@ class BlockVectorsTest {
                 .contains(Hex.number(vector.path("price")));
     }
 
+    @ParameterizedTest
+    @MethodSource("forks")
+    void computesFromAPartysBlocksWhatGethSent(String fork) throws InterruptedException {
+        JsonNode sent = VECTORS.path("fromParties").required(fork);
+        ObjectNode recording = recording(fork);
+        BlockHeader header = HeaderJson.parse(recording.path("block")).orElseThrow();
+        JsonNode blobs = sent.path("blobSchedule");
+        StatedChain.Blobs stated = new StatedChain.Blobs(0, new BlobSchedule(blobs.path(0).asInt(), blobs.path(1).asInt(), blobs.path(2).asLong()));
+        BlobPrices prices = new BlobPrices(1, () -> Optional.of(stated), true);
+
+        BlockReceipts block = BlockReceipts.ofRlp(header, Hex.bytes(sent.at("/blocks/1")), prices);
+
+        ObjectNode given = recording.objectNode().set("block", block.block().json(true));
+        IntStream.range(0, block.block().transactions().size()).forEach(i -> given.withArrayProperty("receipts").add(block.receipt(i)));
+        Fees fees = fees(recording, new FakeParties(sent.path("blocks")), prices, Optional.empty());
+        assertSame(withFees(given, header, fees), recording);
+    }
+
+    @ParameterizedTest
+    @MethodSource("forks")
+    void takesNothingFromAPartyThatChangesAByte(String fork) {
+        BlockHeader header = HeaderJson.parse(recording(fork).path("block")).orElseThrow();
+        byte[] right = Hex.bytes(VECTORS.path("fromParties").required(fork).at("/blocks/1"));
+        JsonNode expected = answers(BlockReceipts.ofRlp(header, right, new BlobPrices(1)));
+        int refused = 0;
+
+        for (int at = 0; at < right.length; at += STRIDE) {
+            byte[] changed = right.clone();
+            changed[at] ^= 1;
+            try {
+                assertThat(answers(BlockReceipts.ofRlp(header, changed, new BlobPrices(1)))).isEqualTo(expected);
+            } catch (IllegalArgumentException | RlpException e) {
+                refused++;
+            }
+        }
+
+        assertThat(refused).isGreaterThan(right.length / STRIDE - 3);
+    }
+
+    private static JsonNode answers(BlockReceipts block) {
+        return block.block().json(true).set("logs", JsonNodeFactory.instance.arrayNode().addAll(block.logs().toList()));
+    }
+
+    /** Parties that send these blocks, by their numbers; without any, they serve none. */
+    private record FakeParties(JsonNode blocks) implements PartyHistory {
+        @Override
+        public StatedChain chain() {
+            return new StatedChain(OptionalLong.empty(), OptionalLong.empty(), Optional.empty(), !blocks.isEmpty());
+        }
+
+        @Override
+        public List<BlockHeader> ancestors(BlockHeader child, int count) {
+            return List.of();
+        }
+
+        @Override
+        public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+            headers.forEach(one -> assertThat(accepts.test(one, Hex.bytes(blocks.path((int) one.block().number())))).isTrue());
+        }
+    }
+
     private static ObjectNode given(RecordedUpstream node) throws InterruptedException {
         ObjectNode given = node.verified();
         BlockHeader header = node.header();
+        return withFees(given, header, fees(node.recording(), NO_PARTIES, new BlobPrices(1), Optional.of(node.upstream())));
+    }
+
+    private static Fees fees(JsonNode recording, PartyHistory parties, BlobPrices prices, Optional<Upstream> upstream) {
         HeaderChain chain = new HeaderChain(Optional.empty(), _ -> Optional.empty());
-        chain.add(header);
-        chain.add(HeaderJson.parse(node.recording().path("parent")).orElseThrow());
-        Fees fees = new Fees(chain, node.upstream());
+        chain.add(HeaderJson.parse(recording.path("block")).orElseThrow());
+        chain.add(HeaderJson.parse(recording.path("parent")).orElseThrow());
+        PartyBlocks blocks = new PartyBlocks(parties, chain, prices, Optional.empty(), 256, () -> 0);
+        return new Fees(chain, new ChainBlocks(chain, blocks, Optional.empty()), prices, upstream);
+    }
+
+    private static ObjectNode withFees(ObjectNode given, BlockHeader header, Fees fees) throws InterruptedException {
         List<Double> percentiles = VECTORS.path("percentiles")
                 .valueStream()
                 .map(JsonNode::asDouble)

@@ -23,6 +23,7 @@ class FilterTest {
                 chain,
                 node.header(9).block(),
                 Optional.empty(),
+                (_, _) -> true,
                 (_, blocks) -> blocks.stream()
                         .<Filter.Items>map(header -> () -> Collections.nCopies(
                                 logs,

@@ -1,36 +1,62 @@
 package org.morphogen.client.internal.view;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import java.util.zip.GZIPInputStream;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
+import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.ClusterViewServiceGrpc.ClusterViewServiceBlockingStub;
 import org.morphogen.protocol.v1.GetAccessListRequest;
+import org.morphogen.protocol.v1.GetBlockRequest;
+import org.morphogen.protocol.v1.GetChangeListRequest;
 import org.morphogen.protocol.v1.GetHeadersRequest;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches headers and access lists from either party, and takes only those with the right hash. Thread-safe. */
+/** Fetches headers, lists and blocks from either party, and takes only those with the right hash. Thread-safe. */
 public final class BlockPartFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(BlockPartFetcher.class);
     private static final int MAX_AT_ONCE = 100;
     private static final long DEADLINE_MILLIS = 3_000;
+
+    private static final long BLOCK_DEADLINE_MILLIS = 10_000;
+    private static final int BLOCKS_AT_ONCE = 4;
+    private static final int MAX_BLOCK_BYTES = 64 << 20;
+    /** For a block's header and withdrawals, which use no gas. */
+    private static final int EMPTY_BLOCK_BYTES = 1 << 20;
+    /** No byte of a transaction or a log costs less, refunds deducted. */
+    private static final BigInteger MIN_GAS_PER_BYTE = BigInteger.valueOf(3);
 
     /** Twice what a block of 200 million gas can list. */
     private static final int MAX_LIST_BYTES = 32 << 20;
@@ -73,27 +99,38 @@ public final class BlockPartFetcher {
         return headers;
     }
 
-    /** Returns the header that this one names as its parent; empty if no coordinator has it. */
-    public Optional<BlockHeader> parentOf(BlockHeader child) {
-        Map<Bytes32, BlockHeader> found = new HashMap<>();
-        if (child.block().number() > 0) {
-            // A header is asked for by its number and taken by its hash, so the state root does not matter.
-            BlockInfo parent = new BlockInfo(child.block().number() - 1, child.parentHash(), Bytes32.ZERO);
-            fetch(new ArrayList<>(List.of(parent)), found);
+    /** Returns up to so many headers before this one, newest first, as far as coordinators have them without a gap. */
+    public List<BlockHeader> ancestors(BlockHeader child, int count) {
+        List<BlockHeader> found = new ArrayList<>();
+        BlockHeader oldest = child;
+        long first = Math.max(0, child.block().number() - count);
+        for (int failures = 0, source = preferred; failures < sources.size() && oldest.block().number() > first; ) {
+            long end = oldest.block().number();
+            List<Long> numbers = LongStream.range(Math.max(first, end - MAX_AT_ONCE), end).boxed().toList();
+            Map<Bytes32, BlockHeader> sent = new HashMap<>();
+            askForHeaders(sources.get(source), numbers).forEach(one -> sent.put(one.block().hash(), one));
+            while (oldest.block().number() > first && sent.containsKey(oldest.parentHash())) {
+                oldest = Objects.requireNonNull(sent.remove(oldest.parentHash()));
+                found.add(oldest);
+            }
+            // A source that gives them one by one would otherwise be asked thousands of times.
+            if (oldest.block().number() > numbers.getFirst()) {
+                failures++;
+                source = (source + 1) % sources.size();
+            } else {
+                preferred = source;
+            }
         }
-        return Optional.ofNullable(found.get(child.parentHash()));
+        return found;
     }
 
     private void fetch(List<BlockInfo> lacking, Map<Bytes32, BlockHeader> found) {
         int first = preferred;
         for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
             int source = (first + i) % sources.size();
-            for (ByteString rlp : ask(sources.get(source), lacking)) {
-                Optional<BlockHeader> header = BlockHeader.parse(rlp.toByteArray());
-                if (header.isPresent()
-                        && lacking.removeIf(block ->
-                                block.hash().equals(header.get().block().hash()))) {
-                    found.put(header.get().block().hash(), header.get());
+            for (BlockHeader header : askForHeaders(sources.get(source), Lists.transform(lacking, BlockInfo::number))) {
+                if (lacking.removeIf(block -> block.hash().equals(header.block().hash()))) {
+                    found.put(header.block().hash(), header);
                     preferred = source;
                 }
             }
@@ -105,15 +142,25 @@ public final class BlockPartFetcher {
         GetAccessListRequest request = GetAccessListRequest.newBuilder()
                 .setBlockHash(ByteString.copyFrom(header.block().hash().bytes()))
                 .build();
-        Optional<Bytes32> hash = header.accessListHash();
+        return header.accessListHash()
+                .flatMap(hash -> list(hash, stub -> stub.getAccessList(request).getGzip()));
+    }
+
+    /** Returns the RLP of a block's change list; empty if no coordinator sends one with this digest. */
+    public Optional<byte[]> changeList(BlockInfo block, Bytes32 digest) {
+        GetChangeListRequest request = GetChangeListRequest.newBuilder()
+                .setBlockHash(ByteString.copyFrom(block.hash().bytes()))
+                .build();
+        return list(digest, stub -> joined(stub.getChangeList(request), MAX_LIST_BYTES));
+    }
+
+    private Optional<byte[]> list(Bytes32 digest, Function<ClusterViewServiceBlockingStub, ByteString> call) {
         int first = preferred;
-        for (int i = 0; i < sources.size() && hash.isPresent(); i++) {
+        for (int i = 0; i < sources.size(); i++) {
             int source = (first + i) % sources.size();
-            Optional<byte[]> list = ask(
-                            sources.get(source),
-                            stub -> stub.getAccessList(request).getGzip())
-                    .flatMap(BlockPartFetcher::unpacked);
-            if (list.map(Keccak256::of).equals(hash)) {
+            Optional<byte[]> list = ask(sources.get(source), channel -> call.apply(stub(channel, DEADLINE_MILLIS)))
+                    .flatMap(gzip -> unpacked(gzip, MAX_LIST_BYTES));
+            if (list.map(Keccak256::of).equals(Optional.of(digest))) {
                 preferred = source;
                 return list;
             }
@@ -121,29 +168,93 @@ public final class BlockPartFetcher {
         return Optional.empty();
     }
 
-    private static Optional<byte[]> unpacked(ByteString gzip) {
+    /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
+    public void blocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
+        List<BlockHeader> lacking = new CopyOnWriteArrayList<>(headers);
+        int first = preferred;
+        for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
+            int source = (first + i) % sources.size();
+            Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
+            var _ = ask(sources.get(source), channel -> {
+                Runnable worker = () -> {
+                    for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
+                        Optional<byte[]> rlp = block(channel, header);
+                        if (rlp.isPresent() && accepts.test(header, rlp.get())) {
+                            lacking.remove(header);
+                        }
+                    }
+                };
+                sideBySide(Math.min(BLOCKS_AT_ONCE, lacking.size()), worker);
+                return lacking;
+            });
+            preferred = lacking.isEmpty() ? source : preferred;
+        }
+    }
+
+    /** Runs copies of a task until all have ended, and then fails as the first of them has. */
+    private static void sideBySide(int copies, Runnable task) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Object> one : threads.invokeAll(Collections.nCopies(copies, Executors.callable(task)))) {
+                if (one.state() == Future.State.FAILED) {
+                    Throwables.throwIfUnchecked(one.exceptionNow());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw FailureReason.UNAVAILABLE.because("Fetching blocks was interrupted.");
+        }
+    }
+
+    private static Optional<byte[]> block(ManagedChannel channel, BlockHeader header) {
+        GetBlockRequest request = GetBlockRequest.newBuilder()
+                .setBlockNumber(header.block().number())
+                .setBlockHash(ByteString.copyFrom(header.block().hash().bytes()))
+                .build();
+        int maxBytes = EMPTY_BLOCK_BYTES
+                + header.gasUsed()
+                        .divide(MIN_GAS_PER_BYTE)
+                        .min(BigInteger.valueOf(MAX_BLOCK_BYTES))
+                        .intValue();
+        return unpacked(joined(stub(channel, BLOCK_DEADLINE_MILLIS).getBlock(request), maxBytes), maxBytes);
+    }
+
+    private static ByteString joined(Iterator<BlockPart> parts, int maxBytes) {
+        ByteString.Output all = ByteString.newOutput();
+        while (parts.hasNext()) {
+            byte[] part = parts.next().getData().toByteArray();
+            if (part.length > maxBytes - all.size()) {
+                throw FailureReason.PARTY_MISBEHAVES.because("A coordinator sent more than a block can have.");
+            }
+            all.write(part, 0, part.length);
+        }
+        return all.toByteString();
+    }
+
+    private static Optional<byte[]> unpacked(ByteString gzip, int maxBytes) {
         try (InputStream in = new GZIPInputStream(gzip.newInput())) {
-            return Optional.of(in.readNBytes(MAX_LIST_BYTES));
+            return Optional.of(in.readNBytes(maxBytes));
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    private static List<ByteString> ask(Source source, List<BlockInfo> blocks) {
-        GetHeadersRequest.Builder request = GetHeadersRequest.newBuilder();
-        blocks.forEach(block -> request.addBlockNumbers(block.number()));
-        return ask(source, stub -> stub.getHeaders(request.build()).getHeadersList())
-                .orElse(List.of());
+    private static List<BlockHeader> askForHeaders(Source source, List<Long> numbers) {
+        GetHeadersRequest request =
+                GetHeadersRequest.newBuilder().addAllBlockNumbers(numbers).build();
+        return ask(source, channel -> stub(channel, DEADLINE_MILLIS).getHeaders(request).getHeadersList()).stream()
+                .flatMap(List::stream)
+                .flatMap(rlp -> BlockHeader.parse(rlp.toByteArray()).stream())
+                .toList();
     }
 
-    private static <T> Optional<T> ask(
-            Source source, Function<ClusterViewServiceGrpc.ClusterViewServiceBlockingStub, T> call) {
+    private static ClusterViewServiceBlockingStub stub(ManagedChannel channel, long deadlineMillis) {
+        return ClusterViewServiceGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Makes calls over a connection of their own. */
+    private static <T> Optional<T> ask(Source source, Function<ManagedChannel, T> calls) {
         try {
-            return Optional.of(source.party()
-                    .ask(
-                            source.coordinator(),
-                            channel -> call.apply(ClusterViewServiceGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS))));
+            return Optional.of(source.party().ask(source.coordinator(), calls));
         } catch (MorphogenException e) {
             // Earlier releases lack the methods.
             LOG.debug("{} sent nothing of a block: {}", source.party().name(source.coordinator()), e.getMessage());

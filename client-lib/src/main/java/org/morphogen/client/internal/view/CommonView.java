@@ -1,11 +1,14 @@
 package org.morphogen.client.internal.view;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -53,6 +56,18 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
     public List<BlockInfo> blocks() {
         return CommonEpochs.of(served(0), served(1)).all().stream()
                 .map(Epoch::block)
+                .toList();
+    }
+
+    /** Returns what counts of the two parties' statements about the chain. */
+    public StatedChain chain() {
+        return parties.getFirst().chain().and(parties.getLast().chain());
+    }
+
+    /** Returns the digest that party 0 states for a block's change list, and the one that party 1 does. */
+    public List<Optional<Bytes32>> changeListDigests(BlockInfo block) {
+        return IntStream.range(0, parties.size())
+                .mapToObj(party -> Optional.ofNullable(served(party).changeLists().get(block.hash())))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package org.morphogen.client.internal.view;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.morphogen.epoch.Epoch;
@@ -17,6 +18,7 @@ import org.morphogen.hash.Bytes32;
  * @param window epochs that every shard can answer, none before the base
  * @param headSince when the head reached its epoch, as the party reports
  * @param stalled why the party does not follow the chain, in the party's words; empty while it does
+ * @param changeLists digests of the change lists that the party states, by the hash of their block
  * @param shards shards with different ids
  */
 public record GenerationView(
@@ -26,8 +28,10 @@ public record GenerationView(
         Window window,
         Instant headSince,
         Optional<String> stalled,
+        Map<Bytes32, Bytes32> changeLists,
         List<ShardView> shards) {
     public GenerationView {
+        changeLists = Map.copyOf(changeLists);
         shards = List.copyOf(shards);
         if (generation < 0) {
             throw new IllegalArgumentException("generation: is not below 2^63");

@@ -3,6 +3,7 @@ package org.morphogen.client.internal.view;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.failure.FailureReason;
 
 /**
@@ -16,6 +17,7 @@ import org.morphogen.failure.FailureReason;
  * @param serving the served generation; empty while the party serves nothing
  * @param earlier generations that were served before and are still answered, newest first
  * @param maxCodeBytes length of the longest code on the chain, as the party states it; 0 if it does not
+ * @param chain what else the party states of the chain
  */
 public record PartyView(
         int party,
@@ -24,7 +26,8 @@ public record PartyView(
         Optional<String> paused,
         Optional<GenerationView> serving,
         List<GenerationView> earlier,
-        int maxCodeBytes) {
+        int maxCodeBytes,
+        StatedChain chain) {
     /** Maximum number of earlier generations in a cluster view. */
     static final int MAX_EARLIER = 16;
 

@@ -1,13 +1,18 @@
 package org.morphogen.client.internal.view;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.morphogen.client.proof.BlobSchedule;
+import org.morphogen.client.proof.StatedChain;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.Replica;
@@ -45,21 +50,53 @@ final class ViewDecoder {
                     shown(view.getPaused()),
                     view.hasServing() ? Optional.of(served(view.getServing())) : Optional.empty(),
                     view.getEarlierList().stream().map(ViewDecoder::served).toList(),
-                    view.getMaxCodeBytes());
+                    view.getMaxCodeBytes(),
+ chain(view));
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
         }
     }
 
+    private static StatedChain chain(ClusterView view) {
+        var blobs = view.getBlobSchedule();
+        return new StatedChain(
+                blockNumber(view.hasSafeBlock(), view.getSafeBlock()),
+                blockNumber(view.hasFinalizedBlock(), view.getFinalizedBlock()),
+                Optional.of(new StatedChain.Blobs(
+                                blobs.getSince(),
+                                new BlobSchedule(blobs.getTarget(), blobs.getMax(), blobs.getBaseFeeUpdateFraction())))
+                        .filter(_ -> view.hasBlobSchedule()),
+                view.getServesBlocks());
+    }
+
+    private static OptionalLong blockNumber(boolean isStated, long number) {
+        return isStated && number >= 0 ? OptionalLong.of(number) : OptionalLong.empty();
+    }
+
+    /** Digests that do not fit the window cost lookups, and do not make the view invalid. */
+    private static Map<Bytes32, Bytes32> changeLists(ServedGeneration served, Window window) {
+        Map<Bytes32, Bytes32> digests = new HashMap<>();
+        for (int i = 0; i < window.epochs().size() && served.getChangeListsCount() == served.getWindowCount(); i++) {
+            if (served.getChangeLists(i).size() == Bytes32.LENGTH) {
+                digests.put(
+                        window.epochs().get(i).block().hash(),
+                        Bytes32.of(served.getChangeLists(i).toByteArray()));
+            }
+        }
+        return digests;
+    }
+
     private static GenerationView served(ServedGeneration served) {
         requireAtMost(MAX_SHARDS, "shards", served.getShardsCount());
+        Window window = window(served);
         return new GenerationView(
                 served.getGeneration(),
                 DeltaCodec.snapshotDigest(served.getSnapshotDigest()),
                 epoch("base_epoch", served.getBaseEpoch()),
-                window(served),
+                window,
                 Instant.ofEpochSecond(Math.clamp(served.getHeadSince(), 0, LATEST_SECOND)),
                 shown(served.getStalled()),
+ changeLists(served, window),
                 served.getShardsList().stream().map(ViewDecoder::shard).toList());
     }
 

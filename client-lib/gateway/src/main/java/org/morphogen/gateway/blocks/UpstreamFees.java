@@ -1,0 +1,104 @@
+package org.morphogen.gateway.blocks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.snapshot.BlockInfo;
+
+/** The upstream's word on fees, for blocks that the parties do not serve. It cannot be proved, so headers bound it. */
+record UpstreamFees(Upstream upstream) {
+    /** A tip may always be so high, 5 gwei; else twice the base fee. */
+    private static final BigInteger USUAL_TIP = BigInteger.valueOf(5_000_000_000L);
+
+
+    /** Answers eth_maxPriorityFeePerGas. */
+    BigInteger tip(BlockHeader latest) throws InterruptedException {
+        return number(upstream.call("eth_maxPriorityFeePerGas")).min(maxTip(latest));
+    }
+
+    /** Answers eth_gasPrice. An upstream that is ahead may know a lower base fee, at which estimates would fail here. */
+    BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
+        return number(upstream.call("eth_gasPrice"))
+                .max(HeaderJson.baseFee(latest))
+                .min(HeaderJson.baseFee(latest).add(maxTip(latest)));
+    }
+
+    /** Answers eth_blobBaseFee. */
+    BigInteger blobPrice(BlockHeader latest) throws InterruptedException {
+        return number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest));
+    }
+
+    /** Adds the rewards and the blobs of these blocks to an answer of eth_feeHistory. */
+    void complete(ObjectNode history, List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
+        JsonNode sent = history(headers, percentiles);
+        for (int i = 0; i < headers.size() && !percentiles.isEmpty(); i++) {
+            ArrayNode rewards = history.withArrayProperty("reward").addArray();
+            for (int j = 0; j < percentiles.size(); j++) {
+                rewards.add(Hex.of(number(sent.path("reward").path(i).path(j)).min(maxTip(headers.get(i)))));
+            }
+        }
+        addBlobs(history, headers, sent);
+    }
+
+    /** The parties may have the last block a moment before the upstream does. */
+    private JsonNode history(List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
+        BlockInfo last = headers.getLast().block();
+        Object[] parameters = {Hex.of(headers.size()), Hex.of(last.number()), percentiles};
+        try {
+            return upstream.call("eth_feeHistory", parameters);
+        } catch (RpcError e) {
+            if (!e.text().contains("beyond head") || upstream.awaitHeader(last.hash()).isEmpty()) {
+                throw e;
+            }
+            return upstream.call("eth_feeHistory", parameters);
+        }
+    }
+
+    /** The prices are left out if one of them does not fit its header. */
+    private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
+        if (!sent.hasNonNull("baseFeePerBlobGas")) {
+            return;
+        }
+        JsonNode stated = sent.path("baseFeePerBlobGas");
+        List<Optional<BigInteger>> prices = new ArrayList<>();
+        for (int i = 0; i < headers.size(); i++) {
+            prices.add(blobPrices().of(headers.get(i), List.of(stated.path(i))));
+        }
+        prices.add(blobPrices().next(headers.getLast(), stated.path(headers.size())));
+        if (prices.stream().allMatch(Optional::isPresent)) {
+            ArrayNode listed = history.putArray("baseFeePerBlobGas");
+            prices.forEach(price -> listed.add(Hex.of(price.orElseThrow())));
+        }
+        ArrayNode ratios = history.putArray("blobGasUsedRatio");
+        for (int i = 0; i < headers.size(); i++) {
+            ratios.add(ratio(sent.path("blobGasUsedRatio").path(i)));
+        }
+    }
+
+    private BlobPrices blobPrices() {
+        return new BlobPrices(upstream.chainId());
+    }
+
+    private static double ratio(JsonNode sent) {
+        return Math.clamp(sent.doubleValue(), 0, 1);
+    }
+
+    private static BigInteger number(JsonNode sent) {
+        try {
+            return Hex.number(sent);
+        } catch (IllegalArgumentException e) {
+            throw RpcError.failed("--upstream sent fees that cannot be read. Ask again, or name another one.");
+        }
+    }
+
+    private static BigInteger maxTip(BlockHeader header) {
+        return USUAL_TIP.max(HeaderJson.baseFee(header).shiftLeft(1));
+    }
+}

@@ -1,0 +1,197 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { keccak_256 } from '@noble/hashes/sha3.js';
+import { bytesToHex, concatBytes, hexToBytes } from '@noble/hashes/utils.js';
+import { misbehaves } from '../failure.js';
+import { BlockPartSchema } from '../generated/morphogen/v1/block_archive_pb.js';
+import {
+  BlockHeadersSchema,
+  GetAccessListRequestSchema,
+  GetBlockRequestSchema,
+  GetChangeListRequestSchema,
+  GetHeadersRequestSchema,
+  PackedAccessListSchema,
+} from '../generated/morphogen/v1/cluster_view_pb.js';
+import type { Hex } from '../hex.js';
+import type { Block } from '../read/account.js';
+import { type BlockHeader, readHeader } from '../view/block-header.js';
+import { ask } from './call.js';
+import type { Party } from './party.js';
+
+const SERVICE = 'morphogen.v1.ClusterViewService';
+const DEADLINE_MILLIS = 3_000;
+const BLOCK_DEADLINE_MILLIS = 10_000;
+const MAX_HEADERS = 100;
+const BLOCKS_AT_ONCE = 4;
+/** Twice what a block of 200 million gas can list. */
+const MAX_LIST_BYTES = 32 << 20;
+const MAX_BLOCK_BYTES = 64 << 20;
+/** For a block's header and withdrawals, which use no gas. */
+const EMPTY_BLOCK_BYTES = 1 << 20;
+/** No byte of a transaction or a log costs less, refunds deducted. */
+const MIN_GAS_PER_BYTE = 3;
+
+type Source = ReturnType<Party['doors']>[number];
+
+/** Fetches headers, lists and blocks from either party, and takes only those with the right hash. */
+export class BlockPartFetcher {
+  /** The source that was of use last, so that a silent one costs its deadline once. */
+  private preferred = Math.floor(Math.random() * 2 ** 30);
+
+  constructor(private readonly parties: readonly Party[]) {}
+
+  /** Returns the headers of these blocks by their hashes, as far as coordinators have them. Earlier releases have none. */
+  async headers(blocks: readonly Block[]): Promise<Map<Hex, BlockHeader>> {
+    const lacking = new Map(blocks.map(({ hash, number }) => [hash, number]));
+    const found = new Map<Hex, BlockHeader>();
+    await this.inTurn(async (source) => {
+      for (const asked = [...lacking.values()]; asked.length > 0;) {
+        const sent = await askForHeaders(source, asked.splice(0, MAX_HEADERS));
+        sent.filter(({ hash }) => lacking.delete(hash)).forEach((header) => found.set(header.hash, header));
+      }
+      return lacking.size === 0;
+    });
+    return found;
+  }
+
+  /** Returns up to so many headers before this one, newest first, as far as coordinators have them without a gap. */
+  async ancestors(child: BlockHeader, count: number): Promise<BlockHeader[]> {
+    const found: BlockHeader[] = [];
+    const first = Math.max(0, child.number - count);
+    let oldest = child;
+    await this.inTurn(async (source) => {
+      // A source that gives them one by one would otherwise be asked thousands of times.
+      for (let from = oldest.number; oldest.number === from && from > first;) {
+        from = Math.max(first, from - MAX_HEADERS);
+        const numbers = Array.from({ length: oldest.number - from }, (_, i) => from + i);
+        const sent = new Map((await askForHeaders(source, numbers)).map((header) => [header.hash, header]));
+        while (oldest.number > from && sent.has(oldest.parentHash)) {
+          oldest = sent.get(oldest.parentHash)!;
+          found.push(oldest);
+        }
+      }
+      return oldest.number <= first;
+    });
+    return found;
+  }
+
+  /** Returns the RLP of a block's access list, if a coordinator sends one with this digest. */
+  accessList(block: Hex, digest: Hex): Promise<Uint8Array | undefined> {
+    const blockHash = hexToBytes(block.slice(2));
+    const request = toBinary(GetAccessListRequestSchema, create(GetAccessListRequestSchema, { blockHash }));
+    const read = (message: Uint8Array): Uint8Array => fromBinary(PackedAccessListSchema, message).gzip;
+    return this.list(digest, ({ door, url }) =>
+      ask(door, url, `${SERVICE}/GetAccessList`, request, DEADLINE_MILLIS, read),
+    );
+  }
+
+  /** Returns the RLP of a block's change list, if a coordinator sends one with this digest. */
+  changeList(block: Hex, digest: Hex): Promise<Uint8Array | undefined> {
+    const blockHash = hexToBytes(block.slice(2));
+    const request = toBinary(GetChangeListRequestSchema, create(GetChangeListRequestSchema, { blockHash }));
+    return this.list(digest, (source) => joined(source, 'GetChangeList', request, DEADLINE_MILLIS, MAX_LIST_BYTES));
+  }
+
+  /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
+  async blocks(
+    headers: readonly BlockHeader[],
+    accepts: (header: BlockHeader, rlp: Uint8Array) => Promise<boolean>,
+  ): Promise<void> {
+    const lacking = new Set(headers);
+    await this.inTurn(async (source) => {
+      const unasked = [...lacking];
+      const work = async (): Promise<void> => {
+        for (let header = unasked.shift(); header !== undefined; header = unasked.shift()) {
+          const rlp = await askForBlock(source, header);
+          if (rlp !== undefined && (await accepts(header, rlp))) {
+            lacking.delete(header);
+          }
+        }
+      };
+      await Promise.allSettled(Array.from({ length: BLOCKS_AT_ONCE }, work));
+      return lacking.size === 0;
+    });
+  }
+
+  private async list(digest: Hex, fetch: (source: Source) => Promise<Uint8Array>): Promise<Uint8Array | undefined> {
+    let found: Uint8Array | undefined;
+    await this.inTurn(async (source) => {
+      const list = await fetch(source).then(
+        (gzip) => unpacked(gzip, MAX_LIST_BYTES),
+        () => undefined,
+      );
+      found = list !== undefined && `0x${bytesToHex(keccak_256(list))}` === digest ? list : undefined;
+      return found !== undefined;
+    });
+    return found;
+  }
+
+  /** Asks one source after another, until all is there. */
+  private async inTurn(isComplete: (source: Source) => Promise<boolean>): Promise<void> {
+    const doors = (): Source[] => this.parties.flatMap((party) => party.doors());
+    const first = this.preferred;
+    for (let i = 0; i < doors().length; i++) {
+      if (await isComplete(doors()[(first + i) % doors().length])) {
+        this.preferred = first + i;
+        return;
+      }
+    }
+  }
+}
+
+async function askForHeaders({ door, url }: Source, numbers: readonly number[]): Promise<BlockHeader[]> {
+  const blockNumbers = numbers.map(BigInt);
+  const request = toBinary(GetHeadersRequestSchema, create(GetHeadersRequestSchema, { blockNumbers }));
+  const read = (message: Uint8Array): Uint8Array[] =>
+    fromBinary(BlockHeadersSchema, message).headers.slice(0, 2 * MAX_HEADERS);
+  const sent = await ask(door, url, `${SERVICE}/GetHeaders`, request, DEADLINE_MILLIS, read).catch(() => []);
+  return sent.flatMap((rlp) => readHeader(`0x${bytesToHex(rlp)}`) ?? []);
+}
+
+/** Fails if the source does not answer. */
+async function askForBlock(source: Source, { number, hash, fields }: BlockHeader): Promise<Uint8Array | undefined> {
+  const name = { blockNumber: BigInt(number), blockHash: hexToBytes(hash.slice(2)) };
+  const request = toBinary(GetBlockRequestSchema, create(GetBlockRequestSchema, name));
+  const maxBytes = EMPTY_BLOCK_BYTES + Math.min(Number(fields.gasUsed) / MIN_GAS_PER_BYTE, MAX_BLOCK_BYTES);
+  return unpacked(await joined(source, 'GetBlock', request, BLOCK_DEADLINE_MILLIS, maxBytes), maxBytes);
+}
+
+/** Returns the data of a stream's parts. */
+function joined(
+  { door, url }: Source,
+  method: string,
+  request: Uint8Array,
+  millis: number,
+  maxBytes: number,
+): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  const take = (message: Uint8Array): undefined => {
+    parts.push(fromBinary(BlockPartSchema, message).data);
+    // Each part counts as a kilobyte at least, so that their number is bounded too.
+    length += Math.max(message.length, 1024);
+    if (length > maxBytes) {
+      throw misbehaves(door.party, 'it sends more than a block can have');
+    }
+  };
+  return ask(door, url, `${SERVICE}/${method}`, request, millis, take, () => concatBytes(...parts));
+}
+
+/** Returns nothing if the bytes are no gzip, or hold too much. */
+async function unpacked(gzip: Uint8Array, maxBytes: number): Promise<Uint8Array | undefined> {
+  const reader = new Blob([gzip.slice()]).stream().pipeThrough<Uint8Array>(new DecompressionStream('gzip')).getReader();
+  const pieces: Uint8Array[] = [];
+  try {
+    for (let length = 0; length <= maxBytes;) {
+      const { value } = await reader.read();
+      if (value === undefined) {
+        return concatBytes(...pieces);
+      }
+      pieces.push(value);
+      length += value.length;
+    }
+    await reader.cancel();
+  } catch {
+    // Another coordinator is asked.
+  }
+  return undefined;
+}

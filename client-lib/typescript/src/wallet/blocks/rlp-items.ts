@@ -1,0 +1,34 @@
+/** More than a gigagas pays for. Millions of tiny items would fill the memory before a root refutes them. */
+const MAX_ITEMS = 1 << 17;
+const LONGEST_SHORT = 55;
+
+/** An item of an RLP list, as views of the bytes that it stands in. */
+export interface RlpItem {
+  readonly isList: boolean;
+  readonly encoded: Uint8Array;
+  readonly content: Uint8Array;
+}
+
+/**
+ * Cuts bytes into the items that stand one behind the other, without decoding what is inside them. A decoder would build
+ * a tree of whatever a party sends. Throws if one is cut off.
+ */
+export function rlpItems(bytes: Uint8Array, maxItems = MAX_ITEMS): RlpItem[] {
+  const items: RlpItem[] = [];
+  for (let at = 0; at < bytes.length; at += items[items.length - 1].encoded.length) {
+    const first = bytes[at];
+    const short = first < 0x80 ? 1 : first - (first < 0xc0 ? 0x80 : 0xc0);
+    const start = first < 0x80 ? at : at + 1 + Math.max(0, short - LONGEST_SHORT);
+    const length =
+      short > LONGEST_SHORT ? bytes.subarray(at + 1, start).reduce((sum, byte) => sum * 256 + byte, 0) : short;
+    if (start + length > bytes.length || items.length === maxItems) {
+      throw new RangeError('a list is cut off, or too long');
+    }
+    items.push({
+      isList: first >= 0xc0,
+      encoded: bytes.subarray(at, start + length),
+      content: bytes.subarray(start, start + length),
+    });
+  }
+  return items;
+}
