@@ -1,5 +1,6 @@
 import type { Settings } from '../client.js';
 import type { Fork } from './evm/forks.js';
+import { logContractsOf } from './history/log-contract.js';
 import { MorphogenError } from '../failure.js';
 import type { Requests } from '../view/headers.js';
 import type { Events } from '../provider.js';
@@ -22,13 +23,22 @@ export interface WalletSettings extends Settings {
   readonly historyBlocks?: number | undefined;
   /** Whether a transaction that is not found is null, and not an error, although it may only be older: no unless you say so. */
   readonly nullReceipts?: boolean | undefined;
+  /**
+   * Contracts, such as shielded pools, whose older logs are taken from the upstream unverified: `ADDRESS`, or
+   * `ADDRESS@BLOCK` with the block of its deployment. The upstream learns the address, but no topic.
+   */
+  readonly publicLogs?: readonly string[] | undefined;
   /** Whether `notes` keep code, and which leaves were read, so that a page opens fast: yes unless you say otherwise. */
   readonly remember?: boolean | undefined;
   /** Whose rules calls run by; unless you say so, the newest fork that fits a block's header and time. */
   readonly fork?: Fork | undefined;
 }
 
-export function requireValid({ parties, chainId = 1, searchBlocks = 1, historyBlocks = 1 }: WalletSettings): void {
+export function requireValid(settings: WalletSettings): void {
+  const { parties, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
+  if (logContractsOf(settings.publicLogs).length > 0 && (settings.upstream ?? settings.fallback) === undefined) {
+    throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
+  }
   if (parties.flat().some(isExposed)) {
     throw new MorphogenError(
       'REQUEST_INVALID',

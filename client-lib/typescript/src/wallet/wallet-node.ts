@@ -11,9 +11,11 @@ import { HeaderTrust } from './head/header-trust.js';
 import { NamedBlocks } from './head/named-blocks.js';
 import type { Parties } from './head/parties.js';
 import { History } from './history/history.js';
+import { logContractsOf } from './history/log-contract.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
 import { chainMethods } from './methods/chain-methods.js';
+import { deadlineMethods } from './methods/deadline-methods.js';
 import { EvmCalls } from './methods/evm-calls.js';
 import { FilterMethods } from './methods/filter-methods.js';
 import { isOfTheWallet } from './methods/forwarding.js';
@@ -41,6 +43,7 @@ export interface Peers {
 export class WalletNode {
   readonly state: PrivateState;
   private readonly head: ChainHead;
+  private readonly upstream: Upstream | undefined;
   private readonly history: History | undefined;
   private readonly subscriptions: Subscriptions;
   private readonly relay: Relay | undefined;
@@ -55,14 +58,16 @@ export class WalletNode {
     const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS } = settings;
     const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
     const { parties, notes, fallback } = peers;
-    const upstream = peers.upstream && new Upstream(peers.upstream, chainId);
+    const upstream = (this.upstream =
+      peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
     const trust = new HeaderTrust(peers.headers);
     const chain = new HeaderChain(upstream, trust);
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
     const names = new NamedBlocks(head, trust, chain, upstream);
     const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
-    this.history = upstream && new History(names, upstream, sent, { searchBlocks, historyBlocks, nullReceipts });
+    const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
+    this.history = upstream && new History(names, upstream, sent, limits);
     const kept = { notes, chainId, remembers: remember };
     this.state = new PrivateState(parties, head, chain, kept, roundPause, clock, peers.report);
     const filters = new FilterMethods(names, this.history, clock);
@@ -70,8 +75,7 @@ export class WalletNode {
     this.methods = {
       ...nodeMethods(chainId, head),
       ...stateMethods(names, this.state, new EvmCalls(peers.evm, names), sent),
-      ...chainMethods(this.history),
-      ...filters.methods(),
+      ...deadlineMethods({ ...chainMethods(this.history), ...filters.methods() }, upstream),
       ...this.subscriptions.methods(),
     };
   }
@@ -113,6 +117,7 @@ export class WalletNode {
   }
 
   close(): void {
+    this.upstream?.close();
     this.state.close();
   }
 

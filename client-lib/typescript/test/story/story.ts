@@ -6,6 +6,7 @@ import { addressOf, quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
 import { StoryParties } from './parties.js';
+import { StoryUpstream } from './upstream.js';
 
 /** Stands in for the EVM: a contract reads as many slots, one after another, as its address says. */
 async function runContract(_method: string, [{ to }]: readonly any[], _block: unknown, state: CallState) {
@@ -32,6 +33,7 @@ function has(value: any, part: any): boolean {
 export class Story {
   private readonly chain: StoryChain;
   private readonly parties: StoryParties;
+  private readonly upstream: StoryUpstream;
   private readonly timers = new Set<{ due: number; task: () => void }>();
   private readonly problems: string[] = [];
   private upstreamAsked: string[] = [];
@@ -48,6 +50,7 @@ export class Story {
     private readonly notes = new Map<string, string>(),
   ) {
     this.chain = new StoryChain(this.expanded(state), fields);
+    this.upstream = new StoryUpstream(this.chain, () => this.millis);
     this.parties = new StoryParties(this.chain, this.wallTime, async (step) => {
       this.isInWave = true;
       await this.play(step);
@@ -94,7 +97,7 @@ export class Story {
     };
     const askUpstream = async ({ method, params }: any) => {
       this.upstreamAsked.push(`${method} ${params}`);
-      return chain.answer(chain.tip, method, params);
+      return this.upstream.call(method, params);
     };
     const peers = {
       parties: this.parties,
@@ -106,7 +109,11 @@ export class Story {
       notify: () => {},
       report: ({ message }: Error) => void this.problems.push(message),
     };
-    return new WalletNode(peers, { ...settings, roundPause: 20, timeoutMillis: 0 }, clock);
+    return new WalletNode(
+      peers,
+      { ...settings, roundPause: 20, timeoutMillis: settings.upstreamWaitMillis ?? 0 },
+      clock,
+    );
   }
 
   private async play(given: any): Promise<void> {
@@ -131,6 +138,10 @@ export class Story {
       case 'relay':
         this.relayError = value;
         return;
+      case 'upstream':
+        return this.upstream.behave(value);
+      case 'upstreamSaw':
+        return this.upstream.requireSeen(value);
       case 'wait':
         return this.pass(value);
       case 'restart':

@@ -1,4 +1,5 @@
-import { failed, type ProviderError } from '../rpc/rpc-error.js';
+import type { ProviderError } from '../rpc/rpc-error.js';
+import { upstreamError } from './upstream-failure.js';
 
 /** Older blocks are fetched only in aligned ranges of so many, so that the upstream cannot tell which is wanted. */
 export const ALIGNED = 64;
@@ -44,5 +45,8 @@ export async function forAll<T, R>(blocks: readonly T[], fetch: (block: T) => Pr
 }
 
 export function lacksBlock(number: number): ProviderError {
-  return failed(`The upstream does not have block ${number} of the parties' chain. Is it in sync, and on that chain?`);
+  return upstreamError(
+    'behind',
+    `does not have block ${number} of the parties' chain; an old one may have been pruned`,
+  );
 }

@@ -1,149 +1,184 @@
+import { KECCAK256_RLP_S } from '@ethereumjs/util';
 import type { Block } from '../../read/account.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import type { VerifiedBlock } from './verified-block.js';
 import type { HeaderChain } from './header-chain.js';
-import { ALIGNED, around, contains, forAll, only, type Range } from './block-range.js';
+import { BlockFetcher, willLast } from './block-fetcher.js';
+import { ALIGNED, around, forAll, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
+import { KeptBlocks } from './kept-blocks.js';
 import type { Upstream } from './upstream.js';
+import { isCausedBy } from './upstream-failure.js';
 
 /** Everybody asks for so many of the newest blocks. */
 const NEWEST = 4;
-const MAX_BLOCKS = 3 * ALIGNED;
 
 interface Index {
   readonly block: Block;
   readonly transactions: readonly Hex[];
 }
 
+/** What a fetch has given: a value, or a failure that will last. */
+interface Outcome<T> {
+  readonly value?: T;
+  readonly failure?: unknown;
+}
+
 /**
- * Verified blocks and receipts. What is fetched depends on numbers of blocks alone: the newest few come one by one, all
- * others in whole aligned ranges with their receipts.
+ * The upstream's blocks and receipts, verified. What is fetched depends on numbers of blocks alone: the newest few come one
+ * by one, all others in whole aligned ranges.
  */
 export class BlockStore {
-  private readonly bodies = new Recent<Hex, VerifiedBlock>(2 * NEWEST);
-  private readonly blocks = new Map<Hex, BlockReceipts>();
+  private readonly kept: KeptBlocks;
+  private readonly bodies: BlockFetcher<VerifiedBlock>;
+  private readonly receipts: BlockFetcher<BlockReceipts>;
   /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
   private readonly indexes: Recent<Hex, Index>;
-  private readonly fetching = new Map<Hex, Promise<BlockReceipts>>();
-  /** New blocks that could not be had. A wallet's polls must not ask again: they end when something is found. */
-  private readonly failures = new Map<Hex, { readonly header: BlockHeader; readonly error: unknown }>();
-  private newestNumber = 0;
 
+  /** @param searchBlocks how far back transactions are looked for, and how many blocks a request may span */
   constructor(
     private readonly chain: HeaderChain,
     private readonly upstream: Upstream,
     searchBlocks: number,
   ) {
-    this.indexes = new Recent(2 * searchBlocks + MAX_BLOCKS);
+    this.kept = new KeptBlocks(searchBlocks, (number) => upstream.isNew(number));
+    this.bodies = new BlockFetcher(
+      upstream,
+      false,
+      (header) => this.kept.find(header)?.block,
+      (header) => this.fetchBody(header),
+    );
+    this.receipts = new BlockFetcher(
+      upstream,
+      true,
+      (header) => this.kept.find(header)?.receipts,
+      (header) => this.fetchReceipts(header),
+    );
+    this.indexes = new Recent(2 * searchBlocks + 5 * ALIGNED);
   }
 
-  /** Returns a block of the chain. */
+  /** Returns a block of the chain. No receipts are fetched for it. */
   async block(newest: Block, number: number): Promise<VerifiedBlock> {
-    return number > newest.number - NEWEST
-      ? this.single(await this.chain.header(newest, number))
-      : (await this.withReceipts(newest, only(number)))[0].block;
+    return (await this.inRange(newest, only(number), this.bodies))[0];
   }
 
   /** Returns a block that tells nothing of the user. */
-  async single(header: BlockHeader): Promise<VerifiedBlock> {
-    const known = (await (this.blocks.get(header.hash) ?? this.fetching.get(header.hash)))?.block;
-    const block = known ?? this.bodies.get(header.hash) ?? (await this.upstream.block(header));
-    if (known === undefined && this.bodies.get(header.hash) === undefined) {
-      this.bodies.set(header.hash, block);
-    }
-    return block;
+  single(header: BlockHeader): Promise<VerifiedBlock> {
+    return this.bodies.get(header);
   }
 
   /** Returns such a block with its receipts. */
-  async singleWithReceipts(header: BlockHeader): Promise<BlockReceipts> {
-    const { hash } = header;
-    const known = this.blocks.get(hash) ?? this.fetching.get(hash);
-    if (known !== undefined) {
-      return known;
-    }
-    if (this.failures.has(hash) && this.isNew(header.number)) {
-      throw this.failures.get(hash)!.error;
-    }
-    const fetched = this.fetch(header).finally(() => this.fetching.delete(hash));
-    this.fetching.set(hash, fetched);
-    return fetched;
+  singleWithReceipts(header: BlockHeader): Promise<BlockReceipts> {
+    return this.receipts.get(header);
   }
 
-  /** Asks again for the new blocks that could not be had. Call it on a clock. */
-  async retry(newest: Block): Promise<void> {
-    this.newestNumber = newest.number;
-    const failed = [...this.failures.values()].filter(({ header }) => this.isNew(header.number));
-    this.failures.clear();
-    await Promise.allSettled(failed.map(({ header }) => this.singleWithReceipts(header)));
+  /** Asks again for the new blocks that could not be had: a few times, unless blocks are followed. Call it on a clock. */
+  retry(newest: Block, isFollowing = false): Promise<void> {
+    this.upstream.setNewest(newest);
+    return this.receipts.retry(isFollowing);
   }
 
   /** Returns blocks of the chain that lie in one aligned range, oldest first. */
-  async withReceipts(newest: Block, wanted: Range): Promise<BlockReceipts[]> {
-    this.newestNumber = newest.number;
-    const kept = (await this.chain.headers(newest, wanted)).map(({ hash }) => this.blocks.get(hash));
-    if (kept.every((one) => one !== undefined) && this.isNew(wanted.first)) {
-      return kept;
+  withReceipts(newest: Block, wanted: Range): Promise<BlockReceipts[]> {
+    return this.inRange(newest, wanted, this.receipts);
+  }
+
+  /**
+   * Returns such blocks for a search, also if their receipts cannot be had. New ones are fetched with their receipts all
+   * the same: fetching those when something is found would tell that moment.
+   */
+  async toSearch(newest: Block, wanted: Range): Promise<VerifiedBlock[]> {
+    this.upstream.setNewest(newest);
+    if (this.upstream.isNew(wanted.first)) {
+      await this.outcomes(newest, wanted, this.receipts);
     }
-    const fetched = wanted.first > newest.number - NEWEST ? wanted : around(wanted.first, newest.number);
-    const all = await forAll(await this.chain.headers(newest, fetched), (header) => this.singleWithReceipts(header));
-    return all.filter(({ header }) => contains(wanted, header.number));
+    return this.inRange(newest, wanted, this.bodies);
   }
 
   /** Returns the block in an aligned range that has a transaction. */
   async find(newest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
+    this.upstream.setNewest(newest);
     const kept = (await this.chain.headers(newest, range)).map(({ hash }) => this.indexes.get(hash));
-    const listed = kept.every((one) => one !== undefined)
-      ? kept
-      : (await this.withReceipts(newest, range)).map(({ block }) => indexOf(block));
+    const listed =
+      kept.every((one) => one !== undefined) && !this.upstream.isNew(range.first)
+        ? kept
+        : (await this.toSearch(newest, range)).map(indexOf);
     return blocksWith(transaction, listed).at(0);
   }
 
   /** Returns those blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
   findAtHand(transaction: Hex): Block[] {
-    const listed = [...this.indexes].map(([, index]) => index);
-    return blocksWith(transaction, [...listed, ...[...this.bodies].map(([, block]) => indexOf(block))]);
+    return blocksWith(
+      transaction,
+      [...this.indexes].map(([, index]) => index),
+    );
   }
 
-  private async fetch(header: BlockHeader): Promise<BlockReceipts> {
-    try {
-      const receipts = await this.upstream.receipts(
-        this.bodies.get(header.hash) ?? (await this.upstream.block(header)),
-      );
-      this.indexes.set(header.hash, indexOf(receipts.block));
-      this.blocks.set(header.hash, receipts);
-      this.evict(rangeOf(header.number));
-      return receipts;
-    } catch (error) {
-      this.failures.set(header.hash, { header, error });
-      throw error;
-    }
+  private async fetchBody(header: BlockHeader): Promise<VerifiedBlock> {
+    const block = await this.upstream.block(header);
+    this.kept.add({ block });
+    this.indexes.set(header.hash, indexOf(block));
+    return block;
   }
 
-  private isNew(number: number): boolean {
-    return rangeOf(number) >= rangeOf(this.newestNumber - ALIGNED + 1);
+  private async fetchReceipts(header: BlockHeader): Promise<BlockReceipts> {
+    const receipts = await this.upstream.receipts(await this.bodies.get(header));
+    this.kept.add({ block: receipts.block, receipts });
+    return receipts;
+  }
+
+  private async inRange<T>(newest: Block, wanted: Range, part: BlockFetcher<T>): Promise<T[]> {
+    this.upstream.setNewest(newest);
+    return (await this.outcomes(newest, wanted, part)).map(({ value, failure }) => {
+      if (value === undefined) {
+        throw failure;
+      }
+      return value;
+    });
   }
 
   /**
-   * Whole ranges go, since a request for part of one would tell which part is wanted. The newest stay: fetching them
-   * again when a transaction is found there would tell that moment.
+   * A failure that may pass fails the whole range: if only those who want that block asked again, an upstream could find
+   * it by withholding blocks. One that will last is not asked for again, so it concerns only them.
    */
-  private evict(growing: number): void {
-    const all = [...this.blocks.values()].map(({ header }) => header);
-    const old = all.find(({ number }) => !this.isNew(number) && rangeOf(number) !== growing);
-    if (old !== undefined && all.length > MAX_BLOCKS) {
-      all
-        .filter(({ number }) => rangeOf(number) === rangeOf(old.number))
-        .forEach(({ hash }) => this.blocks.delete(hash));
-    } else if (all.length > 2 * MAX_BLOCKS) {
-      this.blocks.delete(all[0].hash);
+  private async outcomes<T>(newest: Block, wanted: Range, part: BlockFetcher<T>): Promise<Outcome<T>[]> {
+    const own = await this.chain.headers(newest, wanted);
+    const isAtHand = this.upstream.isNew(wanted.first) && own.every((header) => part.kept(header) !== undefined);
+    if (isAtHand || wanted.first > newest.number - NEWEST) {
+      return forAll(own, (header) => outcomeOf(header, part));
+    }
+    const range = around(wanted.first, newest.number);
+    const all = await this.chain.headers(newest, range);
+    await this.requireUnpruned(all, part);
+    const skipped = wanted.first - range.first;
+    return (await forAll(all, (header) => outcomeOf(header, part))).slice(skipped, skipped + own.length);
+  }
+
+  /** Nodes prune from the oldest block on, so the two ends of an old range tell whether to ask for the rest. */
+  private async requireUnpruned<T>(range: readonly BlockHeader[], part: BlockFetcher<T>): Promise<void> {
+    const filled = range.filter(
+      ({ number, fields }) => !this.upstream.isNew(number) && fields.transactionsRoot !== KECCAK256_RLP_S,
+    );
+    if (filled.length > 2 && isCausedBy((await outcomeOf(filled.at(-1)!, part)).failure, 'pruned')) {
+      const { failure } = await outcomeOf(filled[0], part);
+      if (isCausedBy(failure, 'pruned')) {
+        throw failure;
+      }
     }
   }
 }
 
-function rangeOf(number: number): number {
-  return Math.floor(number / ALIGNED);
+async function outcomeOf<T>(header: BlockHeader, part: BlockFetcher<T>): Promise<Outcome<T>> {
+  try {
+    return { value: await part.get(header) };
+  } catch (failure) {
+    if (!willLast(failure)) {
+      throw failure;
+    }
+    return { failure };
+  }
 }
 
 function indexOf({ header: { number, hash, stateRoot }, transactions }: VerifiedBlock): Index {

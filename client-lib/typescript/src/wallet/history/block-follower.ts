@@ -19,12 +19,13 @@ export class BlockFollower {
 
   /** Fetches the blocks that have come since the last call, if it is following. */
   async follow(latest: Block): Promise<void> {
-    await this.store.retry(latest);
+    await this.store.retry(latest, latest.number <= this.until);
     // After a reorg, the same number is another block.
     const first = Math.max(Math.min(this.followed + 1, latest.number), latest.number - ALIGNED);
     if (this.followed >= 0) {
-      for (const piece of piecesOf({ first, last: Math.min(latest.number, this.until) })) {
-        await this.store.withReceipts(latest, piece);
+      // The newest come first, so a block that fails holds up no later range.
+      for (const piece of piecesOf({ first, last: Math.min(latest.number, this.until) }).reverse()) {
+        await this.store.toSearch(latest, piece);
       }
     }
     this.followed = latest.number;

@@ -8,7 +8,9 @@ import type { BlockStore } from '../blocks/block-store.js';
 import type { Hex } from '../../hex.js';
 import { type BlockName, isHash } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
+import type { LogContract } from './log-contract.js';
 import type { LogFilter } from './log-filter.js';
+import type { PublicLogs } from './public-logs.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import type { SentStore } from './sent-store.js';
 
@@ -22,6 +24,8 @@ export interface HistoryLimits {
   readonly historyBlocks: number;
   /** Whether a transaction that is not found is null, although it may only be older. */
   readonly nullReceipts: boolean;
+  /** The contracts whose older logs are taken on the upstream's word. */
+  readonly publicLogs: readonly LogContract[];
 }
 
 /** A block of the chain. It has a header if it may be fetched without its range. */
@@ -38,6 +42,7 @@ export class BlockQueries {
     readonly store: BlockStore,
     private readonly sent: SentStore,
     readonly limits: HistoryLimits,
+    private readonly publicLogs: PublicLogs,
   ) {}
 
   async block(name: BlockName): Promise<VerifiedBlock | undefined> {
@@ -68,10 +73,14 @@ export class BlockQueries {
     if (sizeOf(range) < 1 || range.last > latest.number) {
       throw invalid(sizeOf(range) < 1 ? 'invalid block range params' : 'block range extends beyond current head block');
     }
+    if (this.publicLogs.answers(filter, range, latest)) {
+      return this.publicLogs.logs(filter, range, latest);
+    }
     if (sizeOf(range) > limits.searchBlocks) {
       throw invalid(
         `block range is too large: logs are searched in at most ${limits.searchBlocks} blocks at a time ` +
-          '(searchBlocks). Ask for several ranges.',
+          '(searchBlocks). Ask for several ranges. For all logs of a contract that many use, such as a shielded pool, ' +
+          'see publicLogs.',
       );
     }
     await this.requireReach(latest, range.first);

@@ -6,6 +6,7 @@ import type { NamedBlocks } from '../head/named-blocks.js';
 import { refused } from '../rpc/rpc-error.js';
 import { BlockFollower } from './block-follower.js';
 import { BlockQueries, type HistoryLimits } from './block-queries.js';
+import { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
 import { TransactionQueries } from './transaction-queries.js';
 
@@ -18,7 +19,7 @@ export class History {
 
   constructor(names: NamedBlocks, upstream: Upstream, sent: SentStore, limits: HistoryLimits) {
     const store = new BlockStore(names.chain, upstream, limits.searchBlocks);
-    this.blocks = new BlockQueries(names, store, sent, limits);
+    this.blocks = new BlockQueries(names, store, sent, limits, new PublicLogs(upstream, names.chain, limits));
     this.fees = new Fees(names.chain, upstream);
     this.follower = new BlockFollower(store);
     this.transactions = new TransactionQueries(this.blocks, this.follower, sent);

@@ -13,7 +13,7 @@ export class LogFilter {
   readonly to: BlockName;
   /** The one block, if it is named by its hash (EIP-234). */
   readonly block: Hex | undefined;
-  private readonly addresses: ReadonlySet<Hex>;
+  readonly addresses: ReadonlySet<Hex>;
   private readonly topics: readonly ReadonlySet<Hex>[];
 
   constructor(given: unknown) {
@@ -33,11 +33,16 @@ export class LogFilter {
 
   /** Returns the wanted logs of a block. */
   select(block: BlockReceipts): Json[] {
+    return block.logs().filter((log) => this.matches(log));
+  }
+
+  matches({ address, topics }: Json): boolean {
     const isOneOf = (wanted: ReadonlySet<Hex>, text: Hex): boolean => wanted.size === 0 || wanted.has(text);
-    return block
-      .logs()
-      .filter(({ address, topics }) => isOneOf(this.addresses, address) && topics.length >= this.topics.length)
-      .filter(({ topics }) => this.topics.every((wanted, i) => isOneOf(wanted, topics[i])));
+    return (
+      isOneOf(this.addresses, address) &&
+      topics.length >= this.topics.length &&
+      this.topics.every((wanted, i) => isOneOf(wanted, topics[i]))
+    );
   }
 
   /** Returns whether a new block is within the filter's numbers. */

@@ -1,7 +1,9 @@
 import { Turns } from '../../turns.js';
 
 /** The receipts of a block that spends 60 million gas on empty logs have 3.5 million names and values. */
-const MAX_VALUES = 5_000_000;
+const USUAL_MAX_VALUES = 5_000_000;
+/** A reply that may be longer than the usual 64 MiB may have more of them. */
+const BYTES_PER_VALUE = 16;
 const MAX_DEPTH = 64;
 /** A reply that is longer waits with its rest until no other such reply is read. */
 const LARGE_BYTES = 4 << 20;
@@ -63,8 +65,9 @@ class BoundedText {
     for (const byte of piece) {
       this.count(byte);
     }
-    if (this.values > MAX_VALUES) {
-      throw new RangeError(`The node's reply has more than ${MAX_VALUES} values.`);
+    const maxValues = Math.max(USUAL_MAX_VALUES, Math.floor(this.maxBytes / BYTES_PER_VALUE));
+    if (this.values > maxValues) {
+      throw new RangeError(`The node's reply has more than ${maxValues} values.`);
     }
     this.text += this.decoder.decode(piece, { stream: true });
   }

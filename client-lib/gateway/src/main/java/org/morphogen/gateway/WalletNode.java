@@ -17,6 +17,7 @@ import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
 import org.morphogen.gateway.methods.ChainMethods;
+import org.morphogen.gateway.methods.DeadlineMethods;
 import org.morphogen.gateway.methods.EvmCalls;
 import org.morphogen.gateway.methods.FilterMethods;
 import org.morphogen.gateway.methods.NodeMethods;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class WalletNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletNode.class);
 
+    private final Optional<Upstream> upstream;
     private final HeaderTrust trust;
     private final ChainHead head;
     private final PrivateState state;
@@ -52,8 +54,8 @@ final class WalletNode implements AutoCloseable {
             Optional<Evm> evm) {}
 
     WalletNode(Peers peers, WalletSettings settings, MonotonicClock clock, InstantSource wallClock) {
-        Optional<Upstream> upstream =
-                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId()));
+        this.upstream =
+                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId(), clock));
         this.trust = new HeaderTrust(peers.sources());
         HeaderChain chain = new HeaderChain(upstream, trust);
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
@@ -65,14 +67,16 @@ final class WalletNode implements AutoCloseable {
         this.state = new PrivateState(peers.parties(), head, chain, files, settings.roundPause(), clock, wallClock);
         this.filters = new FilterMethods(names, history, clock);
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
-        this.methods = new NodeMethods(
-                settings.chainId(),
-                head,
-                new StateMethods(names, state, calls, relay, new ChainMethods(names, history, relay, filters)));
+        RpcMethods ofChain = DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream);
+        this.methods = new NodeMethods(settings.chainId(), head, new StateMethods(names, state, calls, relay, ofChain));
     }
 
     RpcMethods methods() {
         return methods;
+    }
+
+    Optional<Upstream> upstream() {
+        return upstream;
     }
 
     HeaderTrust trust() {
@@ -107,6 +111,7 @@ final class WalletNode implements AutoCloseable {
 
     @Override
     public void close() {
+        upstream.ifPresent(Upstream::close);
         state.close();
     }
 }

@@ -27,6 +27,7 @@ import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.helios.Helios;
+import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -142,6 +143,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return Stream.of(
                         List.of("The chain is " + chain + ". Answers rest on the word of " + trust.whose() + "."),
                         trust.caveats(),
+                        LogContract.caveats(settings.limits()),
                         settings.lacks())
                 .flatMap(List::stream)
                 .toList();

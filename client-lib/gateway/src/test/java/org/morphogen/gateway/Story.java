@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
@@ -35,10 +36,12 @@ import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -52,6 +55,7 @@ final class Story implements AutoCloseable {
     private final Path folder;
     private final StoryChain chain;
     private final StoryParties parties;
+    private final StoryUpstream storyUpstream;
     private final AtomicLong millis = new AtomicLong();
     private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
     private final AtomicInteger addresses = new AtomicInteger();
@@ -67,6 +71,7 @@ final class Story implements AutoCloseable {
         this.folder = folder;
         this.chain = new StoryChain(
                 expanded(story.path("state")), story.path("fields").asInt(23));
+        this.storyUpstream = new StoryUpstream(chain, millis::get);
         this.parties = new StoryParties(chain, clock, this::play);
         for (int i = 0; i < story.path("blocks").asInt(1); i++) {
             chain.mine(JSON.createObjectNode());
@@ -106,7 +111,7 @@ final class Story implements AutoCloseable {
         more.properties().forEach(setting -> settings.set(setting.getKey(), setting.getValue()));
         Upstream.Node upstream = (method, parameters) -> {
             upstreamAsked.add(method + List.of(parameters));
-            return chain.answer(chain.tip(), method, parameters);
+            return storyUpstream.call(method, parameters);
         };
         WalletNode.Peers peers = new WalletNode.Peers(
                 parties,
@@ -122,15 +127,46 @@ final class Story implements AutoCloseable {
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),
                         Duration.ofSeconds(settings.path("maxAgeSeconds").asLong(120)),
-                        Duration.ZERO),
+                        Duration.ofMillis(settings.path("upstreamWaitMillis").asLong())),
                 new HistoryLimits(
                         settings.path("searchBlocks").asInt(256),
                         settings.path("historyBlocks").asInt(8192),
-                        settings.path("nullReceipts").asBoolean()));
+                        settings.path("nullReceipts").asBoolean(),
+                        LogContract.parseAll(settings.path("publicLogs")
+                                .valueStream()
+                                .map(JsonNode::asText)
+                                .toList())));
         // As in a new process, the monotonic clock has another origin.
         long origin = millis.get();
         startedAt = origin;
-        return new WalletNode(peers, of, () -> TimeUnit.MILLISECONDS.toNanos(millis.get() - origin), clock);
+        return new WalletNode(peers, of, new StoryClock(origin), clock);
+    }
+
+    /** Time passes for who sleeps as soon as no call to the upstream is under way. */
+    private final class StoryClock implements MonotonicClock {
+        private final long origin;
+
+        StoryClock(long origin) {
+            this.origin = origin;
+        }
+
+        @Override
+        public long nanos() {
+            return TimeUnit.MILLISECONDS.toNanos(millis.get() - origin);
+        }
+
+        @Override
+        public void sleep(Duration time) {
+            long due = millis.get() + time.toMillis();
+            awaitUpstream(Upstream::hasRunningCalls);
+            millis.accumulateAndGet(due, Math::max);
+        }
+    }
+
+    private void awaitUpstream(Predicate<Upstream> isBusy) {
+        while (wallet.upstream().filter(isBusy).isPresent()) {
+            LockSupport.parkNanos(50_000);
+        }
     }
 
     private JsonNode askSource(String method, Object... parameters) {
@@ -184,6 +220,8 @@ final class Story implements AutoCloseable {
                 pass(4);
             }
             case "relay" -> relayReply = JSON.createObjectNode().set("error", value);
+            case "upstream" -> storyUpstream.behave(value);
+            case "upstreamSaw" -> storyUpstream.requireSeen(value);
             case "wait" -> pass(value.asLong());
             case "restart" -> {
                 wallet.close();
@@ -236,6 +274,7 @@ final class Story implements AutoCloseable {
                 Thread::startVirtualThread);
         sendWaves(calls);
         calls.join();
+        awaitUpstream(upstream -> upstream.requests().hasBackgroundWork());
         List<Integer> replicas = parties.sent.stream()
                 .skip(parties.sent.size() - parties.waves.size())
                 .map(wave -> wave.replica() - parties.sent.getFirst().replica())

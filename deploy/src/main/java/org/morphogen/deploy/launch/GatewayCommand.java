@@ -22,6 +22,7 @@ import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
@@ -133,6 +134,13 @@ final class GatewayCommand implements Callable<Integer> {
                     "How far back blocks are verified by their parents' hashes (${DEFAULT-VALUE}). With --headers, any.")
     private int historyBlocks = HistoryLimits.USUAL.historyBlocks();
 
+    @Option(
+            names = "--public-logs",
+            paramLabel = "ADDRESS[@BLOCK]",
+            description = "Contract, such as a shielded pool, whose older logs are taken from --upstream unverified, from"
+                    + " the block of its deployment on. The upstream learns the address, but no topic. Repeatable.")
+    private List<String> publicLogs = new ArrayList<>();
+
     @Option(names = "--null-receipts", description = "A transaction hash that is not found is null, not an error.")
     private boolean nullReceipts;
 
@@ -191,6 +199,7 @@ final class GatewayCommand implements Callable<Integer> {
                 searchBlocks > 0 && searchBlocks <= MAX_SEARCH_BLOCKS,
                 "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
         require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
+        require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),
@@ -215,7 +224,7 @@ final class GatewayCommand implements Callable<Integer> {
                 !noRemember,
                 client.roundPause(),
                 new HeadSettings(Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout()),
-                new HistoryLimits(searchBlocks, historyBlocks, nullReceipts));
+                new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)));
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -8,34 +8,46 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.blocks.UpstreamFailure;
 import org.morphogen.server.ethereum.EthereumNodeHttp;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 import org.morphogen.server.ethereum.PrintableText;
 import org.morphogen.server.ethereum.ReplyTooLargeException;
 
 /**
- * Sends JSON-RPC calls to an Ethereum node. A reply has at most {@value #MAX_BYTES} bytes, and {@link ReplyMemory} bounds its
- * tree. Thread-safe.
+ * Sends JSON-RPC calls to an Ethereum node. A reply has at most {@value #MAX_BYTES} bytes unless more is expected, and {@link
+ * ReplyMemory} bounds its tree. A failure has the facts that {@link UpstreamFailure} names. Thread-safe.
  */
 public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
+    private static final long MAX_EXPECTED_BYTES = 512 << 20;
     /** A relay answers with a hash, or with the reason for its refusal. */
     private static final long MAX_RELAY_BYTES = 32 << 10;
     /** Enough for a gateway's whole advice. */
     private static final int MAX_REASON_CHARS = 1000;
 
+    /** What the receipts of a large block repeat for each log, and the wallet derives. Leaving it out spares two thirds of their memory. */
+    private static final Set<String> DERIVED_FIELDS = Set.of(
+            "blockHash", "blockNumber", "blockTimestamp", "transactionHash", "transactionIndex", "logIndex", "removed");
+
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private final EthereumNodeUrl url;
     private final EthereumNodeHttp http;
+    private final UrlSecrets secrets;
+
+    private record Reply(EthereumNodeHttp.Status status, JsonNode json) {}
 
     /**
      * Creates a client for the node whose JSON-RPC interface has this address; user and password in it are sent as basic
@@ -48,45 +60,52 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
                     "An execution client must be named by a URL such as http://127.0.0.1:8545.");
         }
         this.url = EthereumNodeUrl.of(url);
+        this.secrets = new UrlSecrets(url);
         this.http = new EthereumNodeHttp(this.url, DEADLINE, EthereumNodeHttp.Encoding.GZIP);
     }
 
     /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */
     @Override
     public JsonNode call(String method, Object... params) {
-        return read(Function.identity(), method, params);
+        return read(Function.identity(), 0, method, params);
     }
 
     @Override
-    public <T> T read(Function<JsonNode, T> reader, String method, Object... params) {
+    public <T> T read(Function<JsonNode, T> reader, long expectedBytes, String method, Object... params) {
         try (ReplyMemory memory = new ReplyMemory()) {
-            JsonNode reply = exchange(memory, method, params);
-            if (!reply.has("result")) {
-                throw failed(method, reply.path("error").path("message").asText(), null);
+            Set<String> skipped = expectedBytes > MAX_BYTES ? DERIVED_FIELDS : Set.of();
+            Reply reply = exchange(memory, skipped, Math.clamp(expectedBytes, MAX_BYTES, MAX_EXPECTED_BYTES), method, params);
+            // Some providers send a null result beside their error.
+            if (!reply.json().has("result") || reply.json().path("error").has("message")) {
+                throw refusal(method, reply.status(), reply.json().path("error"));
             }
-            return reader.apply(reply.get("result"));
+            return reader.apply(reply.json().get("result"));
         }
     }
 
     /** Returns the node's whole reply, with a result or an error; fails with UNAVAILABLE if there is none. */
     public JsonNode reply(String method, Object... params) {
+        long maxBytes = method.equals("eth_sendRawTransaction") ? MAX_RELAY_BYTES : MAX_BYTES;
         try (ReplyMemory memory = new ReplyMemory()) {
-            return exchange(memory, method, params);
+            return exchange(memory, Set.of(), maxBytes, method, params).json();
         }
     }
 
-    private JsonNode exchange(ReplyMemory memory, String method, Object... params) {
+    private Reply exchange(ReplyMemory memory, Set<String> skipped, long maxBytes, String method, Object... params) {
         ObjectNode request = JSON.createObjectNode();
         request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
-        long maxBytes = method.equals("eth_sendRawTransaction") ? MAX_RELAY_BYTES : MAX_BYTES;
         try {
-            return http.post(request.toString(), maxBytes, (status, body) -> parse(memory, method, status, body));
+            return http.call(
+                    request.toString(), maxBytes, (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
+        } catch (HttpConnectTimeoutException e) {
+            throw failed(method, "no connection within " + DEADLINE.toSeconds() + " s", e);
         } catch (HttpTimeoutException e) {
-            throw failed(method, "no answer within " + DEADLINE.toSeconds() + " s", e);
+            throw failed(method, "no answer within " + DEADLINE.toSeconds() + " s", e)
+                    .with(UpstreamFailure.KIND, UpstreamFailure.TIMEOUT.name());
         } catch (ReplyTooLargeException e) {
-            throw failed(method, String.valueOf(e.getMessage()), e);
+            throw tooLarge(method, String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw failed(method, e.toString(), e);
+            throw failed(method, secrets.removeFrom(e.toString()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failed(method, "interrupted", e);
@@ -94,19 +113,36 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     /** The parser's exceptions are not kept as causes: they quote the reply, which may quote the request. */
-    private JsonNode parse(ReplyMemory memory, String method, int status, InputStream body) throws IOException {
-        String noResult = "no result, HTTP status " + status;
+    private JsonNode parse(ReplyMemory memory, Set<String> skipped, String method, EthereumNodeHttp.Status status, InputStream body)
+            throws IOException {
         try {
-            JsonNode reply = memory.read(body);
+            JsonNode reply = memory.read(body, skipped);
             if (!reply.has("result") && !reply.path("error").has("message")) {
-                throw failed(method, noResult, null);
+                throw refusal(method, status, reply.path("error"));
             }
             return reply;
         } catch (StreamConstraintsException _) {
-            throw failed(method, "the reply is nested too deeply, or has too many values or too long a one", null);
+            throw tooLarge(method, "the reply is nested too deeply, or has too many values or too long a one");
         } catch (JacksonException _) {
-            throw failed(method, noResult, null);
+            throw refusal(method, status, JSON.missingNode());
         }
+    }
+
+    private MorphogenException refusal(String method, EthereumNodeHttp.Status status, JsonNode error) {
+        String said = (error.isTextual() ? error : error.path("message")).asText();
+        String words = secrets.removeFrom(said.substring(0, Math.min(said.length(), 2 * MAX_REASON_CHARS)));
+        MorphogenException failure = failed(
+                        method, words.isEmpty() ? "no result, HTTP status " + status.code() : words, null)
+                .with(UpstreamFailure.STATUS, Integer.toString(status.code()))
+                .with(UpstreamFailure.CODE, error.path("code").isInt() ? error.path("code").asText() : "")
+                .with(UpstreamFailure.WORDS, PrintableText.of(words, MAX_REASON_CHARS));
+        return status.retryAfter(Instant.now())
+                .map(pause -> failure.with(UpstreamFailure.RETRY_AFTER, Long.toString(pause.toMillis())))
+                .orElse(failure);
+    }
+
+    private MorphogenException tooLarge(String method, String why) {
+        return failed(method, why, null).with(UpstreamFailure.KIND, UpstreamFailure.TOO_LARGE.name());
     }
 
     private MorphogenException failed(String method, String why, @Nullable Throwable cause) {

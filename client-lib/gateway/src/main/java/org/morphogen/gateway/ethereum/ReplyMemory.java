@@ -1,13 +1,17 @@
 package org.morphogen.gateway.ethereum;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.morphogen.gateway.rpc.BoundedJson;
 import org.morphogen.server.disk.MeteredInputStream;
 import org.morphogen.server.ethereum.ReplyTooLargeException;
@@ -27,19 +31,46 @@ final class ReplyMemory implements AutoCloseable {
     /** The parser copies a string three times before it is in the tree. */
     private static final int COPIED_CHAR_BYTES = 3 * CHAR_BYTES;
 
-    private static final ObjectMapper JSON = BoundedJson.mapper(MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
+    /** Up to two thirds of the tokens may be skipped. */
+    private static final ObjectMapper JSON = BoundedJson.mapper(3 * MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
     private static final Semaphore TURN = new Semaphore(1, true);
 
     private volatile boolean hasTurn;
     private boolean isClosed;
 
-    /** Returns the reply, or a missing node if it is empty. */
-    JsonNode read(InputStream body) throws IOException {
+    /** Returns the reply without the members that have these names, or a missing node if it is empty. */
+    JsonNode read(InputStream body, Set<String> skipped) throws IOException {
         Estimate estimate = new Estimate();
         try (JsonParser parser = JSON.createParser(new MeteredInputStream(body, estimate))) {
             estimate.tokens = parser::currentTokenCount;
-            JsonNode reply = JSON.readTree(parser);
+            JsonNode reply = JSON.readTree(skipped.isEmpty() ? parser : new Skipping(parser, skipped, estimate));
             return reply == null ? JSON.missingNode() : reply;
+        }
+    }
+
+    /** Leaves members out of the tree, and so out of its estimate. */
+    private static final class Skipping extends JsonParserDelegate {
+        private final Set<String> names;
+        private final Estimate estimate;
+
+        Skipping(JsonParser parser, Set<String> names, Estimate estimate) {
+            super(parser);
+            this.names = names;
+            this.estimate = estimate;
+        }
+
+        @Override
+        public @Nullable JsonToken nextToken() throws IOException {
+            JsonToken token = delegate.nextToken();
+            while (token == JsonToken.FIELD_NAME && names.contains(delegate.currentName())) {
+                long start = delegate.currentTokenLocation().getByteOffset();
+                delegate.nextToken();
+                delegate.skipChildren();
+                token = delegate.nextToken();
+                estimate.skippedBytes += delegate.currentTokenLocation().getByteOffset() - start;
+                estimate.skippedTokens += 2;
+            }
+            return token;
         }
     }
 
@@ -49,6 +80,8 @@ final class ReplyMemory implements AutoCloseable {
         private long lastTokens;
         private long bytesAtLastToken;
         private long longestToken;
+        private long skippedTokens;
+        private long skippedBytes;
 
         @Override
         public void reached(long bytes) throws IOException {
@@ -57,7 +90,9 @@ final class ReplyMemory implements AutoCloseable {
                 bytesAtLastToken = bytes;
             }
             longestToken = Math.max(longestToken, bytes - bytesAtLastToken);
-            grow(lastTokens * BoundedJson.TOKEN_BYTES + bytes * CHAR_BYTES + longestToken * COPIED_CHAR_BYTES);
+            grow((lastTokens - skippedTokens) * BoundedJson.TOKEN_BYTES
+                    + (bytes - skippedBytes) * CHAR_BYTES
+                    + longestToken * COPIED_CHAR_BYTES);
         }
     }
 

@@ -26,13 +26,14 @@ public final class BlockFollower {
 
     /** Fetches the blocks that have come since the last call, if it is following. */
     public void follow(BlockInfo latest) throws InterruptedException {
-        store.retry(latest);
+        store.retry(latest, latest.number() <= until.get());
         long last = Math.min(latest.number(), until.get());
         // After a reorg, the same number is another block.
         long first = Math.max(Math.min(followed + 1, latest.number()), latest.number() - BlockRange.ALIGNED);
         if (followed >= 0) {
-            for (BlockRange piece : new BlockRange(first, last).pieces()) {
-                var _ = store.withReceipts(latest, piece);
+            // The newest come first, so a block that fails holds up no later range.
+            for (BlockRange piece : new BlockRange(first, last).pieces().reversed()) {
+                var _ = store.toSearch(latest, piece);
             }
         }
         followed = latest.number();

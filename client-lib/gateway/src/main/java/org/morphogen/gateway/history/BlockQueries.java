@@ -16,7 +16,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** The blocks and logs that callers name, up to the latest block. Thread-safe. */
-public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, HistoryLimits limits) {
+public record BlockQueries(
+        NamedBlocks names, BlockStore store, SentStore sent, HistoryLimits limits, PublicLogs publicLogs) {
     private static final int MAX_LOGS = 10_000;
 
     /** A block of the chain. It has a header if it may be fetched without its range. */
@@ -142,9 +143,13 @@ public record BlockQueries(NamedBlocks names, BlockStore store, SentStore sent, 
         if (range.last() > latest.number()) {
             throw RpcError.parameters("block range extends beyond current head block");
         }
+        if (publicLogs.answers(filter, range, latest)) {
+            return publicLogs.logs(filter, range, latest);
+        }
         if (range.size() > limits.searchBlocks()) {
             throw RpcError.parameters("block range is too large: logs are searched in at most " + limits.searchBlocks()
-                    + " blocks at a time (--search-blocks). Ask for several ranges.");
+                    + " blocks at a time (--search-blocks). Ask for several ranges. For all logs of a contract that"
+                    + " many use, such as a shielded pool, see --public-logs.");
         }
         requireReach(latest, range.first());
         List<JsonNode> logs = new ArrayList<>();

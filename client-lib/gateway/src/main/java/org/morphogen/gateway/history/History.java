@@ -12,7 +12,8 @@ import org.morphogen.snapshot.BlockInfo;
 public record History(BlockQueries blocks, TransactionQueries transactions, BlockFollower follower, Fees fees) {
     public static History of(NamedBlocks names, Upstream upstream, SentStore sent, HistoryLimits limits) {
         BlockStore store = new BlockStore(names.chain(), upstream, limits.searchBlocks());
-        BlockQueries blocks = new BlockQueries(names, store, sent, limits);
+        BlockQueries blocks =
+                new BlockQueries(names, store, sent, limits, new PublicLogs(upstream, names.chain(), limits));
         BlockFollower follower = new BlockFollower(store);
         return new History(
                 blocks, new TransactionQueries(blocks, follower, sent), follower, new Fees(names.chain(), upstream));

@@ -69,7 +69,7 @@ public record LogFilter(
                 && !(to instanceof BlockName.OfNumber(long last) && number > last);
     }
 
-    private boolean matches(JsonNode log) {
+    boolean matches(JsonNode log) {
         return isOneOf(addresses, log.path("address"))
                 && log.path("topics").size() >= topics.size()
                 && IntStream.range(0, topics.size())

@@ -20,7 +20,7 @@ class BlockStoreTest {
     private final Upstream upstream = new Upstream(node, Duration.ZERO, 1);
 
     private HeaderChain chain(HeaderChain.Anchors anchors) {
-        HeaderChain chain = new HeaderChain(Optional.of(upstream), anchors);
+        HeaderChain chain = new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO, 1)), anchors);
         node.window().forEach(block -> chain.add(node.header(block.number())));
         return chain;
     }
@@ -40,11 +40,11 @@ class BlockStoreTest {
 
     @Test
     void afterEvictionsAllBlocksOfARangeStillCauseTheSameRequests() throws InterruptedException {
-        for (long first = 448; first < 640; first += BlockRange.ALIGNED) {
+        for (long first = 384; first < 640; first += BlockRange.ALIGNED) {
             Set<List<String>> requests = new HashSet<>();
             for (long number : List.of(first, first + 30, first + 63)) {
-                BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 256);
-                for (BlockRange range : new BlockRange(384, 700).pieces().reversed()) {
+                BlockStore store = new BlockStore(chain(_ -> Optional.empty()), upstream, 64);
+                for (BlockRange range : new BlockRange(256, 700).pieces().reversed()) {
                     var _ = store.find(node.newest(), range, Bytes32.ZERO);
                 }
                 var _ = node.takeRequests();

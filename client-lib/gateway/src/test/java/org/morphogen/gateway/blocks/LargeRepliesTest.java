@@ -49,6 +49,8 @@ class LargeRepliesTest {
     private static final int AT_ONCE = 8;
     /** As many empty logs as 60 million gas pay for. */
     private static final int LOGS = 158_000;
+    /** And 150 million. */
+    private static final int MORE_LOGS = 395_000;
 
     private static final String RESULT = "{'jsonrpc':'2.0','id':1,'result':";
     private static final String BLOOM = "0x" + "00".repeat(256);
@@ -78,6 +80,7 @@ class LargeRepliesTest {
         /** Is read whole under a heap of 256 MiB, and then fails its verification. */
         FORGED_RECEIPTS(receipts("[{'address':'0x','data':'0x','topics':["), "'0x',", 1_100_000, "'0x']}]}]}"),
         RECEIPTS(receipts("["), LOG + ",", LOGS - 1, LOG + "]}]}"),
+        MORE_RECEIPTS(receipts("["), LOG + ",", MORE_LOGS - 1, LOG + "]}]}"),
         SMALL(RESULT, "", 0, "'0x1'}");
 
         private final String first;
@@ -149,6 +152,13 @@ class LargeRepliesTest {
                 .containsExactly("upstream: taken");
     }
 
+    @Test
+    void aHeaderThatStatesMoreGasAllowsLongerReceipts() throws Exception {
+        assertThat(ask("-Xmx1g", 1, List.of("/gzip/MORE_RECEIPTS")))
+                .filteredOn(line -> line.startsWith("upstream"))
+                .containsExactly("upstream: taken");
+    }
+
     /** Runs {@link Asker} with the collector that the launcher chooses, and returns what it prints. */
     private List<String> ask(String heap, int atOnce, List<String> paths) throws Exception {
         Path output = folder.resolve("output");
@@ -213,7 +223,7 @@ class LargeRepliesTest {
         private Asker() {}
 
         public static void main(String[] arguments) throws Exception {
-            VerifiedBlock block = block();
+            VerifiedBlock block = block(arguments[2].endsWith("MORE_RECEIPTS") ? MORE_LOGS : LOGS);
             List<Integer> times = Collections.nCopies(Integer.parseInt(arguments[1]), 0);
             for (String path : List.of(arguments).subList(2, arguments.length)) {
                 try (EthereumNodeClient node = new EthereumNodeClient(URI.create(arguments[0] + path))) {
@@ -240,10 +250,10 @@ class LargeRepliesTest {
             }
         }
 
-        /** Returns the block that has {@link Reply#RECEIPTS}. */
-        private static VerifiedBlock block() throws IOException {
+        /** Returns the block that has so many logs. */
+        private static VerifiedBlock block(int count) throws IOException {
             JsonNode body = new ObjectMapper().readTree(json("{'transactions':[" + TRANSACTION + "]}"));
-            byte[][] logs = new byte[LOGS][];
+            byte[][] logs = new byte[count][];
             Arrays.fill(
                     logs,
                     Rlp.list(Rlp.string(Hex.bytes(TextNode.valueOf(ADDRESS))), Rlp.list(), Rlp.string(new byte[0])));
@@ -251,6 +261,7 @@ class LargeRepliesTest {
             byte[] receipt = Rlp.list(one, one, Rlp.string(new byte[256]), Rlp.list(logs));
             byte[] transaction = Transaction.of(body.at("/transactions/0")).raw();
             ObjectNode header = HeaderJson.of(new FakeChain(1).header(1))
+                    .put("gasUsed", Hex.of(379L * count))
                     .put("transactionsRoot", ListTrie.root(List.of(transaction)).toString())
                     .put("receiptsRoot", ListTrie.root(List.of(receipt)).toString());
             return new VerifiedBlock(HeaderJson.parse(header).orElseThrow(), body);

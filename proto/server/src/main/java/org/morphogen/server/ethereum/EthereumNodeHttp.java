@@ -11,7 +11,11 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +52,27 @@ public final class EthereumNodeHttp implements AutoCloseable {
         T read(int status, InputStream body) throws IOException;
     }
 
+    /** Does the same, and also learns when the node wants to be asked again. */
+    public interface StatusReader<T> {
+        T read(Status status, InputStream body) throws IOException;
+    }
+
+    /** A reply's status, with the text of its header Retry-After. */
+    public record Status(int code, Optional<String> retryAfterText) {
+        /** Returns the pause that the header asks for, in seconds or by a date (RFC 9110); empty if it cannot be read. */
+        public Optional<Duration> retryAfter(Instant now) {
+            try {
+                return retryAfterText
+                        .map(text -> text.matches("[0-9]{1,12}")
+                                ? Duration.ofSeconds(Long.parseLong(text))
+                                : Duration.between(now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from)))
+                        .map(pause -> pause.isNegative() ? Duration.ZERO : pause);
+            } catch (DateTimeParseException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
     /** @param deadline for a whole exchange, from connecting until the reader returns */
     public EthereumNodeHttp(EthereumNodeUrl url, Duration deadline, Encoding encoding) {
         this.encoding = encoding;
@@ -61,6 +86,11 @@ public final class EthereumNodeHttp implements AutoCloseable {
 
     /** Posts JSON to the node's URL. */
     public <T> T post(String json, long maxBytes, ReplyReader<T> reader) throws IOException, InterruptedException {
+        return call(json, maxBytes, (status, body) -> reader.read(status.code(), body));
+    }
+
+    /** Does the same for a caller that obeys Retry-After. */
+    public <T> T call(String json, long maxBytes, StatusReader<T> reader) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(url.target())
                 .header("Content-Type", JSON)
                 .POST(BodyPublishers.ofString(json));
@@ -70,10 +100,13 @@ public final class EthereumNodeHttp implements AutoCloseable {
     /** Gets a path below the node's URL. The path begins with a slash. */
     public <T> T get(String path, long maxBytes, ReplyReader<T> reader) throws IOException, InterruptedException {
         URI below = URI.create(url.target().toString().replaceFirst("/*(\\?|$)", path + "$1"));
-        return exchange(HttpRequest.newBuilder(below).header("Accept", JSON), maxBytes, reader);
+        return exchange(
+                HttpRequest.newBuilder(below).header("Accept", JSON),
+                maxBytes,
+                (status, body) -> reader.read(status.code(), body));
     }
 
-    private <T> T exchange(HttpRequest.Builder request, long maxBytes, ReplyReader<T> reader)
+    private <T> T exchange(HttpRequest.Builder request, long maxBytes, StatusReader<T> reader)
             throws IOException, InterruptedException {
         request.header("Accept-Encoding", encoding.name().toLowerCase(Locale.ROOT));
         url.authorization().ifPresent(value -> request.header("Authorization", value));
@@ -96,7 +129,7 @@ public final class EthereumNodeHttp implements AutoCloseable {
         }
     }
 
-    private <T> T send(HttpRequest request, long maxBytes, ReplyReader<T> reader)
+    private <T> T send(HttpRequest request, long maxBytes, StatusReader<T> reader)
             throws IOException, InterruptedException {
         HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
         boolean isCompressed =
@@ -104,7 +137,8 @@ public final class EthereumNodeHttp implements AutoCloseable {
         try (InputStream sent = bounded(response.body(), maxBytes);
                 InputStream body =
                         isCompressed ? bounded(new GZIPInputStream(sent, GZIP_BUFFER_BYTES), maxBytes) : sent) {
-            return reader.read(response.statusCode(), body);
+            return reader.read(
+                    new Status(response.statusCode(), response.headers().firstValue("Retry-After")), body);
         }
     }
 

@@ -1,0 +1,100 @@
+package org.morphogen.gateway.blocks;
+
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.rpc.RpcError;
+
+/** Why the upstream has given no result, and what the user can do. Providers agree on few codes, so their words count too. */
+public enum UpstreamFailure {
+    RATE_LIMIT("Its rate limit holds the request up. Ask again: what has been fetched is kept."),
+    PRUNED("It has pruned that part of the history. Name one that keeps it."),
+    UNKNOWN_METHOD("It does not offer that method. Name one that does."),
+    UNAUTHORIZED("It refuses the authorization. Check the key or the password in its URL."),
+    TOO_LARGE("The reply is too large. If memory is the limit, raise -Xmx in MORPHOGEN_JAVA_OPTS."),
+    TOO_MANY_BLOCKS("It searches too few blocks at a time. Name another one."),
+    BEHIND("Check that it is in sync, and on the same chain."),
+    TIMEOUT("It is too slow, or cannot be reached. Ask again, or name another one."),
+    UNREACHABLE("Check that it runs and can be reached."),
+    OTHER("Ask again, or name another one.");
+
+    /** A fact of a node's failure: the HTTP status of its reply. */
+    public static final String STATUS = "status";
+    /** A fact: the code of its JSON-RPC error. */
+    public static final String CODE = "code";
+    /** A fact: the message of that error. */
+    public static final String WORDS = "words";
+    /** A fact: the milliseconds that Retry-After asks for. */
+    public static final String RETRY_AFTER = "retryAfterMillis";
+    /** A fact: the name of the failure, if no reply was read. */
+    public static final String KIND = "kind";
+
+    private static final Pattern RATE_WORDS =
+            words("rate.?limit|too many requests|request (rate|count|limit)|per second|throughput|quota");
+    private static final Pattern PRUNED_WORDS =
+            words("prun(ed|ing)|(history|block|receipts).{0,40}expired|(history|receipts).{0,40}(un|not )available");
+    private static final Pattern BEHIND_WORDS =
+            words("beyond.{0,20}head|invalid block range|unknown block|(header|block) not found");
+    private static final Pattern SIZE_WORDS = words(
+            "(more than|too many|max).{0,20}(results|logs)|(response|reply).{0,20}(size|too (large|big))|logs matched");
+    private static final Pattern RANGE_WORDS = words("\\brange|too many blocks");
+    private static final Pattern AUTHORIZATION_WORDS = words("unauthori[sz]ed|authenticat|api.?key|project id");
+    private static final Pattern METHOD_WORDS = words("method.{0,60}(not (found|supported|allowed)|does not exist)");
+    private static final Pattern TIMEOUT_WORDS = words("timed? ?out");
+
+    private final String advice;
+
+    UpstreamFailure(String advice) {
+        this.advice = advice;
+    }
+
+    private static Pattern words(String pattern) {
+        return Pattern.compile(pattern, Pattern.CASE_INSENSITIVE);
+    }
+
+    static UpstreamFailure of(String method, MorphogenException failure) {
+        Map<String, String> facts = failure.facts();
+        if (!facts.containsKey(STATUS)) {
+            return valueOf(facts.getOrDefault(KIND, UNREACHABLE.name()));
+        }
+        String status = facts.getOrDefault(STATUS, "");
+        String code = facts.getOrDefault(CODE, "");
+        String words = facts.getOrDefault(WORDS, "");
+        boolean isSearch = method.equals("eth_getLogs");
+        if (status.equals("429") || code.equals("429") || (status.equals("503") && facts.containsKey(RETRY_AFTER))) {
+            return RATE_LIMIT;
+        } else if (code.equals("4444") || PRUNED_WORDS.matcher(words).find()) {
+            return PRUNED;
+        } else if (BEHIND_WORDS.matcher(words).find()) {
+            return BEHIND;
+        } else if (SIZE_WORDS.matcher(words).find()) {
+            return TOO_LARGE;
+        } else if (isSearch && RANGE_WORDS.matcher(words).find()) {
+            return TOO_MANY_BLOCKS;
+        } else if (RATE_WORDS.matcher(words).find()) {
+            return RATE_LIMIT;
+        } else if (status.equals("413")) {
+            return TOO_LARGE;
+        } else if (code.equals("-32005")) {
+            // "Limit exceeded" (EIP-1474) does not say which.
+            return isSearch ? TOO_LARGE : RATE_LIMIT;
+        } else if (code.matches("-32601|-32004|4200") || METHOD_WORDS.matcher(words).find()) {
+            return UNKNOWN_METHOD;
+        } else if (status.matches("40[13]") || AUTHORIZATION_WORDS.matcher(words).find()) {
+            return UNAUTHORIZED;
+        } else if (status.equals("504") || TIMEOUT_WORDS.matcher(words).find()) {
+            return TIMEOUT;
+        }
+        return code.isEmpty() ? UNREACHABLE : OTHER;
+    }
+
+    /** Returns the error for a wallet: a sentence on what has happened, and the advice. */
+    public RpcError error(String what) {
+        return RpcError.failed("--upstream: " + what + " " + advice);
+    }
+
+    /** Returns whether {@link #error} has made this one. */
+    public boolean caused(RpcError error) {
+        return error.text().endsWith(advice);
+    }
+}

@@ -1,0 +1,40 @@
+package org.morphogen.gateway.ethereum;
+
+import java.net.URI;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The parts of a node's URL that may be secret. A node may quote them when it refuses a call. Immutable. */
+final class UrlSecrets {
+    /** Shorter parts of a path or a query, such as v2, are no keys. */
+    private static final int MIN_KEY_CHARS = 8;
+
+    private static final Pattern SEPARATORS = Pattern.compile("[/&=]");
+
+    private final List<String> parts;
+
+    UrlSecrets(URI url) {
+        Stream<String> keys = Stream.of(url.getRawPath(), url.getPath(), url.getRawQuery(), url.getQuery())
+                .filter(Objects::nonNull)
+                .flatMap(SEPARATORS::splitAsStream)
+                .filter(part -> part.length() >= MIN_KEY_CHARS);
+        Stream<String> passwords = Stream.of(url.getRawUserInfo(), url.getUserInfo())
+                .filter(Objects::nonNull)
+                .map(user -> user.substring(user.indexOf(':') + 1))
+                .filter(password -> !password.isEmpty());
+        this.parts = Stream.concat(keys, passwords)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList();
+    }
+
+    String removeFrom(String text) {
+        String rest = text;
+        for (String part : parts) {
+            rest = rest.replace(part, "***");
+        }
+        return rest;
+    }
+}

@@ -1,0 +1,82 @@
+package org.morphogen.gateway.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.rpc.Hex;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+
+/**
+ * A log on the upstream's word.
+ *
+ * @param json the fields that geth gives, as text, which takes a fraction of a tree's memory
+ */
+record PublicLog(long number, long index, Bytes32 blockHash, String json) {
+    static final Comparator<PublicLog> ORDER =
+            Comparator.comparingLong(PublicLog::number).thenComparingLong(PublicLog::index);
+
+    private static final int MAX_TOPICS = 4;
+
+    /** Reads the reply for a page; fails with an RpcError unless it has the shape of one. */
+    static List<PublicLog> allOf(JsonNode sent, String address, BlockRange page) {
+        try {
+            require(sent.isArray(), "they are no list");
+            List<PublicLog> logs = new ArrayList<>();
+            for (JsonNode one : sent) {
+                PublicLog log = of(one, address);
+                require(page.first() <= log.number && log.number <= page.last(), "one is of another block");
+                require(logs.isEmpty() || ORDER.compare(logs.getLast(), log) < 0, "they are out of order");
+                logs.add(log);
+            }
+            return logs;
+        } catch (IllegalArgumentException e) {
+            throw RpcError.failed("--upstream sent logs that cannot be used: " + e.getMessage() + ". Name another one.");
+        }
+    }
+
+    private static PublicLog of(JsonNode sent, String address) {
+        JsonNode topics = sent.path("topics");
+        require(sent.path("address").asText().equalsIgnoreCase(address), "one is of another contract");
+        require(topics.isArray() && topics.size() <= MAX_TOPICS && !sent.path("removed").asBoolean(), "one is malformed");
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("address", address);
+        ArrayNode listed = json.putArray("topics");
+        topics.forEach(topic -> listed.add(hash(topic).toString()));
+        json.put("data", Hex.of(Hex.bytes(sent.path("data"))));
+        for (String name : List.of("blockHash", "transactionHash")) {
+            json.put(name, hash(sent.path(name)).toString());
+        }
+        for (String name : List.of("blockNumber", "transactionIndex", "logIndex")) {
+            json.put(name, Hex.of(Hex.smallNumber(sent.path(name))));
+        }
+        // Not every node states the time.
+        if (sent.hasNonNull("blockTimestamp")) {
+            json.put("blockTimestamp", Hex.of(Hex.smallNumber(sent.path("blockTimestamp"))));
+        }
+        return new PublicLog(
+                Hex.smallNumber(sent.path("blockNumber")),
+                Hex.smallNumber(sent.path("logIndex")),
+                hash(sent.path("blockHash")),
+                json.put("removed", false).toString());
+    }
+
+    private static Bytes32 hash(JsonNode text) {
+        require(Hex.bytes(text).length == Bytes32.LENGTH, "one is malformed");
+        return Hex.hash(text);
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    static long bytesOf(List<PublicLog> logs) {
+        return logs.stream().mapToLong(log -> log.json.length()).sum();
+    }
+}

@@ -1,0 +1,172 @@
+package org.morphogen.gateway.history;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.util.RawValue;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.blocks.Upstream;
+import org.morphogen.gateway.blocks.UpstreamFailure;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * Answers long requests for the logs of the contracts that the user has named, on the upstream's word. It gets an address and
+ * whole sections of the chain; topics and exact bounds stay here. Thread-safe.
+ */
+public final class PublicLogs {
+    /** Newer blocks are never kept, whatever the upstream calls finalized. */
+    private static final int MIN_DEPTH = 2 * BlockRange.ALIGNED;
+    /** Some 100,000 logs. An answer is copied several times before it is sent. */
+    private static final long MAX_ANSWER_BYTES = LogCache.MAX_BYTES / 2;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Upstream upstream;
+    private final HeaderChain chain;
+    private final HistoryLimits limits;
+    private final LogCache cache = new LogCache();
+    /** One page is fetched at a time, so that a request that is repeated meanwhile finds it in the cache. */
+    private final ReentrantLock fetching = new ReentrantLock(true);
+
+    private final Map<LogContract, LogPages> pages = new HashMap<>();
+
+    public PublicLogs(Upstream upstream, HeaderChain chain, HistoryLimits limits) {
+        this.upstream = upstream;
+        this.chain = chain;
+        this.limits = limits;
+    }
+
+    /** Returns whether a request is for named contracts alone, and reaches further back than verified blocks are searched. */
+    boolean answers(LogFilter filter, BlockRange range, BlockInfo latest) {
+        return !filter.addresses().isEmpty()
+                && contractsOf(filter).size() == filter.addresses().size()
+                && (range.size() > limits.searchBlocks() || latest.number() - range.first() > limits.searchBlocks());
+    }
+
+    private List<LogContract> contractsOf(LogFilter filter) {
+        return limits.publicLogs().stream()
+                .filter(one -> filter.addresses().contains(one.address()))
+                .toList();
+    }
+
+    /** Answers such a request. All is fetched before the topics are looked at. */
+    List<JsonNode> logs(LogFilter filter, BlockRange range, BlockInfo latest) throws InterruptedException {
+        cache.forgetIfBeyond(latest.number());
+        Search search = new Search(latest);
+        for (LogContract contract : contractsOf(filter)) {
+            search.collect(contract, range);
+        }
+        List<PublicLog> wanted = search.found.stream()
+                .filter(log -> filter.matches(tree(log)))
+                .sorted(PublicLog.ORDER)
+                .toList();
+        if (PublicLog.bytesOf(wanted) > MAX_ANSWER_BYTES) {
+            throw tooMany(MAX_ANSWER_BYTES);
+        }
+        return wanted.stream()
+                .<JsonNode>map(log -> JSON.getNodeFactory().rawValueNode(new RawValue(log.json())))
+                .toList();
+    }
+
+    private static JsonNode tree(PublicLog log) {
+        try {
+            return JSON.readTree(log.json());
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static RpcError tooMany(long maxBytes) {
+        return RpcError.failed("query returned more than " + (maxBytes >> 20)
+                + " MiB of logs. Ask for several ranges; they are fetched in sections of " + LogCache.SECTION_BLOCKS
+                + " blocks.");
+    }
+
+    /** The work for one request. */
+    private final class Search {
+        private final BlockInfo latest;
+        private final long lastDeep;
+        private final List<PublicLog> found = new ArrayList<>();
+        private Optional<Long> finalized = Optional.empty();
+        private long bytes;
+        private int fetched;
+
+        Search(BlockInfo latest) {
+            this.latest = latest;
+            this.lastDeep = Math.floorDiv(latest.number() - MIN_DEPTH, BlockRange.ALIGNED) * BlockRange.ALIGNED - 1;
+        }
+
+        void collect(LogContract contract, BlockRange range) throws InterruptedException {
+            long limit = range.last() > lastDeep ? latest.number() : lastDeep;
+            long end = Math.min(LogCache.endOf(range.last()), limit);
+            for (long at = LogCache.startOf(contract, range.first()); at <= end; ) {
+                Optional<LogCache.Page> kept = cache.from(contract, at);
+                LogCache.Page page = kept.isPresent() ? kept.get() : fetch(contract, new BlockRange(at, limit), end);
+                // More than the cache holds could never be completed by asking again.
+                bytes += PublicLog.bytesOf(page.between(at, end));
+                if (bytes > LogCache.MAX_BYTES) {
+                    throw tooMany(LogCache.MAX_BYTES);
+                }
+                found.addAll(page.between(range.first(), range.last()));
+                at = page.last() + 1;
+            }
+        }
+
+        private LogCache.Page fetch(LogContract contract, BlockRange range, long end) throws InterruptedException {
+            fetching.lockInterruptibly();
+            try {
+                Optional<LogCache.Page> kept = cache.from(contract, range.first());
+                if (kept.isPresent()) {
+                    return kept.get();
+                }
+                if (++fetched > LogPages.MAX_PAGES) {
+                    throw UpstreamFailure.OTHER.error("These logs take more than " + LogPages.MAX_PAGES + " pages.");
+                }
+                if (finalized.isEmpty()) {
+                    // A node that lags would leave out the logs of the blocks that it lacks.
+                    upstream.requireBlock(latest);
+                    finalized = Optional.of(upstream.finalized().orElse(lastDeep));
+                }
+                LogCache.Page page = pages.computeIfAbsent(contract, one -> new LogPages(upstream, one.address()))
+                        .first(beforeKept(contract, range), end - range.first() + 1);
+                requireOnChain(page);
+                long last = Math.min(page.last(), Math.min(lastDeep, finalized.orElseThrow()));
+                cache.add(contract, new BlockRange(range.first(), last), page);
+                return page;
+            } finally {
+                fetching.unlock();
+            }
+        }
+
+        private BlockRange beforeKept(LogContract contract, BlockRange range) {
+            long last = LogCache.endOf(range.first());
+            while (last < range.last() && cache.from(contract, last + 1).isEmpty()) {
+                last += LogCache.SECTION_BLOCKS;
+            }
+            return new BlockRange(range.first(), Math.min(last, range.last()));
+        }
+
+        private void requireOnChain(LogCache.Page page) {
+            Map<Long, Bytes32> hashes = chain.knownFrom(latest.hash())
+                    .limit(MIN_DEPTH)
+                    .collect(Collectors.toMap(
+                            one -> one.block().number(), one -> one.block().hash()));
+            if (page.logs().stream()
+                    .anyMatch(log ->
+                            !hashes.getOrDefault(log.number(), log.blockHash()).equals(log.blockHash()))) {
+                throw UpstreamFailure.OTHER.error("It has sent logs of another branch than the parties'.");
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package org.morphogen.gateway.blocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.methods.DeadlineMethods;
+import org.morphogen.gateway.rpc.Parameters;
+import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.rpc.RpcMethods;
+
+class PacerTest {
+    private final HastyClock clock = new HastyClock();
+
+    @Test
+    void feesAndNewBlocksGoBeforeOldOnes() throws InterruptedException {
+        Pacer pacer = new Pacer(clock);
+        Pacer.Turn old = pacer.enqueue(Pacer.Rank.OLD);
+        assertThat(pacer.await(old)).isTrue();
+        pacer.refused(old, 0);
+        Pacer.Turn recent = pacer.enqueue(Pacer.Rank.RECENT);
+        Pacer.Turn urgent = pacer.enqueue(Pacer.Rank.URGENT);
+
+        // Each would wait for ever if it were not the first.
+        assertThat(pacer.await(urgent)).isTrue();
+        assertThat(pacer.await(recent)).isTrue();
+        assertThat(pacer.await(old)).isTrue();
+    }
+
+    @Test
+    void whatALatePollFindsGoesToTheFiltersNextPoll() throws InterruptedException {
+        AtomicInteger polls = new AtomicInteger();
+        AtomicInteger calls = new AtomicInteger();
+        Upstream.Node node = (_, _) -> {
+            if (calls.incrementAndGet() == 1) {
+                throw FailureReason.UNAVAILABLE
+                        .because("Too many.")
+                        .with(UpstreamFailure.STATUS, "429")
+                        .with(UpstreamFailure.RETRY_AFTER, "30000");
+            }
+            return IntNode.valueOf(polls.incrementAndGet());
+        };
+        Upstream upstream = new Upstream(node, Duration.ZERO, 1, clock);
+        RpcMethods methods = DeadlineMethods.around((_, _) -> upstream.logs(sent -> sent, Map.of()), Optional.of(upstream));
+        Parameters filter = new Parameters(JsonNodeFactory.instance.arrayNode().add("0x7"));
+
+        assertThatThrownBy(() -> methods.answer("eth_getFilterChanges", filter)).isInstanceOf(RpcError.class);
+        assertThat(methods.answer("eth_getFilterChanges", filter).asInt()).isEqualTo(1);
+        assertThat(methods.answer("eth_getFilterChanges", filter).asInt()).isEqualTo(2);
+    }
+}

@@ -1,0 +1,10 @@
+/** Lets all who want something while it is fetched share that fetch, and its failure. */
+export class SharedFetches<V> {
+  private readonly running = new Map<string, Promise<V>>();
+
+  once(key: string, fetch: () => Promise<V>): Promise<V> {
+    const shared = this.running.get(key) ?? fetch().finally(() => this.running.delete(key));
+    this.running.set(key, shared);
+    return shared;
+  }
+}

@@ -1,0 +1,110 @@
+// Why the upstream has given no result, and what the user can do. Providers agree on few codes, so their words count too.
+import { failed, type ProviderError } from '../rpc/rpc-error.js';
+
+const ADVICE = {
+  rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
+  pruned: 'It has pruned that part of the history. Name one that keeps it.',
+  unknownMethod: 'It does not offer that method. Name one that does.',
+  unauthorized: 'It refuses the authorization. Check the key or the password in its URL.',
+  tooLarge: 'The reply is too large.',
+  tooManyBlocks: 'It searches too few blocks at a time. Name another one.',
+  behind: 'Check that it is in sync, and on the same chain.',
+  timeout: 'It is too slow, or cannot be reached. Ask again, or name another one.',
+  unreachable: 'Check that it runs and can be reached.',
+  other: 'Ask again, or name another one.',
+} as const;
+
+export type UpstreamFailure = keyof typeof ADVICE;
+
+const RATE_WORDS = /rate.?limit|too many requests|request (rate|count|limit)|per second|throughput|quota/i;
+const PRUNED_WORDS = /prun(ed|ing)|(history|block|receipts).{0,40}expired|(history|receipts).{0,40}(un|not )available/i;
+const BEHIND_WORDS = /beyond.{0,20}head|invalid block range|unknown block|(header|block) not found/i;
+const SIZE_WORDS =
+  /(more than|too many|max).{0,20}(results|logs)|(response|reply).{0,20}(size|too (large|big))|logs matched/i;
+const RANGE_WORDS = /\brange|too many blocks/i;
+const AUTHORIZATION_WORDS = /unauthori[sz]ed|authenticat|api.?key|project id/i;
+const METHOD_WORDS = /method.{0,60}(not (found|supported|allowed)|does not exist)/i;
+const TIMEOUT_WORDS = /timed? ?out|took too long/i;
+const MAX_DEPTH = 4;
+const MAX_WORDS_CHARS = 300;
+
+/** What an error says. Libraries and wallets wrap the node's own in theirs. */
+export interface Refusal {
+  /** Codes of JSON-RPC and statuses of HTTP. */
+  readonly numbers: readonly unknown[];
+  readonly hasCode: boolean;
+  /** Has no URL, which may be secret. */
+  readonly words: string;
+  readonly retryAfter: string | undefined;
+  readonly isTooLarge: boolean;
+}
+
+interface Thrown {
+  readonly [name: string]: unknown;
+  readonly headers?: { readonly get?: (name: string) => string | null };
+}
+
+function layersOf(error: unknown, depth = MAX_DEPTH): Thrown[] {
+  if (typeof error !== 'object' || error === null || depth === 0) {
+    return [];
+  }
+  const { cause, data, error: inner, originalError } = error as Thrown;
+  return [error as Thrown, ...[cause, data, inner, originalError].flatMap((one) => layersOf(one, depth - 1))];
+}
+
+export function refusalOf(error: unknown): Refusal {
+  const layers = layersOf(error);
+  const texts = layers.map(({ details, message }) => details ?? message).filter((text) => typeof text === 'string');
+  return {
+    numbers: layers.flatMap(({ code, status, httpStatus }) => [code, status, httpStatus]),
+    // Libraries give -1 to what has no code.
+    hasCode: layers.some(({ code }) => typeof code === 'number' && code !== -1),
+    words: [...new Set(texts.map((text) => text.slice(0, MAX_WORDS_CHARS).replace(/(http|ws)s?:\/\/\S*/gi, '***')))]
+      .join(': ')
+      .slice(0, MAX_WORDS_CHARS),
+    retryAfter: layers.map(({ headers }) => headers?.get?.('retry-after')).find(Boolean) ?? undefined,
+    isTooLarge: error instanceof RangeError,
+  };
+}
+
+/** Returns the pause that Retry-After asks for, in seconds or by a date (RFC 9110); 0 if there is none. */
+export function pauseMillisOf({ retryAfter = '' }: Refusal, wallTime: number): number {
+  return Math.max(0, (/^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : Date.parse(retryAfter) - wallTime) || 0);
+}
+
+export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
+  const { numbers, words } = refusal;
+  const has = (...some: number[]): boolean => some.some((one) => numbers.includes(one));
+  const isSearch = method === 'eth_getLogs';
+  const rules: [boolean, UpstreamFailure][] = [
+    [has(429) || (has(503) && refusal.retryAfter !== undefined), 'rateLimit'],
+    [has(4444) || PRUNED_WORDS.test(words), 'pruned'],
+    [BEHIND_WORDS.test(words), 'behind'],
+    [refusal.isTooLarge || SIZE_WORDS.test(words), 'tooLarge'],
+    [isSearch && RANGE_WORDS.test(words), 'tooManyBlocks'],
+    [RATE_WORDS.test(words), 'rateLimit'],
+    [has(413), 'tooLarge'],
+    // "Limit exceeded" (EIP-1474) does not say which.
+    [has(-32005), isSearch ? 'tooLarge' : 'rateLimit'],
+    [has(-32601, -32004, 4200) || METHOD_WORDS.test(words), 'unknownMethod'],
+    [has(401, 403, 4100) || AUTHORIZATION_WORDS.test(words), 'unauthorized'],
+    [has(504) || TIMEOUT_WORDS.test(words), 'timeout'],
+    [refusal.hasCode && !has(4900, 4901), 'other'],
+  ];
+  return rules.find(([holds]) => holds)?.[1] ?? 'unreachable';
+}
+
+/** Returns the error for a wallet: what the upstream has done, and the advice. */
+export function upstreamError(failure: UpstreamFailure, what: string): ProviderError {
+  return failed(`The upstream ${what}. ${ADVICE[failure]}`);
+}
+
+/** Returns whether `upstreamError` has made an error for one of these failures. */
+export function isCausedBy(error: unknown, ...failures: UpstreamFailure[]): boolean {
+  return error instanceof Error && failures.some((one) => error.message.endsWith(`. ${ADVICE[one]}`));
+}
+
+/** Returns the error for a request that the rate limit has held up for too long. */
+export function late(): ProviderError {
+  return upstreamError('rateLimit', 'refuses calls as too many');
+}

@@ -1,0 +1,35 @@
+import { MorphogenError } from '../../failure.js';
+import type { Hex } from '../../hex.js';
+
+/** A contract whose logs the user takes on the upstream's word. */
+export interface LogContract {
+  /** In lower case. */
+  readonly address: Hex;
+  /** That of its deployment; it is taken to have no logs before. */
+  readonly firstBlock: number;
+}
+
+const FORM = /^(0x[0-9a-f]{40})(?:@(\d{1,15}))?$/;
+
+/** Reads the setting `publicLogs`. */
+export function logContractsOf(texts: readonly string[] = []): LogContract[] {
+  const firstBlocks = new Map<Hex, number>();
+  for (const text of Array.isArray(texts) ? texts : ['']) {
+    const [, address, block = '0'] = FORM.exec(String(text).toLowerCase()) ?? [];
+    if (address === undefined) {
+      refuse(
+        'must be a list of ADDRESS or ADDRESS@BLOCK: 0x and 40 hex digits, then the decimal number of the block in ' +
+          'which the contract was deployed.',
+      );
+    }
+    if ((firstBlocks.get(address as Hex) ?? Number(block)) !== Number(block)) {
+      refuse('an address is named with two different blocks.');
+    }
+    firstBlocks.set(address as Hex, Number(block));
+  }
+  return [...firstBlocks].map(([address, firstBlock]) => ({ address, firstBlock }));
+}
+
+function refuse(why: string): never {
+  throw new MorphogenError('REQUEST_INVALID', `publicLogs: ${why}`);
+}

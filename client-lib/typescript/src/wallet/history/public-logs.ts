@@ -1,0 +1,128 @@
+import type { Block } from '../../read/account.js';
+import { Turns } from '../../turns.js';
+import { ALIGNED, type Range, sizeOf } from '../blocks/block-range.js';
+import type { HeaderChain } from '../blocks/header-chain.js';
+import type { Json } from '../blocks/rlp-shape.js';
+import type { Upstream } from '../blocks/upstream.js';
+import { upstreamError } from '../blocks/upstream-failure.js';
+import { failed, type ProviderError } from '../rpc/rpc-error.js';
+import type { HistoryLimits } from './block-queries.js';
+import { between, endOf, LogCache, MAX_CACHE_BYTES, type Page, SECTION_BLOCKS, startOf } from './log-cache.js';
+import type { LogContract } from './log-contract.js';
+import type { LogFilter } from './log-filter.js';
+import { LogPages, MAX_PAGES } from './log-pages.js';
+import { bytesOfLogs, compareLogs, type PublicLog } from './public-log.js';
+
+/** Newer blocks are never kept, whatever the upstream calls finalized. */
+const MIN_DEPTH = 2 * ALIGNED;
+/** Some 100,000 logs. */
+const MAX_ANSWER_BYTES = MAX_CACHE_BYTES / 2;
+
+/** The work for one request. */
+interface Search {
+  readonly latest: Block;
+  readonly lastDeep: number;
+  readonly found: PublicLog[][];
+  finalized?: number;
+  bytes: number;
+  fetched: number;
+}
+
+/**
+ * Answers long requests for the logs of the contracts that the user has named, on the upstream's word. It gets an address
+ * and whole sections of the chain; topics and exact bounds stay here.
+ */
+export class PublicLogs {
+  private readonly cache = new LogCache();
+  /** One page is fetched at a time, so that a request that is repeated meanwhile finds it in the cache. */
+  private readonly fetching = new Turns(1);
+  private readonly pages: ReadonlyMap<LogContract, LogPages>;
+
+  constructor(
+    private readonly upstream: Upstream,
+    private readonly chain: HeaderChain,
+    private readonly limits: HistoryLimits,
+  ) {
+    this.pages = new Map(limits.publicLogs.map((one) => [one, new LogPages(upstream, one.address)]));
+  }
+
+  /** Returns whether a request is for named contracts alone, and reaches further back than verified blocks are searched. */
+  answers(filter: LogFilter, range: Range, latest: Block): boolean {
+    const { size } = filter.addresses;
+    const reach = Math.max(sizeOf(range), latest.number - range.first);
+    return size > 0 && this.contractsOf(filter).length === size && reach > this.limits.searchBlocks;
+  }
+
+  /** Answers such a request. All is fetched before the topics are looked at. */
+  async logs(filter: LogFilter, range: Range, latest: Block): Promise<Json[]> {
+    this.cache.forgetIfBeyond(latest.number);
+    const lastDeep = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
+    const search: Search = { latest, lastDeep, found: [], bytes: 0, fetched: 0 };
+    for (const contract of this.contractsOf(filter)) {
+      await this.collect(search, contract, range);
+    }
+    const wanted = search.found.flat().filter(({ json }) => filter.matches(JSON.parse(json)));
+    if (bytesOfLogs(wanted) > MAX_ANSWER_BYTES) {
+      throw tooMany(MAX_ANSWER_BYTES);
+    }
+    return wanted.sort(compareLogs).map(({ json }): Json => JSON.parse(json));
+  }
+
+  private contractsOf({ addresses }: LogFilter): LogContract[] {
+    return this.limits.publicLogs.filter(({ address }) => addresses.has(address));
+  }
+
+  private async collect(search: Search, contract: LogContract, range: Range): Promise<void> {
+    const limit = range.last > search.lastDeep ? search.latest.number : search.lastDeep;
+    const end = Math.min(endOf(range.last), limit);
+    for (let at = startOf(contract, range.first); at <= end;) {
+      const rest = { first: at, last: limit };
+      const page =
+        this.cache.from(contract, at) ??
+        (await this.fetching.run(
+          async () => this.cache.from(contract, rest.first) ?? this.fetch(search, contract, rest, end),
+        ));
+      // More than the cache holds could never be completed by asking again.
+      search.bytes += bytesOfLogs(between(page, at, end));
+      if (search.bytes > MAX_CACHE_BYTES) {
+        throw tooMany(MAX_CACHE_BYTES);
+      }
+      search.found.push(between(page, range.first, range.last));
+      at = page.last + 1;
+    }
+  }
+
+  private async fetch(search: Search, contract: LogContract, range: Range, end: number): Promise<Page> {
+    const { latest, lastDeep } = search;
+    if (++search.fetched > MAX_PAGES) {
+      throw upstreamError('other', `needs more than ${MAX_PAGES} pages for these logs`);
+    }
+    if (search.finalized === undefined) {
+      // A node that lags would leave out the logs of the blocks that it lacks.
+      await this.upstream.requireBlock(latest);
+      search.finalized = (await this.upstream.finalized()) ?? lastDeep;
+    }
+    const page = await this.pages.get(contract)!.first(this.beforeKept(contract, range), end - range.first + 1);
+    const hashes = new Map(this.chain.knownFrom(latest.hash, MIN_DEPTH).map(({ number, hash }) => [number, hash]));
+    if (page.logs.some(({ number, blockHash }) => (hashes.get(number) ?? blockHash) !== blockHash)) {
+      throw upstreamError('other', "has sent logs of another branch than the parties'");
+    }
+    this.cache.add(contract, { first: range.first, last: Math.min(page.last, lastDeep, search.finalized) }, page);
+    return page;
+  }
+
+  private beforeKept(contract: LogContract, range: Range): Range {
+    let last = endOf(range.first);
+    while (last < range.last && this.cache.from(contract, last + 1) === undefined) {
+      last += SECTION_BLOCKS;
+    }
+    return { first: range.first, last: Math.min(last, range.last) };
+  }
+}
+
+function tooMany(maxBytes: number): ProviderError {
+  return failed(
+    `query returned more than ${maxBytes >> 20} MiB of logs. Ask for several ranges; they are fetched in sections of ` +
+      `${SECTION_BLOCKS} blocks.`,
+  );
+}
