@@ -55,7 +55,8 @@ export class LogPages {
           if (!isCausedBy(error, 'rateLimit')) {
             this.forgetLimits();
           }
-          throw error;
+          const advice = `If the contract was deployed after block ${page.first}, say when: ADDRESS@BLOCK in publicLogs.`;
+          throw isCausedBy(error, 'pruned') ? failed(`${(error as Error).message} ${advice}`) : error;
         }
         if (isCausedBy(error, 'tooManyBlocks')) {
           this.allowedBlocks = shorter;

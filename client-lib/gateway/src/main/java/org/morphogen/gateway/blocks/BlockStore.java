@@ -90,7 +90,7 @@ public final class BlockStore {
         retry(newest, false);
     }
 
-    /** @param isFollowing whether blocks are followed, in which case it does not give up */
+    /** Does the same, but does not give up while blocks are followed. */
     public void retry(BlockInfo newest, boolean isFollowing) throws InterruptedException {
         upstream.setNewest(newest);
         receipts.retry(isFollowing);

@@ -58,7 +58,10 @@ final class LogPages {
                     if (!UpstreamFailure.RATE_LIMIT.caused(e)) {
                         forgetLimits();
                     }
-                    throw e;
+                    throw UpstreamFailure.PRUNED.caused(e)
+                            ? RpcError.failed(e.text() + " If the contract was deployed after block " + page.first()
+                                    + ", say when: --public-logs ADDRESS@BLOCK.")
+                            : e;
                 }
                 if (UpstreamFailure.TOO_MANY_BLOCKS.caused(e)) {
                     allowedBlocks = Long.highestOneBit(page.size() - 1);
