@@ -30,12 +30,17 @@ const EMPTY_BLOCK_BYTES = 1 << 20;
 /** No byte of a transaction or a log costs less, refunds deducted. */
 const MIN_GAS_PER_BYTE = 3;
 
+const anyNumber = (): number => Math.floor(Math.random() * 2 ** 30);
+
 type Source = ReturnType<Party['doors']>[number];
 
 /** Fetches headers, lists and blocks from either party, and takes only those with the right hash. */
 export class BlockPartFetcher {
-  /** The source that was of use last, so that a silent one costs its deadline once. */
-  private preferred = Math.floor(Math.random() * 2 ** 30);
+  /**
+   * The source that was of use last, so that a silent one costs its deadline once. A party may lack blocks although it has
+   * headers and lists.
+   */
+  private readonly preferred = { parts: anyNumber(), blocks: anyNumber() };
 
   constructor(private readonly parties: readonly Party[]) {}
 
@@ -43,7 +48,7 @@ export class BlockPartFetcher {
   async headers(blocks: readonly Block[]): Promise<Map<Hex, BlockHeader>> {
     const lacking = new Map(blocks.map(({ hash, number }) => [hash, number]));
     const found = new Map<Hex, BlockHeader>();
-    await this.inTurn(async (source) => {
+    await this.inTurn('parts', async (source) => {
       for (const asked = [...lacking.values()]; asked.length > 0;) {
         const sent = await askForHeaders(source, asked.splice(0, MAX_HEADERS));
         sent.filter(({ hash }) => lacking.delete(hash)).forEach((header) => found.set(header.hash, header));
@@ -58,7 +63,7 @@ export class BlockPartFetcher {
     const found: BlockHeader[] = [];
     const first = Math.max(0, child.number - count);
     let oldest = child;
-    await this.inTurn(async (source) => {
+    await this.inTurn('parts', async (source) => {
       // A source that gives them one by one would otherwise be asked thousands of times.
       for (let from = oldest.number; oldest.number === from && from > first;) {
         from = Math.max(first, from - MAX_HEADERS);
@@ -97,7 +102,7 @@ export class BlockPartFetcher {
     accepts: (header: BlockHeader, rlp: Uint8Array) => Promise<boolean>,
   ): Promise<void> {
     const lacking = new Set(headers);
-    await this.inTurn(async (source) => {
+    await this.inTurn('blocks', async (source) => {
       const unasked = [...lacking];
       const work = async (): Promise<void> => {
         for (let header = unasked.shift(); header !== undefined; header = unasked.shift()) {
@@ -114,7 +119,7 @@ export class BlockPartFetcher {
 
   private async list(digest: Hex, fetch: (source: Source) => Promise<Uint8Array>): Promise<Uint8Array | undefined> {
     let found: Uint8Array | undefined;
-    await this.inTurn(async (source) => {
+    await this.inTurn('parts', async (source) => {
       const list = await fetch(source).then(
         (gzip) => unpacked(gzip, MAX_LIST_BYTES),
         () => undefined,
@@ -126,12 +131,12 @@ export class BlockPartFetcher {
   }
 
   /** Asks one source after another, until all is there. */
-  private async inTurn(isComplete: (source: Source) => Promise<boolean>): Promise<void> {
+  private async inTurn(kind: 'parts' | 'blocks', isComplete: (source: Source) => Promise<boolean>): Promise<void> {
     const doors = (): Source[] => this.parties.flatMap((party) => party.doors());
-    const first = this.preferred;
+    const first = this.preferred[kind];
     for (let i = 0; i < doors().length; i++) {
       if (await isComplete(doors()[(first + i) % doors().length])) {
-        this.preferred = first + i;
+        this.preferred[kind] = first + i;
         return;
       }
     }

@@ -12,9 +12,11 @@ import { NamedBlocks } from './head/named-blocks.js';
 import type { Parties } from './head/parties.js';
 import { Usage } from './head/usage.js';
 import { History } from './history/history.js';
+import { logContractsOf } from './history/log-contract.js';
 import { Relay } from './history/relay.js';
 import { SentStore } from './history/sent-store.js';
 import { chainMethods } from './methods/chain-methods.js';
+import { deadlineMethods } from './methods/deadline-methods.js';
 import { EvmCalls } from './methods/evm-calls.js';
 import { FilterMethods } from './methods/filter-methods.js';
 import { isOfTheWallet } from './methods/forwarding.js';
@@ -44,6 +46,7 @@ export interface Peers {
 export class WalletNode {
   readonly state: PrivateState;
   private readonly head: ChainHead;
+  private readonly upstream: Upstream | undefined;
   private readonly history: History;
   private readonly usage: Usage;
   private readonly subscriptions: Subscriptions;
@@ -61,7 +64,8 @@ export class WalletNode {
     const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS } = settings;
     const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
     const { parties, notes, fallback } = peers;
-    const upstream = peers.upstream && new Upstream(peers.upstream, chainId);
+    const upstream = (this.upstream =
+      peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
     const trust = new HeaderTrust(peers.headers);
     const chain = new HeaderChain(upstream, trust, parties);
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
@@ -69,7 +73,8 @@ export class WalletNode {
     const usage = (this.usage = new Usage(clock));
     const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
-    this.history = new History(names, sent, { searchBlocks, historyBlocks, nullReceipts }, chainId, usage, clock);
+    const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
+    this.history = new History(names, sent, limits, chainId, usage, clock);
     // At once, also if a request has caused the poll: the delay would show whether that request needs the block.
     head.onPolled = () => this.followParties();
     const kept = { notes, chainId, remembers: remember };
@@ -81,8 +86,7 @@ export class WalletNode {
     this.methods = {
       ...this.ownMethods,
       ...stateMethods(names, this.state, new EvmCalls(peers.evm, names), sent),
-      ...chainMethods(this.history),
-      ...filters.methods(),
+      ...deadlineMethods({ ...chainMethods(this.history), ...filters.methods() }, upstream),
       ...this.subscriptions.methods(),
     };
   }
@@ -128,6 +132,7 @@ export class WalletNode {
   }
 
   close(): void {
+    this.upstream?.close();
     this.state.close();
   }
 

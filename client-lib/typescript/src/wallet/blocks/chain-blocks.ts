@@ -91,11 +91,24 @@ export class ChainBlocks {
     return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number });
   }
 
-  /** Like `withReceipts`, for the search of an own transaction, for which the parties are asked as far as they reach. */
-  async sinceSent(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
-    return (await this.reachBack(latest, wanted.first))
-      ? this.parties.getOlder(latest, wanted)
-      : this.withReceipts(latest, wanted);
+  /** Returns blocks of one aligned range in which an own transaction is searched. The parties are asked as far as they reach. */
+  async sinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
+    if (await this.reachBack(latest, wanted.first)) {
+      return (await this.parties.getOlder(latest, wanted)).map(({ block }) => block);
+    }
+    return this.isFromParties(latest, wanted.first)
+      ? (await this.parties.get(latest, wanted)).map(({ block }) => block)
+      : this.store().toSearch(latest, wanted);
+  }
+
+  /** Returns the receipts of the block in which that search of these blocks has found it, from whoever gave them. */
+  async receiptsSinceSent(latest: Block, searched: Range, number: number): Promise<BlockReceipts> {
+    if (await this.reachBack(latest, searched.first)) {
+      return (await this.parties.getOlder(latest, only(number)))[0];
+    }
+    return this.isFromParties(latest, searched.first)
+      ? this.one(latest, number)
+      : (await this.store().withReceipts(latest, only(number)))[0];
   }
 
   /** Returns a header of the chain for that search. */

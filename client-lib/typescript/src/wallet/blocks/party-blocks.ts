@@ -7,10 +7,10 @@ import { failed } from '../rpc/rpc-error.js';
 import type { BlobPrices } from './blob-prices.js';
 import { ALIGNED, around, contains, type Range } from './block-range.js';
 import { BlockReceipts } from './block-receipts.js';
+import type { BlockStore } from './block-store.js';
 import type { HeaderChain } from './header-chain.js';
 import { MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import { TIP_BLOCKS } from './tips.js';
-import type { Upstream } from './upstream.js';
 
 /** The latest block, and those before it from which fees are suggested. */
 const FOLLOWED = TIP_BLOCKS + 1;
@@ -57,7 +57,7 @@ export class PartyBlocks {
     private readonly parties: PartyHistory,
     private readonly chain: HeaderChain,
     private readonly blobPrices: BlobPrices,
-    private readonly upstream: Upstream | undefined,
+    private readonly upstream: BlockStore | undefined,
     searchBlocks: number,
     private readonly clock: Clock,
   ) {
@@ -201,9 +201,7 @@ export class PartyBlocks {
       }
     });
     if (upstream !== undefined) {
-      await Promise.allSettled(
-        [...lacking].map(async (header) => keep(await upstream.receipts(await upstream.block(header)))),
-      );
+      await Promise.allSettled([...lacking].map(async (header) => keep(await upstream.singleWithReceipts(header))));
     }
   }
 

@@ -10,6 +10,7 @@ import type { Usage } from '../head/usage.js';
 import { refused } from '../rpc/rpc-error.js';
 import { BlockFollower } from './block-follower.js';
 import { BlockQueries, type HistoryLimits } from './block-queries.js';
+import { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
 import { TransactionQueries } from './transaction-queries.js';
 
@@ -31,12 +32,19 @@ export class History {
   ) {
     const { chain, parties, trust, upstream } = names;
     const blobPrices = new BlobPrices(chainId, () => parties.chain().blobs, !trust.hasSource);
+    const older = upstream && new BlockStore(chain, upstream, limits.searchBlocks);
     this.store = new ChainBlocks(
       chain,
-      new PartyBlocks(parties, chain, blobPrices, upstream, limits.searchBlocks, clock),
-      upstream && new BlockStore(chain, upstream, limits.searchBlocks),
+      new PartyBlocks(parties, chain, blobPrices, older, limits.searchBlocks, clock),
+      older,
     );
-    this.blocks = new BlockQueries(names, this.store, sent, limits);
+    this.blocks = new BlockQueries(
+      names,
+      this.store,
+      sent,
+      limits,
+      upstream && new PublicLogs(upstream, chain, limits),
+    );
     this.fees = new Fees(chain, this.store, blobPrices, upstream);
     this.upstreamFollower = this.store.upstream && new BlockFollower(this.store.upstream);
     this.transactions = new TransactionQueries(this.blocks, (latest) => this.keepGoing(latest), sent);

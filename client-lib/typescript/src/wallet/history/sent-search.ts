@@ -4,6 +4,7 @@ import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { within } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
+import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { BlockQueries } from './block-queries.js';
 import type { SentStore } from './sent-store.js';
 import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
@@ -99,7 +100,8 @@ export class SentSearch {
     for (const piece of piecesOf({ first, last: latest.number })) {
       for (const block of await this.blocks.store.sinceSent(latest, piece)) {
         const { number, hash } = block.header;
-        one = { ...one, searched: { number, hash }, outcome: outcomeIn(block, one) };
+        const outcome = await outcomeIn(block, one, () => this.blocks.store.receiptsSinceSent(latest, piece, number));
+        one = { ...one, searched: { number, hash }, outcome };
         if (one.outcome !== undefined) {
           this.sent.update(one);
           return one;
@@ -111,11 +113,14 @@ export class SentSearch {
   }
 }
 
-function outcomeIn(receipts: BlockReceipts, { hash, pending }: SentTransaction): Outcome | undefined {
-  const { transactions } = receipts.block;
+async function outcomeIn(
+  { transactions }: VerifiedBlock,
+  { hash, pending }: SentTransaction,
+  receipts: () => Promise<BlockReceipts>,
+): Promise<Outcome | undefined> {
   const index = transactions.findIndex((one) => one.hash === hash);
   if (index >= 0) {
-    return outcomeOf(receipts, index);
+    return outcomeOf(await receipts(), index);
   }
   const isReplaced = transactions.some((one) => one.nonce === pending?.nonce && one.sender === pending.from);
   return isReplaced ? NONE : undefined;

@@ -20,6 +20,7 @@ import org.morphogen.gateway.history.History;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.history.SentStore;
 import org.morphogen.gateway.methods.ChainMethods;
+import org.morphogen.gateway.methods.DeadlineMethods;
 import org.morphogen.gateway.methods.EvmCalls;
 import org.morphogen.gateway.methods.FilterMethods;
 import org.morphogen.gateway.methods.NodeMethods;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class WalletNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletNode.class);
 
+    private final Optional<Upstream> upstream;
     private final HeaderTrust trust;
     private final ChainHead head;
     private final PrivateState state;
@@ -57,8 +59,8 @@ final class WalletNode implements AutoCloseable {
             Optional<Evm> evm) {}
 
     WalletNode(Peers peers, WalletSettings settings, MonotonicClock clock, InstantSource wallClock) {
-        Optional<Upstream> upstream =
-                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId()));
+        this.upstream =
+                peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId(), clock));
         this.trust = new HeaderTrust(peers.sources());
         HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust);
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
@@ -72,7 +74,7 @@ final class WalletNode implements AutoCloseable {
         this.state = new PrivateState(peers.parties(), head, chain, usage, files, settings.roundPause(), trustsChangeLists, clock, wallClock);
         this.filters = new FilterMethods(names, history, clock);
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
-        RpcMethods ofChain = new StateMethods(names, state, calls, relay, new ChainMethods(names, history, relay, filters));
+        RpcMethods ofChain = new StateMethods(names, state, calls, relay, DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream));
         this.methods = new NodeMethods(settings.chainId(), head, (method, parameters) -> {
             usage.note();
             return ofChain.answer(method, parameters);
@@ -115,6 +117,10 @@ final class WalletNode implements AutoCloseable {
         return methods;
     }
 
+    Optional<Upstream> upstream() {
+        return upstream;
+    }
+
     HeaderTrust trust() {
         return trust;
     }
@@ -149,6 +155,7 @@ final class WalletNode implements AutoCloseable {
 
     @Override
     public void close() {
+        upstream.ifPresent(Upstream::close);
         state.close();
     }
 }

@@ -27,6 +27,7 @@ import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.helios.Helios;
+import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -149,6 +150,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                         trust.caveats(),
                         List.of(node.carriedValues()),
                         node.state().lists().miss().stream().toList(),
+                        LogContract.caveats(settings.limits()),
                         settings.lacks(parties.chain().servesBlocks()))
                 .flatMap(List::stream)
                 .toList();

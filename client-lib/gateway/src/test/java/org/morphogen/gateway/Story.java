@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
@@ -36,10 +37,12 @@ import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.history.HistoryLimits;
+import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -56,6 +59,7 @@ final class Story implements AutoCloseable {
     private final Path folder;
     private final StoryChain chain;
     private final StoryParties parties;
+    private final StoryUpstream storyUpstream;
     private final AtomicLong millis = new AtomicLong();
     private final InstantSource clock = () -> StoryChain.GENESIS.plusMillis(millis.get());
     private final AtomicInteger addresses = new AtomicInteger();
@@ -71,6 +75,7 @@ final class Story implements AutoCloseable {
         this.folder = folder;
         this.chain = new StoryChain(
                 expanded(story.path("state")), story.path("fields").asInt(23));
+        this.storyUpstream = new StoryUpstream(chain, millis::get);
         this.parties = new StoryParties(chain, clock, this::play);
         parties.serve = story.path("serving").asBoolean();
         for (int i = 0; i < story.path("blocks").asInt(1); i++) {
@@ -111,7 +116,7 @@ final class Story implements AutoCloseable {
         more.properties().forEach(setting -> settings.set(setting.getKey(), setting.getValue()));
         Upstream.Node upstream = (method, parameters) -> {
             upstreamAsked.add(method + List.of(parameters));
-            return chain.answer(chain.tip(), method, parameters);
+            return storyUpstream.call(method, parameters);
         };
         WalletNode.Peers peers = new WalletNode.Peers(
                 parties,
@@ -127,16 +132,47 @@ final class Story implements AutoCloseable {
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),
                         Duration.ofSeconds(settings.path("maxAgeSeconds").asLong(120)),
-                        Duration.ZERO,
-                        settings.path("trustChangeLists").asBoolean()),
+Duration.ofMillis(settings.path("upstreamWaitMillis").asLong()),
+settings.path("trustChangeLists").asBoolean()),
                 new HistoryLimits(
                         settings.path("searchBlocks").asInt(256),
                         settings.path("historyBlocks").asInt(8192),
-                        settings.path("nullReceipts").asBoolean()));
+                        settings.path("nullReceipts").asBoolean(),
+                        LogContract.parseAll(settings.path("publicLogs")
+                                .valueStream()
+                                .map(JsonNode::asText)
+                                .toList())));
         // As in a new process, the monotonic clock has another origin.
         long origin = millis.get();
         startedAt = origin;
-        return new WalletNode(peers, of, () -> TimeUnit.MILLISECONDS.toNanos(millis.get() - origin), clock);
+        return new WalletNode(peers, of, new StoryClock(origin), clock);
+    }
+
+    /** Time passes for who sleeps as soon as no call to the upstream is under way. */
+    private final class StoryClock implements MonotonicClock {
+        private final long origin;
+
+        StoryClock(long origin) {
+            this.origin = origin;
+        }
+
+        @Override
+        public long nanos() {
+            return TimeUnit.MILLISECONDS.toNanos(millis.get() - origin);
+        }
+
+        @Override
+        public void sleep(Duration time) {
+            long due = millis.get() + time.toMillis();
+            awaitUpstream(Upstream::hasRunningCalls);
+            millis.accumulateAndGet(due, Math::max);
+        }
+    }
+
+    private void awaitUpstream(Predicate<Upstream> isBusy) {
+        while (wallet.upstream().filter(isBusy).isPresent()) {
+            LockSupport.parkNanos(50_000);
+        }
     }
 
     private JsonNode askSource(String method, Object... parameters) {
@@ -194,6 +230,8 @@ final class Story implements AutoCloseable {
                 parties.serve = value.asBoolean();
                 pass(4);
             }
+            case "upstream" -> storyUpstream.behave(value);
+            case "upstreamSaw" -> storyUpstream.requireSeen(value);
             case "wait" -> pass(value.asLong());
             case "restart" -> {
                 wallet.close();
@@ -244,6 +282,7 @@ final class Story implements AutoCloseable {
         sendWaves(calls);
         calls.join();
         followParties();
+        awaitUpstream(upstream -> upstream.requests().hasBackgroundWork());
         List<Integer> replicas = parties.sent.stream()
                 .skip(parties.sent.size() - parties.waves.size())
                 .map(wave -> wave.replica() - parties.sent.getFirst().replica())

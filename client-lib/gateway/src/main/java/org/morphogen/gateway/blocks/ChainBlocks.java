@@ -1,5 +1,6 @@
 package org.morphogen.gateway.blocks;
 
+import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.proof.BlockHeader;
@@ -80,9 +81,23 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()));
     }
 
-    /** Like {@link #withReceipts}, for the search of an own transaction, for which the parties are asked as far as they reach. */
-    public List<BlockReceipts> sinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
-        return reachBack(latest, wanted.first()) ? parties.getOlder(latest, wanted) : withReceipts(latest, wanted);
+    /** Returns blocks of one aligned range in which an own transaction is searched. The parties are asked as far as they reach. */
+    public List<VerifiedBlock> sinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+        if (reachBack(latest, wanted.first())) {
+            return Lists.transform(parties.getOlder(latest, wanted), BlockReceipts::block);
+        }
+        return isFromParties(latest, wanted.first())
+                ? Lists.transform(parties.get(latest, wanted), BlockReceipts::block)
+                : store().toSearch(latest, wanted);
+    }
+
+    /** Returns the receipts of the block in which that search of these blocks has found it, from whoever gave them. */
+    public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number) throws InterruptedException {
+        BlockRange found = new BlockRange(number, number);
+        if (reachBack(latest, searched.first())) {
+            return parties.getOlder(latest, found).getFirst();
+        }
+        return isFromParties(latest, searched.first()) ? one(latest, number) : store().withReceipts(latest, found).getFirst();
     }
 
     /** Returns a header of the chain for that search. */

@@ -44,7 +44,7 @@ public final class PartyBlocks {
     private final PartyHistory parties;
     private final HeaderChain chain;
     private final BlobPrices blobPrices;
-    private final Optional<Upstream> upstream;
+    private final Optional<BlockStore> upstream;
     private final MonotonicClock clock;
     private final int reach;
 
@@ -68,7 +68,7 @@ public final class PartyBlocks {
             PartyHistory parties,
             HeaderChain chain,
             BlobPrices blobPrices,
-            Optional<Upstream> upstream,
+            Optional<BlockStore> upstream,
             int searchBlocks,
             MonotonicClock clock) {
         this.parties = parties;
@@ -221,7 +221,7 @@ public final class PartyBlocks {
         if (upstream.isPresent()) {
             var _ = Upstream.forAll(lacking, header -> {
                 try {
-                    keep.accept(upstream.get().receipts(upstream.get().block(header)));
+                    keep.accept(upstream.get().singleWithReceipts(header));
                     return true;
                 } catch (RpcError e) {
                     return false;

@@ -27,12 +27,13 @@ public final class History {
         HeaderChain chain = names.chain();
         BlobPrices blobPrices =
                 new BlobPrices(chainId, () -> names.parties().chain().blobs(), !names.trust().hasSources());
+        Optional<BlockStore> older = names.upstream().map(node -> new BlockStore(chain, node, limits.searchBlocks()));
         ChainBlocks store = new ChainBlocks(
                 chain,
-                new PartyBlocks(names.parties(), chain, blobPrices, names.upstream(), limits.searchBlocks(), clock),
-                names.upstream().map(node -> new BlockStore(chain, node, limits.searchBlocks())));
+                new PartyBlocks(names.parties(), chain, blobPrices, older, limits.searchBlocks(), clock),
+                older);
         this.usage = usage;
-        this.blocks = new BlockQueries(names, store, sent, limits);
+        this.blocks = new BlockQueries(names, store, sent, limits, names.upstream().map(node -> new PublicLogs(node, chain, limits)));
         this.upstreamFollower = store.upstream().map(BlockFollower::new);
         this.transactions = new TransactionQueries(blocks, this::keepGoing, sent);
         this.fees = new Fees(chain, store, blobPrices, names.upstream());

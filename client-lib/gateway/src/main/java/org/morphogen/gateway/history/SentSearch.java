@@ -1,9 +1,9 @@
 package org.morphogen.gateway.history;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Striped;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -11,11 +11,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
-import java.util.stream.IntStream;
 import org.morphogen.gateway.blocks.BlockRange;
-import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.ChainBlocks;
 import org.morphogen.gateway.blocks.Transaction;
+import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
@@ -123,8 +122,8 @@ final class SentSearch {
             throws InterruptedException {
         SentTransaction one = from;
         for (BlockRange piece : range.pieces()) {
-            for (BlockReceipts block : store.sinceSent(latest, piece)) {
-                one = one.searched(block.block().header().block(), outcomeIn(block, one.transaction()));
+            for (VerifiedBlock block : store.sinceSent(latest, piece)) {
+                one = one.searched(block.header().block(), outcomeIn(block, one.transaction(), latest, piece));
                 if (one.outcome().isPresent()) {
                     sent.update(one, true);
                     return one;
@@ -135,13 +134,14 @@ final class SentSearch {
         return one;
     }
 
-    private static Optional<SentTransaction.Outcome> outcomeIn(BlockReceipts block, Transaction wanted) {
-        List<Transaction> all = block.block().transactions();
-        return IntStream.range(0, all.size())
-                .filter(i -> all.get(i).conflictsWith(wanted))
-                .mapToObj(i -> all.get(i).hash().equals(wanted.hash())
-                        ? SentTransaction.Outcome.of(block, i)
-                        : SentTransaction.Outcome.NONE)
-                .findFirst();
+    private Optional<SentTransaction.Outcome> outcomeIn(VerifiedBlock block, Transaction wanted, BlockInfo latest, BlockRange piece)
+            throws InterruptedException {
+        int index = Iterables.indexOf(block.transactions(), one -> one.conflictsWith(wanted));
+        if (index < 0) {
+            return Optional.empty();
+        }
+        return Optional.of(block.transactions().get(index).hash().equals(wanted.hash())
+                ? SentTransaction.Outcome.of(store.receiptsSinceSent(latest, piece, block.number()), index)
+                : SentTransaction.Outcome.NONE);
     }
 }

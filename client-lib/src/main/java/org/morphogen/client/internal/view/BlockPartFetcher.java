@@ -64,6 +64,8 @@ public final class BlockPartFetcher {
     private final List<Source> sources = new ArrayList<>();
     /** The source that was of use last, so that a silent one costs its deadline once. */
     private volatile int preferred;
+    /** The same for blocks, which a party may lack although it has headers and lists. */
+    private volatile int preferredForBlocks;
 
     private record Source(Coordinators party, Endpoint coordinator) {}
 
@@ -71,6 +73,7 @@ public final class BlockPartFetcher {
     public BlockPartFetcher(List<Coordinators> parties) {
         parties.forEach(party -> party.endpoints().forEach(one -> sources.add(new Source(party, one))));
         preferred = ThreadLocalRandom.current().nextInt(sources.size());
+        preferredForBlocks = preferred;
     }
 
     /**
@@ -171,7 +174,7 @@ public final class BlockPartFetcher {
     /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
     public void blocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
         List<BlockHeader> lacking = new CopyOnWriteArrayList<>(headers);
-        int first = preferred;
+        int first = preferredForBlocks;
         for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
             int source = (first + i) % sources.size();
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
@@ -187,7 +190,9 @@ public final class BlockPartFetcher {
                 sideBySide(Math.min(BLOCKS_AT_ONCE, lacking.size()), worker);
                 return lacking;
             });
-            preferred = lacking.isEmpty() ? source : preferred;
+            if (lacking.isEmpty()) {
+                preferredForBlocks = source;
+            }
         }
     }
 
