@@ -57,7 +57,7 @@ async function feesOf(recording: Json, blocks: Hex[], prices: BlobPrices, upstre
     chain: () => ({ servesBlocks: blocks.length > 0 }),
     ancestors: async () => [],
     fetchBlocks: async (headers, accepts) =>
-      void (await Promise.all(headers.map((one) => accepts(one, hexToBytes(blocks[one.number]))))),
+      headers.forEach((one) => accepts(one, hexToBytes(blocks[one.number]))),
   };
   const store = new ChainBlocks(
     chain,
@@ -87,7 +87,7 @@ for (const [fork, { blocks, blobSchedule }] of Object.entries<any>(VECTORS.fromP
   const right = hexToBytes(blocks[1]);
 
   test(`${fork}: computes from a party's blocks what geth sent`, async () => {
-    const answers = answersOf(await BlockReceipts.ofRlp(header, right, prices));
+    const answers = answersOf(BlockReceipts.ofRlp(header, right, prices));
 
     assert.deepEqual(
       { parent: recording.parent, ...answers, ...(await feesOf(recording, blocks, prices)) },
@@ -95,16 +95,14 @@ for (const [fork, { blocks, blobSchedule }] of Object.entries<any>(VECTORS.fromP
     );
   });
 
-  test(`${fork}: takes nothing from a party that changes a byte`, async () => {
-    const expected = answersOf(await BlockReceipts.ofRlp(header, right, prices));
+  test(`${fork}: takes nothing from a party that changes a byte`, () => {
+    const verified = (rlp: Uint8Array) => {
+ try { return BlockReceipts.ofRlp(header, rlp, prices); } catch { return undefined; } };
+    const expected = answersOf(BlockReceipts.ofRlp(header, right, prices));
     let taken = 0;
 
     for (let at = 0; at < right.length; at += 13) {
-      const block = await BlockReceipts.ofRlp(
-        header,
-        right.map((byte, i) => (i === at ? byte ^ 1 : byte)),
-        prices,
-      ).catch(() => undefined);
+      const block = verified(right.map((byte, i) => (i === at ? byte ^ 1 : byte)));
       if (block !== undefined) {
         assert.deepEqual(answersOf(block), expected);
         taken++;

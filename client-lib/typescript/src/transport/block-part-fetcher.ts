@@ -99,7 +99,7 @@ export class BlockPartFetcher {
   /** Hands blocks with their receipts to a verifier, from one coordinator after another until it accepts them. */
   async blocks(
     headers: readonly BlockHeader[],
-    accepts: (header: BlockHeader, rlp: Uint8Array) => Promise<boolean>,
+    accepts: (header: BlockHeader, rlp: Uint8Array) => boolean,
   ): Promise<void> {
     const lacking = new Set(headers);
     await this.inTurn('blocks', async (source) => {
@@ -107,7 +107,7 @@ export class BlockPartFetcher {
       const work = async (): Promise<void> => {
         for (let header = unasked.shift(); header !== undefined; header = unasked.shift()) {
           const rlp = await askForBlock(source, header);
-          if (rlp !== undefined && (await accepts(header, rlp))) {
+          if (rlp !== undefined && accepts(header, rlp)) {
             lacking.delete(header);
           }
         }

@@ -86,7 +86,7 @@ export class StoryParties implements Parties {
       const sent = asSent(block);
       const isSpoiled = this.behaviour.spoil?.includes(block.label);
       sent[sent.length - 1] ^= isSpoiled ? 1 : 0;
-      await accepts(header, isSpoiled && !block.plan.body ? new Uint8Array(1) : sent);
+      accepts(header, isSpoiled && !block.plan.body ? new Uint8Array(1) : sent);
     }
   }
 

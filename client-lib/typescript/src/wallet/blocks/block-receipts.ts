@@ -35,12 +35,12 @@ export class BlockReceipts {
   }
 
   /** Verifies what a node has sent; fails unless these are the block's receipts. */
-  static async of(block: VerifiedBlock, sent: unknown, blobPrices: BlobPrices): Promise<BlockReceipts> {
+  static of(block: VerifiedBlock, sent: unknown, blobPrices: BlobPrices): BlockReceipts {
     if (!Array.isArray(sent) || sent.length !== block.transactions.length) {
       throw new RangeError('it has not one receipt for each transaction');
     }
     const receipts = sent.map((one) => RECEIPT.encode(one));
-    await requireRoot(block, receipts);
+    requireRoot(block, receipts);
     // Some nodes state a price of 0 for transactions without blobs.
     const stated = sent
       .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
@@ -49,12 +49,12 @@ export class BlockReceipts {
   }
 
   /** Verifies a block with its receipts as a party sends it; fails unless they are this header's. */
-  static async ofRlp(header: BlockHeader, rlp: Uint8Array, blobPrices: BlobPrices): Promise<BlockReceipts> {
+  static ofRlp(header: BlockHeader, rlp: Uint8Array, blobPrices: BlobPrices): BlockReceipts {
     const [sentBlock, sentReceipts] = rlpItems(rlpItems(rlp)[0].content);
-    const block = await VerifiedBlock.ofRlp(header, sentBlock.content);
+    const block = VerifiedBlock.ofRlp(header, sentBlock.content);
     const listed = rlpItems(sentReceipts.content);
     const receipts = block.transactions.map((_, i) => Transaction.untyped(listed[i].content));
-    await requireRoot(block, receipts);
+    requireRoot(block, receipts);
     return new BlockReceipts(block, receipts, blobPrices.of(header, []));
   }
 
@@ -106,8 +106,8 @@ export class BlockReceipts {
   }
 }
 
-function requireRoot(block: VerifiedBlock, receipts: readonly Uint8Array[]): Promise<void> {
-  return VerifiedBlock.requireRoot(
+function requireRoot(block: VerifiedBlock, receipts: readonly Uint8Array[]): void {
+  VerifiedBlock.requireRoot(
     block.header,
     'receipts',
     receipts.map((rlp, i) => block.transactions[i].typed(rlp)),

@@ -192,9 +192,9 @@ export class PartyBlocks {
   private async fetch(headers: readonly BlockHeader[], keep: (block: BlockReceipts) => void): Promise<void> {
     const { upstream } = this;
     const lacking = new Set(headers);
-    await this.parties.fetchBlocks(headers, async (header, rlp) => {
+    await this.parties.fetchBlocks(headers, (header, rlp) => {
       try {
-        keep(await BlockReceipts.ofRlp(header, rlp, this.blobPrices));
+        keep(BlockReceipts.ofRlp(header, rlp, this.blobPrices));
         return lacking.delete(header);
       } catch {
         return false;

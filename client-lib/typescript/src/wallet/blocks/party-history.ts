@@ -16,6 +16,6 @@ export interface PartyHistory {
   /** Hands the RLP of blocks with their receipts to a verifier, from one coordinator after another until it accepts. */
   fetchBlocks(
     headers: readonly BlockHeader[],
-    accepts: (header: BlockHeader, rlp: Uint8Array) => Promise<boolean>,
+    accepts: (header: BlockHeader, rlp: Uint8Array) => boolean,
   ): Promise<void>;
 }

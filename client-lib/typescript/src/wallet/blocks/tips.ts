@@ -12,9 +12,12 @@ const MIN_COUNTED = 2n;
 const IDLE_TIP = 1_000_000n;
 const MAX_TIP = 500_000_000_000n;
 
+/** A block is among the newest for 20 suggestions, and a sender takes milliseconds to recover. */
+const LOWEST = new WeakMap<VerifiedBlock, bigint[]>();
+
 /** Returns the tip to suggest after these blocks. */
 export function suggestedTip(blocks: readonly BlockReceipts[]): bigint {
-  const tips = blocks.flatMap(({ block }) => lowest(block));
+  const tips = blocks.flatMap(({ block }) => LOWEST.get(block) ?? LOWEST.set(block, lowest(block)).get(block)!);
   tips.sort((one, other) => Number(one - other));
   const tip = tips.at(Math.floor(((tips.length - 1) * PERCENTILE) / 100)) ?? IDLE_TIP;
   return tip < MAX_TIP ? tip : MAX_TIP;

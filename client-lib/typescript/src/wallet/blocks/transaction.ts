@@ -1,7 +1,8 @@
 import { type NestedUint8Array, RLP } from '@ethereumjs/rlp';
-import { bigIntToUnpaddedBytes, concatBytes, hexToBytes } from '@ethereumjs/util';
+import { bigIntToUnpaddedBytes, bytesToBigInt, concatBytes, hexToBytes } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
 import { type Fields, quantity } from '../rpc/parameters.js';
+import { rlpItems } from './rlp-items.js';
 import { hashOfBytes, type Json, ListOf, type RlpShape, Scalar, Struct } from './rlp-shape.js';
 import { Secp256k1 } from './secp256k1.js';
 
@@ -51,7 +52,7 @@ export class Transaction {
     private readonly rlp: Uint8Array,
   ) {
     this.hash = hashOfBytes(this.raw);
-    this.nonce = shapeOf(type).first(2).decode(rlp).nonce;
+    this.nonce = quantity(bytesToBigInt(rlpItems(rlpItems(rlp)[0].content)[shapeOf(type).names.indexOf('nonce')].content));
   }
 
   /** Encodes a transaction that a node has sent. Its hash and sender are computed, whatever the node says. */

@@ -134,9 +134,7 @@ export class Upstream {
     if (isAbsent(sent)) {
       throw rank === RANK.old ? upstreamError('pruned', `does not have block ${number}`) : lacksBlock(number);
     }
-    return VerifiedBlock.of(header, sent as Fields).catch((error: unknown) => {
-      throw unusable(`block ${number}`, error);
-    });
+    return verified(`block ${number}`, () => VerifiedBlock.of(header, sent as Fields));
   }
 
   async receipts(block: VerifiedBlock): Promise<BlockReceipts> {
@@ -150,9 +148,7 @@ export class Upstream {
     if (areMissing && block.transactions.length > 0) {
       throw upstreamError(isNearHead ? 'behind' : 'pruned', `does not have the receipts of block ${number}`);
     }
-    return BlockReceipts.of(block, sent ?? [], new BlobPrices(this.chainId)).catch((error: unknown) => {
-      throw unusable(`the receipts of block ${number}`, error);
-    });
+    return verified(`the receipts of block ${number}`, () => BlockReceipts.of(block, sent ?? [], new BlobPrices(this.chainId)));
   }
 
   /** Gives up the calls that wait, and all later ones. */
@@ -207,6 +203,14 @@ export class Upstream {
       }
     }
     throw late();
+  }
+}
+
+function verified<T>(what: string, verify: () => T): T {
+  try {
+    return verify();
+  } catch (error) {
+    throw unusable(what, error);
   }
 }
 

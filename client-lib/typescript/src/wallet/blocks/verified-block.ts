@@ -24,9 +24,9 @@ export class VerifiedBlock {
   ) {}
 
   /** Verifies what a node has sent; fails unless it is this header's block. */
-  static async of(header: BlockHeader, sent: Fields): Promise<VerifiedBlock> {
+  static of(header: BlockHeader, sent: Fields): VerifiedBlock {
     const transactions = listOf('transactions', sent.transactions ?? []).map((one) => Transaction.of(one as Fields));
-    await VerifiedBlock.requireRoot(
+    VerifiedBlock.requireRoot(
       header,
       'transactions',
       transactions.map(({ raw }) => raw),
@@ -37,27 +37,27 @@ export class VerifiedBlock {
   }
 
   /** Verifies the content of a block's RLP likewise. */
-  static async ofRlp(header: BlockHeader, content: Uint8Array): Promise<VerifiedBlock> {
+  static ofRlp(header: BlockHeader, content: Uint8Array): VerifiedBlock {
     const [sentHeader, transactions, uncles, withdrawals] = rlpItems(content);
     if (hashOfBytes(sentHeader.encoded) !== header.hash || uncles.content.length > 0) {
       throw new RangeError('it has another header');
     }
     const raw = rlpItems(transactions.content).map((one) => (one.isList ? one.encoded : one.content));
     // First, since reading a transaction decodes all that is in it.
-    await VerifiedBlock.requireRoot(header, 'transactions', raw);
+    VerifiedBlock.requireRoot(header, 'transactions', raw);
     return VerifiedBlock.withWithdrawals(header, raw.map(Transaction.ofRaw), () =>
       rlpItems(withdrawals.content).map(({ encoded }) => encoded),
     );
   }
 
-  private static async withWithdrawals(
+  private static withWithdrawals(
     header: BlockHeader,
     transactions: Transaction[],
     paid: () => Uint8Array[],
-  ): Promise<VerifiedBlock> {
+  ): VerifiedBlock {
     const withdrawals = header.fields.withdrawalsRoot && paid();
     if (withdrawals !== undefined) {
-      await VerifiedBlock.requireRoot(header, 'withdrawals', withdrawals);
+      VerifiedBlock.requireRoot(header, 'withdrawals', withdrawals);
     }
     if (header.fields.sha3Uncles !== KECCAK256_RLP_ARRAY_S) {
       throw new RangeError('blocks with uncles are not read');
@@ -66,12 +66,12 @@ export class VerifiedBlock {
   }
 
   /** Fails with a RangeError unless the header commits to this list. */
-  static async requireRoot(
+  static requireRoot(
     { fields }: BlockHeader,
     list: 'transactions' | 'receipts' | 'withdrawals',
     values: readonly Uint8Array[],
-  ): Promise<void> {
-    if ((await ListTrie.root(values)) !== fields[`${list}Root`]) {
+  ): void {
+    if (ListTrie.root(values) !== fields[`${list}Root`]) {
       throw new RangeError(`its ${list} do not have the root that the header states`);
     }
   }

@@ -17,11 +17,9 @@ import { fill } from './lib/world.mjs';
 const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
-    reorg upstream-forges gateway-helios carried-values`.split(/\s+/),
-  provider:
-    'state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges carried-values'.split(
-      ' ',
-    ),
+    reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike`.split(/\s+/),
+  provider: `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
+    carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate`.split(/\s+/),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;
@@ -72,12 +70,15 @@ async function run(kind, endpoint, [name, body]) {
   console.log(`${problem ? 'FAIL' : 'pass'} ${kind} ${name} (${seconds} s)${problem ? `: ${problem}` : ''}`);
 }
 
+const endpoints = [];
 for (const kind of options.only ? [options.only] : Object.keys(ENDPOINTS)) {
-  // The old transaction of the set-up stays within reach, however many blocks the cases make.
-  const endpoint = await ENDPOINTS[kind](stack, { searchBlocks: 8192 });
-  chain.followed = (number) =>
-    until('the parties', async () => Number(await rpc(endpoint.url, 'eth_blockNumber')) >= number);
-  for (const [group, atOnce] of Object.entries(AT_ONCE)) {
+  endpoints.push({ kind, endpoint: await ENDPOINTS[kind](stack, {}) });
+}
+chain.followed = (number) =>
+  until('the parties', async () => Number(await rpc(endpoints[0].endpoint.url, 'eth_blockNumber')) >= number);
+// Group by group, so that the blocks of the set-up are still among those that the parties give when they are read.
+for (const [group, atOnce] of Object.entries(AT_ONCE)) {
+  for (const { kind, endpoint } of endpoints) {
     const waiting = casesOf(group, kind);
     const work = async () => {
       while (waiting.length > 0) {
@@ -90,8 +91,8 @@ for (const kind of options.only ? [options.only] : Object.keys(ENDPOINTS)) {
     await Promise.all(Array.from({ length: atOnce }, work));
     await stop?.();
   }
-  await endpoint.stop();
 }
+await Promise.all(endpoints.map(({ endpoint }) => endpoint.stop()));
 if (refused.length > 0) {
   count.failed++;
   console.log(`FAIL a library has tried to reach ${[...new Set(refused)].join(', ')}`);

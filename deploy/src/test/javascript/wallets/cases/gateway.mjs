@@ -152,8 +152,8 @@ export const alone = {
     expect('a thousand balances', await answers(c.url), await answers(c.node));
     expectError('one more', await post(c.url, [...calls, calls[0]]), /1 to 1000 calls/, -32600);
   },
-  async 'gateway-with-the-parties-alone'(c) {
-    const gateway = await c.another({ upstream: null, relay: null });
+  async 'gateway-with-released-parties-alone'(c) {
+    const gateway = await c.withReleasedParties({ relay: null });
     await c.sameAt(gateway.url, 'eth_call', c.tokenCall('balanceOf', alice), 'latest');
     expectError('a block', await ask(gateway.url, 'eth_getBlockByNumber', 'latest'), /--upstream URL/, -32601);
     const [evm] = children(gateway, 'evm-');
@@ -175,7 +175,7 @@ export const alone = {
       response.writeHead(200, { 'content-encoding': 'gzip' }).end(reply);
     });
     const { url } = c.stopAtEnd(await listen(server));
-    const gateway = await c.another({ upstream: url, relay: url, env: { MORPHOGEN_JAVA_OPTS: '-Xmx256m' } });
+    const gateway = await c.withReleasedParties({ upstream: url, relay: url, env: { MORPHOGEN_JAVA_OPTS: '-Xmx256m' } });
     for (reply of replies) {
       const calls = [...Array(8).fill(['eth_gasPrice']), ...Array(8).fill(['eth_sendRawTransaction', '0x00'])];
       for (const answer of await Promise.all(calls.map((call) => ask(gateway.url, ...call)))) {

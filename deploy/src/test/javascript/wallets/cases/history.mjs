@@ -36,7 +36,7 @@ async function subscribe(c, ...params) {
 export const reads = {
   async 'fees-and-blocks'(c) {
     const head = await c.chain.head();
-    for (const method of ['eth_gasPrice', 'eth_maxPriorityFeePerGas', 'eth_blobBaseFee']) await c.same(method);
+    await c.same('eth_blobBaseFee');
     await c.same('eth_feeHistory', '0x5', 'latest', [10, 50]);
     await c.same('eth_feeHistory', '0x0', 'latest', []);
     await c.same('eth_feeHistory', 20, '0x10', []);
@@ -69,6 +69,26 @@ export const reads = {
 };
 
 export const alone = {
+  /** geth's suggestion depends on its earlier ones unless each of the last 20 blocks has two tips. */
+  async 'fees-of-many-blocks'(c) {
+    const user = await c.user();
+    const count = c.stack.isShort ? 20 : 256;
+    let nonce = 0;
+    for (let block = 0; block < count; block++) {
+      const all = Array.from({ length: 2 + (block % 4) }, (_, i) => {
+        const tip = BigInt(1 + ((7919 * block + 104_729 * i) % 997)) * 10n ** 6n;
+        const fees = i === 1 ? { gasPrice: 10n ** 9n + tip } : { maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: tip };
+        const call = i % 2 ? c.tokenCall('transfer', bob, 1n) : { to: PAYEE };
+        return user.signTransaction({ ...call, ...fees, chainId: 1, gas: 300_000n, nonce: nonce++ });
+      });
+      await c.chain.mine(1, { transactions: await Promise.all(all) });
+    }
+    await c.settled();
+    const { url } = c.stack.isShort ? c : await c.another();
+    for (const method of ['eth_gasPrice', 'eth_maxPriorityFeePerGas', 'eth_blobBaseFee']) await c.sameAt(url, method);
+    for (const percentiles of [[], [0, 12.5, 50, 99, 100]]) await c.sameAt(url, 'eth_feeHistory', count, 'latest', percentiles);
+  },
+
   /** More than 128, so that the tries' keys have two lengths. */
   async 'block-of-all-types'(c) {
     const user = await c.user();
@@ -149,11 +169,13 @@ export const alone = {
     await c.settled(url);
     await c.sameAt(url, 'eth_getTransactionReceipt', hash);
     await c.sameAt(url, 'eth_getTransactionByHash', hash);
-    await c.sameAt(url, 'eth_getBlockByHash', blockHash, false);
     for (const method of ['eth_getTransactionByHash', 'eth_getTransactionReceipt']) {
       expectError(method, await ask(url, method, c.oldTransaction), /not in the last 64 blocks/);
     }
-    expectError('block', await ask(url, 'eth_getBlockByNumber', '0x5', false), /more than 128 blocks old/);
+    const refusal = c.kind === 'gateway' ? /Only the last 64 blocks.*--upstream/ : /more than 128 blocks old/;
+    expectError('block', await ask(url, 'eth_getBlockByNumber', '0x5', false), refusal);
+    const withUpstream = await c.another({ searchBlocks: 64, historyBlocks: 512, upstream: c.node });
+    await c.sameAt(withUpstream.url, 'eth_getBlockByHash', blockHash, false);
     expectError('logs', await ask(url, 'eth_getLogs', { fromBlock: '0x0' }), /at most 64 blocks/, -32602);
     // Who waits for a transaction that went another way gets it all the same.
     const elsewhere = await rpc(c.node, 'eth_sendRawTransaction', await payment(c, await c.user()));

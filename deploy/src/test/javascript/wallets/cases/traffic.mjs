@@ -1,4 +1,4 @@
-// What the parties see of a wallet: bursts, and that access lists are followed.
+// What the parties see of a wallet: bursts, and that lists are followed.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeFunctionData, pad } from 'viem';
@@ -38,7 +38,6 @@ async function change(c, user, delegator, round) {
 
 export const alone = {
   async 'carried-values'(c) {
-    if (c.stack.fork === 'osaka') return;
     const [user, delegator] = [await c.user(), await c.user()];
     user.index = await c.chain.head();
     const endpoint = await c.another();

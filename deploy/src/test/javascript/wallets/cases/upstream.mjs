@@ -1,7 +1,9 @@
-// An upstream that lies, and one that listens.
+// An upstream that lies, one that listens, and one that limits its rate. With released parties it is asked for all blocks.
+import { createServer } from 'node:http';
+
 import { pad } from 'viem';
 import { expect, expectError } from '../lib/context.mjs';
-import { ask, hex, rpc, until } from '../lib/util.mjs';
+import { ask, hex, jsonRpc, listen, rpc, show, until } from '../lib/util.mjs';
 import { ABSENT, TOKENS } from '../lib/world.mjs';
 import { payment } from './history.mjs';
 
@@ -34,14 +36,62 @@ function embellish(value) {
   [...(value.transactions ?? []), ...(value.logs ?? [])].filter((one) => typeof one === 'object').forEach(embellish);
 }
 
+/** Passes on so many calls a second, and answers further ones with 429. */
+async function limited(c, callsPerSecond) {
+  const seen = { passed: [], refused: 0 };
+  let times = [];
+  const pass = jsonRpc((method, params) => (seen.passed.push(show([method, ...params])), ask(c.node, method, ...params)));
+  const server = createServer((request, response) => {
+    times = times.filter((time) => time > performance.now() - 1000);
+    if (times.length < callsPerSecond) {
+      times.push(performance.now());
+      return pass(request, response);
+    }
+    seen.refused++;
+    request.resume();
+    response.writeHead(429, { 'retry-after': '1' }).end('too many requests');
+  });
+  return { ...c.stopAtEnd(await listen(server)), seen };
+}
+
 export const alone = {
+  async 'upstream-limits-its-rate'(c) {
+    const [searchBlocks, back, span] = c.stack.isShort ? [32, 33, 8] : [256, 300, 100];
+    const head = await c.mine(Math.max(1, back + span - (await c.chain.head())));
+    const upstream = await limited(c, 25);
+    const { url } = await c.another({ upstream: upstream.url, searchBlocks });
+    await c.settled(url);
+    const range = { fromBlock: hex(head - back - span + 1), toBlock: hex(head - back) };
+    for (const call of [['eth_getBlockByNumber', range.toBlock, true], ['eth_getLogs', range]]) {
+      await until('an answer', async () => !/rate limit/.test((await ask(url, ...call)).error?.message));
+      await c.sameAt(url, ...call);
+    }
+    const { passed, refused } = upstream.seen;
+    expect('the limit was met', refused > 0, true);
+    expect('what was fetched twice', passed.filter((call, i) => passed.indexOf(call) < i), []);
+  },
+
+  async 'upstream-gives-public-logs'(c) {
+    await c.mine(Math.max(1, 300 - (await c.chain.head())));
+    const upstream = await c.proxy();
+    const { url } = await c.another({ upstream: upstream.url, publicLogs: [TOKENS[0]] });
+    await c.settled(url);
+    const [{ topics }] = await rpc(c.node, 'eth_getLogs', { address: TOKENS[0], fromBlock: '0x0' });
+    for (const filter of [{ topics: [null, null, topics[2]] }, { topics: [topics[0]] }, {}]) {
+      const { result } = await c.sameAt(url, 'eth_getLogs', { ...filter, address: TOKENS[0], fromBlock: 'earliest' });
+      expect('there are logs', result.length > 0, true);
+    }
+    expect('topics that were told', upstream.asked.filter((call) => /topics/.test(call) || topics.some((one) => call.includes(one))), []);
+    expectError('another contract', await ask(url, 'eth_getLogs', { address: TOKENS[1], fromBlock: '0x0' }), /public-?logs/i, -32602);
+  },
+
   async 'upstream-forges'(c) {
     let forge = () => {};
     const upstream = await c.proxy((method, _, result) => {
       forge(isBlock(method) ? result : undefined, method === 'eth_getBlockReceipts' ? result : undefined, result);
       return /gasPrice|maxPriority/.test(method) ? hex(10n ** 15n) : result;
     });
-    const { url } = await c.another({ upstream: upstream.url });
+    const { url } = await c.withReleasedParties({ upstream: upstream.url });
     const user = await c.user();
     for (const [nonce, [name, forgery]] of Object.entries(FORGERIES).entries()) {
       forge = forgery;
@@ -65,7 +115,7 @@ export const alone = {
   },
   async 'upstream-is-ahead-with-a-lower-base-fee'(c) {
     const upstream = await c.proxy((method, _, result) => (method === 'eth_gasPrice' ? '0x1' : result));
-    const { url } = await c.another({ upstream: upstream.url });
+    const { url } = await c.withReleasedParties({ upstream: upstream.url });
     const { baseFeePerGas } = await rpc(c.node, 'eth_getBlockByNumber', 'latest', false);
     expect('the price', await rpc(url, 'eth_gasPrice'), baseFeePerGas);
   },
@@ -81,16 +131,17 @@ export const alone = {
     const upstream = await c.proxy((method, [name], result) =>
       name !== orphan ? result : isBlock(method) ? block : receipts,
     );
-    const { url } = await c.another({ upstream: upstream.url });
+    const { url } = await c.withReleasedParties({ upstream: upstream.url });
     expect('the block', await rpc(url, 'eth_getBlockByHash', orphan, true), null);
     expect('its receipts', await rpc(url, 'eth_getBlockReceipts', orphan), null);
     expectError('its logs', await ask(url, 'eth_getLogs', { blockHash: orphan }), /unknown block/);
   },
   async 'upstream-forges-old-headers'(c) {
+    await c.mine(Math.max(1, 150 - (await c.chain.head())));
     const upstream = await c.proxy((method, _, result) =>
       isBlock(method) && result?.number === '0x9' ? { ...result, stateRoot: UNKNOWN } : result,
     );
-    const { url } = await c.another({ upstream: upstream.url });
+    const { url } = await c.withReleasedParties({ upstream: upstream.url });
     for (const number of ['0x9', '0x8']) {
       expectError(number, await ask(url, 'eth_getBlockByNumber', number, false), /cannot be verified/);
     }
@@ -100,7 +151,7 @@ export const alone = {
     const send = async (to) => rpc(to, 'eth_sendRawTransaction', await payment(c, await c.user()));
     const watched = async () => {
       const upstream = await c.proxy();
-      const { url } = await c.another({ upstream: upstream.url });
+      const { url } = await c.withReleasedParties({ upstream: upstream.url });
       await c.settled(url);
       return { url, asked: () => upstream.asked.toSorted((one, other) => one.localeCompare(other)) };
     };

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { createPublicClient, createWalletClient, encodeFunctionData, http } from 'viem';
 import { ENDPOINTS } from './endpoints.mjs';
+import { asReleased, partyProxies } from './party-proxy.mjs';
 import { accountOf, ask, jsonRpc, listen, rpc, show, until } from './util.mjs';
 import { built, chainAt, TOKENS } from './world.mjs';
 
@@ -120,6 +121,16 @@ export function context(stack, kind, endpoint) {
     async another(settings = {}) {
       return c.stopAtEnd(await ENDPOINTS[kind](stack, settings));
     },
+    /** Starts proxies before the parties' coordinators; party-proxy.mjs tells what they can do. */
+    async parties(lies) {
+      return c.stopAtEnd(await partyProxies(stack, lies));
+    },
+
+    /** Starts another endpoint, whose parties serve neither blocks nor change lists, as those of release 0.4.0. */
+    async withReleasedParties(settings = {}) {
+      return c.another({ ...(await c.parties({ view: asReleased })).options, ...settings });
+    },
+
     stopAtEnd(started) {
       c.atEnd(started.stop);
       return started;

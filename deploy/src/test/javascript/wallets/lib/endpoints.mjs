@@ -3,13 +3,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { WebSocket, WebSocketServer } from 'ws';
-import { jsonRpc, listen, show, until } from './util.mjs';
+import { bundle } from './bundle.mjs';
+import { ask, jsonRpc, listen, show, until } from './util.mjs';
 
-const CLIENT = fileURLToPath(new URL('../../../../../../client-lib/typescript/', import.meta.url));
 const MONTH_SECONDS = 30 * 24 * 3600;
 
 /** Returns a folder for a gateway that knows no code and no transaction, but has the EVM if one was made before. */
@@ -25,12 +23,13 @@ function newFolder(stack) {
 
 /** Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. */
 async function gateway(stack, options, folder = newFolder(stack), port = 0) {
-  const { upstream = stack.node, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
-  const { headers, searchBlocks, historyBlocks } = options;
+  const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
+  const { headers, searchBlocks, historyBlocks, chainId, publicLogs = [] } = options;
   const named = {
     upstream,
     relay,
     headers,
+    'chain-id': chainId,
     'max-age': maxAgeSeconds,
     'search-blocks': searchBlocks,
     'history-blocks': historyBlocks,
@@ -46,6 +45,8 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
       `--exit-with=${process.pid}`,
       ...all.map(([name, value]) => `--${name}=${value}`),
       ...(options.nullReceipts ? ['--null-receipts'] : []),
+      ...(options.trustChangeLists ? ['--trust-change-lists'] : []),
+      ...publicLogs.map((contract) => `--public-logs=${contract}`),
       ...flags,
     ],
     { env: { ...process.env, MORPHOGEN_NO_BUILD: '1', ...env } },
@@ -63,6 +64,8 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     folder,
     pid: child.pid,
     printed: () => printed,
+    /** Returns what the user is told. */
+    told: async () => (await fetch(url)).text(),
     /** Waits until no burst runs, and returns how many waves were sent. */
     async waves() {
       const metrics = await until('the end of the burst', async () => {
@@ -79,32 +82,27 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   };
 }
 
-let bundled;
-
-async function library(stack) {
-  const outfile = join(stack.folder, 'provider.mjs');
-  const banner = { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" };
-  const entryPoints = [join(CLIENT, 'src/wallet/index.ts')];
-  await createRequire(CLIENT)('esbuild').build({
-    entryPoints,
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    banner,
-    outfile,
-  });
-  return import(pathToFileURL(outfile));
+/** Returns a wallet that only sends. */
+function onlySending(relay) {
+  return {
+    async request({ method, params }) {
+      const refusal = { error: { code: 4200, message: 'The wallet does not support this method.' } };
+      const { result, error } = method === 'eth_sendRawTransaction' ? await ask(relay, method, ...params) : refusal;
+      if (error) throw Object.assign(new Error(error.message), error);
+      return result;
+    },
+  };
 }
 
 async function provider(stack, options, kept = new Map(), port = 0) {
   const {
-    upstream = stack.node,
+    upstream,
     relay = stack.node,
     maxAgeSeconds = MONTH_SECONDS,
     searchBlocks,
     historyBlocks,
   } = options;
-  const { connectProvider } = await (bundled ??= library(stack));
+  const { connectProvider } = await bundle(stack, 'provider', "export * from './wallet/index.js';");
   const request = async ({ method, params }) => {
     const body = show({ jsonrpc: '2.0', id: 1, method, params });
     const reply = await fetch(options.headers, {
@@ -123,18 +121,23 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     }
   }
   const ethereum = await connectProvider({
-    parties: stack.parties,
+    parties: options.parties ?? stack.parties,
     webSocket: Recorded,
     notes: { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value) },
     headers: options.headers && { request },
-    fallback: relay ?? undefined,
+    fallback: relay ? onlySending(relay) : undefined,
     upstream: upstream ?? undefined,
     maxAgeSeconds,
     searchBlocks,
     historyBlocks,
     nullReceipts: options.nullReceipts,
     roundPause: options.roundPause,
+    chainId: options.chainId,
+    trustChangeLists: options.trustChangeLists,
+    publicLogs: options.publicLogs,
   });
+  const problems = [];
+  ethereum.on('problem', ({ message }) => problems.push(message));
   let waves = 0;
   const wave = ethereum.client.wave.bind(ethereum.client);
   ethereum.client.wave = (...args) => (waves++, wave(...args));
@@ -157,6 +160,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   return {
     url,
     sent,
+    told: async () => problems.join(' '),
     waves: () => until('the end of the burst', () => !ethereum.node.state.isAsking).then(() => waves),
     stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),
     again: (more = {}) => provider(stack, { ...options, ...more }, kept, new URL(url).port),

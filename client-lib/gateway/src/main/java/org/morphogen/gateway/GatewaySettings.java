@@ -96,6 +96,9 @@ public record GatewaySettings(
  ? "Blocks, logs and others' transactions reach " + PartyBlocks.reach(limits.searchBlocks()) + " blocks back; for older ones, add --upstream URL."
  : "Fees, blocks and past transactions are missing while neither party serves blocks: add --upstream URL.");
         }
+        if (peers.upstream().isPresent() && !partiesServeBlocks) {
+            lacks.add("While neither party serves blocks, they all come from --upstream, which then sees when you send.");
+        }
         if (peers.relay().isEmpty()) {
             lacks.add("Transactions cannot be sent: add --relay URL.");
         }

@@ -20,6 +20,8 @@ final class RecordingNode implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
+    private volatile Optional<String> refused = Optional.empty();
+
     RecordingNode(URI node) throws IOException {
         this.node = node;
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -31,6 +33,10 @@ final class RecordingNode implements AutoCloseable {
         try (exchange) {
             String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             requests.add(request);
+            if (refused.filter(request::contains).isPresent()) {
+                exchange.sendResponseHeaders(503, -1);
+                return;
+            }
             HttpResponse<byte[]> answer = client.send(
                     HttpRequest.newBuilder(node)
                             .header("Content-Type", "application/json")
@@ -42,6 +48,11 @@ final class RecordingNode implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Fails the requests with this text from now on; none if it is empty. */
+    void refuse(Optional<String> text) {
+        refused = text;
     }
 
     URI url() {

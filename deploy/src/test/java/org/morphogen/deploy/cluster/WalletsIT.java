@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WalletsIT {
     @Test
     void oneCaseOfEachKind(@TempDir Path folder) throws Exception {
-        try (WalletCases cases = new WalletCases(folder, "amsterdam")) {
+        try (WalletCases cases = new WalletCases(folder, "osaka")) {
             cases.run("--short");
         }
     }

@@ -1,0 +1,48 @@
+package org.morphogen.deploy.cluster;
+
+/** A further coordinator of a party, in this JVM, with the first one's settings. */
+final class SecondCoordinator implements AutoCloseable {
+    private final Endpoint endpoint;
+    private final Endpoint web;
+    private final CoordinatorSettings settings;
+    private Coordinator running;
+
+    SecondCoordinator(RunningCluster cluster, int party) throws IOException {
+        LocalParty first = cluster.party(party);
+        endpoint = cluster.freeEndpoint();
+        web = cluster.freeEndpoint();
+        String text = Files.readString(first.coordinatorSettings())
+                .replace("coordinatorId: coordinator-" + party, "coordinatorId: second-" + party)
+                .replace("listen: " + first.coordinator(), "listen: " + endpoint)
+                .replace("listen: " + first.web(), "listen: " + web);
+        settings = SettingsFile.load(
+                Files.writeString(first.coordinatorSettings().resolveSibling("second.yaml"), text), CoordinatorSettings.class);
+        running = Coordinator.start(settings);
+    }
+
+    Endpoint endpoint() {
+        return endpoint;
+    }
+
+    Endpoint web() {
+        return web;
+    }
+
+    /** Returns the term in which it leads; 0 if it does not. */
+    long leadingTerm() {
+        return running.leadingTerm();
+    }
+
+    void stop() {
+        running.close();
+    }
+
+    void start() {
+        running = Coordinator.start(settings);
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}

@@ -1,0 +1,148 @@
+// Stands before both parties' coordinators, for gRPC and for WebSockets. It notes what they are asked, and lets them lie.
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import http2 from 'node:http2';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+
+import { bytesToHex, hexToBytes } from 'viem';
+import { WebSocket, WebSocketServer } from 'ws';
+
+import { bundle } from './bundle.mjs';
+import { listen } from './util.mjs';
+
+const FRAME_HEAD = 5;
+const WIRE = `export * from './generated/morphogen/v1/cluster_view_pb.js';
+  export * from './generated/morphogen/v1/block_archive_pb.js';
+  export { create, fromBinary, toBinary } from '@bufbuild/protobuf';`;
+
+/** A party of release 0.4.0 states none of this, and so is never asked for it. */
+export function asReleased(view) {
+  Object.assign(view, { safeBlock: undefined, finalizedBlock: undefined, blobSchedule: undefined, servesBlocks: false });
+  if (view.serving) view.serving.changeLists = [];
+}
+
+/** Returns the hashes of a view's blocks. */
+export const windowOf = (view) => view.serving?.window.map(({ blockHash }) => bytesToHex(blockHash)) ?? [];
+
+/** Returns what becomes of one call: a function for each message of the reply, and one for its end. */
+function treatment(wire, party, method, request, { asked, lies }) {
+  if (method === 'Watch' || method === 'Get') {
+    const message = (bytes) => {
+      const view = wire.fromBinary(wire.ClusterViewSchema, bytes);
+      lies.view?.(view, party);
+      return [wire.toBinary(wire.ClusterViewSchema, view)];
+    };
+    return { message, end: async () => [] };
+  }
+  const schema = wire[`${method}RequestSchema`];
+  const { blockHash, blockNumber, blockNumbers } = schema ? wire.fromBinary(schema, request) : {};
+  const call = { party, method, hash: blockHash && bytesToHex(blockHash), number: Number(blockNumber ?? -1) };
+  asked.push({ ...call, numbers: blockNumbers?.join() });
+  if (!lies[method]) return { message: (bytes) => [bytes], end: async () => [] };
+  const parts = [];
+  const end = async () => {
+    const right = parts.length > 0 ? bytesToHex(gunzipSync(Buffer.concat(parts))) : undefined;
+    const sent = await lies[method](right, call);
+    const part = (data) => wire.toBinary(wire.BlockPartSchema, wire.create(wire.BlockPartSchema, { data }));
+    return sent === undefined ? [] : [part(gzipSync(hexToBytes(sent)))];
+  };
+  return { message: (bytes) => (parts.push(wire.fromBinary(wire.BlockPartSchema, bytes).data), []), end };
+}
+
+function framed(message) {
+  const head = Buffer.alloc(FRAME_HEAD);
+  head.writeUInt32BE(message.length, 1);
+  return Buffer.concat([head, message]);
+}
+
+async function passGrpc(target, stream, headers, treat) {
+  const pieces = [];
+  await once(stream.on('data', (data) => pieces.push(data)), 'end');
+  const request = Buffer.concat(pieces);
+  const { message, end } = treat(headers[':path'].split('/').at(-1), request.subarray(FRAME_HEAD));
+  const session = http2.connect(`http://${target}`).on('error', () => stream.destroy());
+  stream.on('close', () => session.destroy());
+  const call = session.request(headers).end(request);
+  let trailers = {};
+  call.on('trailers', (sent) => (trailers = sent));
+  call.on('response', (sent) => {
+    if (stream.destroyed) return;
+    const endStream = 'grpc-status' in sent;
+    stream.respond(sent, { endStream, waitForTrailers: !endStream });
+  });
+  stream.on('wantTrailers', () => stream.sendTrailers(trailers));
+  let rest = Buffer.alloc(0);
+  for await (const data of call) {
+    rest = Buffer.concat([rest, data]);
+    while (rest.length >= FRAME_HEAD && rest.length >= FRAME_HEAD + rest.readUInt32BE(1)) {
+      const length = FRAME_HEAD + rest.readUInt32BE(1);
+      message(rest.subarray(FRAME_HEAD, length)).forEach((one) => stream.write(framed(one)));
+      rest = rest.subarray(length);
+    }
+  }
+  if (stream.writable) stream.end(Buffer.concat((await end()).map(framed)));
+}
+
+async function grpcProxy(target, treat) {
+  const sessions = new Set();
+  const server = http2.createServer().on('session', (session) => {
+    sessions.add(session.on('error', () => {}).on('close', () => sessions.delete(session)));
+  });
+  server.on('stream', (stream, headers) => {
+    passGrpc(target, stream.on('error', () => {}), headers, treat).catch(() => stream.destroy());
+  });
+  server.closeAllConnections = () => sessions.forEach((session) => session.destroy());
+  return listen(server);
+}
+
+async function webProxy(target, treat) {
+  const server = createServer();
+  const sockets = new WebSocketServer({ server }).on('connection', (client, { url }) => {
+    const party = new WebSocket(target.replace('http', 'ws') + url, ['morphogen']).on('error', () => {});
+    let treated;
+    client.on('error', () => {}).on('close', () => party.terminate());
+    client.on('message', (request) => {
+      treated = treat(url.split('/').at(-1), request);
+      party.send(request);
+    });
+    party.on('message', (data, isBinary) => {
+      if (isBinary) treated.message(data).forEach((one) => client.send(one));
+      else client.send(data.toString());
+    });
+    const end = async () => {
+      (await treated.end()).forEach((one) => client.send(one));
+      client.close(1000);
+    };
+    party.on('close', (code) => (code === 1000 && treated ? void end() : client.terminate()));
+  });
+  const { url, stop } = await listen(server);
+  return { url, stop: () => (sockets.clients.forEach((socket) => socket.terminate()), stop()) };
+}
+
+/**
+ * Starts the proxies, and returns the options that lead an endpoint through them. `asked` lists all calls but those for views.
+ *
+ * `lies.view(view, party)` may change each view. `lies.GetBlock(rlp, call)` and `lies.GetChangeList(rlp, call)` return what is
+ * sent in place of the right RLP, or nothing. Each may be set at any time.
+ */
+export async function partyProxies(stack, lies = {}) {
+  const wire = await bundle(stack, 'wire', WIRE);
+  const asked = [];
+  let settings = readFileSync(stack.clientSettings, 'utf8');
+  const proxies = [];
+  for (const [party, [target]] of [...settings.matchAll(/127\.0\.0\.1:\d+/g)].entries()) {
+    const treat = (method, request) => treatment(wire, party, method, request, { asked, lies });
+    proxies.push({ grpc: await grpcProxy(target, treat), web: await webProxy(stack.parties[party][0], treat) });
+    settings = settings.replace(`"${target}"`, `"${new URL(proxies[party].grpc.url).host}"`);
+  }
+  const clientSettings = join(mkdtempSync(join(stack.folder, 'proxies-')), 'client.yaml');
+  writeFileSync(clientSettings, settings);
+  return {
+    options: { clientSettings, parties: proxies.map(({ web }) => [web.url]) },
+    asked,
+    lies,
+    stop: () => Promise.all(proxies.flatMap(({ grpc, web }) => [grpc.stop(), web.stop()])),
+  };
+}
