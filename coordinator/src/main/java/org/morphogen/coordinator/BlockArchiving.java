@@ -99,11 +99,7 @@ final class BlockArchiving implements AutoCloseable {
 
     /** Returns the block after this one from the first of the party's other coordinators that has it. */
     private Optional<BlockChanges> fromParty(BlockInfo parent) {
-        List<Endpoint> coordinators = membership.coordinators().values().stream()
-                .filter(one -> !one.coordinatorId().equals(settings.coordinatorId()))
-                .map(one -> Endpoint.parse(one.endpoint()))
-                .toList();
-        return party.of(coordinators).stream()
+        return party.of(membership.otherCoordinators(settings.coordinatorId())).stream()
                 .flatMap(one -> one.after(parent).stream())
                 .findFirst();
     }

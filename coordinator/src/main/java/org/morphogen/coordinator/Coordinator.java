@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.morphogen.coordinator.admin.AdminEndpoint;
 import org.morphogen.coordinator.admin.AdmissionReader;
@@ -21,6 +20,11 @@ import org.morphogen.coordinator.admin.ChangeRecorder;
 import org.morphogen.coordinator.admin.PartyReport;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.admin.StatusPage;
+import org.morphogen.coordinator.blocks.ChainFactsWatch;
+import org.morphogen.coordinator.blocks.ChangeListEndpoint;
+import org.morphogen.coordinator.blocks.ChangeLists;
+import org.morphogen.coordinator.blocks.ListPeers;
+import org.morphogen.coordinator.blocks.ServedBlocks;
 import org.morphogen.coordinator.condition.ConditionWatch;
 import org.morphogen.coordinator.condition.NewestBlockWatch;
 import org.morphogen.coordinator.condition.PartyMetrics;
@@ -50,7 +54,6 @@ import org.morphogen.coordinator.transfer.SnapshotParts;
 import org.morphogen.coordinator.view.ClusterViewEndpoint;
 import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.coordinator.view.ServedView;
-import org.morphogen.coordinator.view.WindowParts;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.lifecycle.ClosingStack;
@@ -66,6 +69,7 @@ import org.morphogen.server.part.PartEndpoint;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.ZooKeeperConnection;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.PartyHeader;
 import org.morphogen.transport.RoundToken;
 import org.slf4j.Logger;
@@ -83,6 +87,9 @@ public final class Coordinator implements AutoCloseable {
     /** New blocks are kept some seconds after they come, so that the party's followers are first. */
     private static final int ARCHIVING_POLLS = 5;
 
+    /** Each look for missed change lists asks the other coordinators for all of them. */
+    private static final int LIST_POLLS = 5;
+
     private final CoordinatorSettings settings;
     private final LeaderTimings timings;
     private final ClosingStack parts =
@@ -95,6 +102,8 @@ public final class Coordinator implements AutoCloseable {
     private final SnapshotLibrary library;
     private final PublicationFolder publications;
     private final Optional<NewestBlockWatch> newestBlock;
+    private final ChainFactsWatch chainFacts;
+    private final ChangeLists changeLists;
     private final PartyStateReader state;
     private final ProcessMetrics metrics;
     private final Maintenance maintenance;
@@ -116,10 +125,12 @@ public final class Coordinator implements AutoCloseable {
             this.cluster = clusterState(settings, timings, admissions, leader);
             this.library = new SnapshotLibrary(settings.snapshots());
             this.newestBlock = settings.chain().openNodes().map(feed -> parts.add(new NewestBlockWatch(feed)));
+            this.chainFacts = parts.add(new ChainFactsWatch(settings.chain().probes()));
+            this.changeLists = changeLists();
             this.state = partyState(admissions);
             this.metrics = new ProcessMetrics(settings.snapshots());
             this.maintenance = new Maintenance(
-                    settings, state, library, leader::commands, codeLimit, timings.clock(), metrics.registry());
+                    settings, state, library, leader::commands, codeLimit, chainFacts, timings.clock(), metrics.registry());
             this.report = report(state, maintenance);
             createSnapshotDirectory();
             this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
@@ -194,6 +205,13 @@ public final class Coordinator implements AutoCloseable {
                 paths, mirror, membership, leaders, watch, new ServedView(mirror, paths, leaders::term, lastView));
     }
 
+    private ChangeLists changeLists() {
+        ListPeers peers = parts.add(new ListPeers(
+                () -> cluster.membership().otherCoordinators(settings.coordinatorId()),
+                to -> GrpcChannels.channel(to, settings.tls(), Thread::startVirtualThread)));
+        return new ChangeLists(cluster.view(), settings.changeListFolder(), peers, settings.windowEpochs(), timings.clock());
+    }
+
     private PartyStateReader partyState(AdmissionReader admissions) {
         return new PartyStateReader(
                 settings.coordinatorId(),
@@ -223,10 +241,9 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private List<BindableService> publicServices() {
-        Function<WindowParts.Part, WindowParts> window = part -> parts.add(
-                new WindowParts(part, settings.chain().openNodes(), archiving.near(), InstantSource.system()));
-        ClusterViewEndpoint views = new ClusterViewEndpoint(
-                cluster.view(), window.apply(WindowParts.Part.HEADER), window.apply(WindowParts.Part.ACCESS_LIST));
+        ServedBlocks blocks = parts.add(
+                new ServedBlocks(cluster.view(), settings.chain()::openNodes, archiving.near(), timings.clock()));
+        ClusterViewEndpoint views = new ClusterViewEndpoint(cluster.view(), blocks, changeLists);
         List<BindableService> open = new ArrayList<>(List.of(
                 PartyHeader.withParty(settings.party(), views),
                 PartyHeader.withParty(settings.party(), new SnapshotEndpoint(library)),
@@ -262,6 +279,7 @@ public final class Coordinator implements AutoCloseable {
                 history);
         return List.of(
                 ChangeRecorder.recording(settings.coordinatorId(), history, admin),
+                new ChangeListEndpoint(changeLists),
                 new PartEndpoint(new SnapshotParts(library), SnapshotParts.MAX_AT_ONCE));
     }
 
@@ -284,6 +302,8 @@ public final class Coordinator implements AutoCloseable {
         parts.add(leader);
         openMonitoring(blocks);
         newestBlock.ifPresent(watch -> repeat("newest-block", NEWEST_BLOCK_INTERVAL, watch::poll));
+        repeat("chain-facts", ChainFactsWatch.INTERVAL, chainFacts::poll);
+        repeat("change-lists", interval.multipliedBy(LIST_POLLS), changeLists::catchUp);
         repeat("condition-watch", interval, report.condition()::poll);
         parts.add(cluster.view(), ServedView::close).start();
         cluster.mirror().start();
@@ -323,6 +343,8 @@ public final class Coordinator implements AutoCloseable {
                 settings.chain(),
                 archiving.sources(),
                 codeLimit,
+                changeLists,
+                chainFacts,
                 settings::isQuiet,
                 maintenance.renewal()::isCopying,
                 timings,

@@ -147,7 +147,7 @@ public record CoordinatorSettings(
 
         Optional<BackupSettings> backups,
 
-        @Setting(value = "Epochs that clients can query, the head included; at most what nodes keep.", byDefault = "64")
+        @Setting(value = "Epochs that clients can query, the head included; at most what nodes keep.", byDefault = "128")
         int windowEpochs,
 
         RoundSettings rounds,
@@ -194,6 +194,11 @@ public record CoordinatorSettings(
     /** Returns the folder in which a coordinator with this id keeps its block archive. */
     Path archiveFolder(String id) {
         return snapshots.resolve(".blocks-" + id);
+    }
+
+    /** Returns the folder in which this coordinator keeps change lists. */
+    Path changeListFolder() {
+        return snapshots.resolve(".change-lists-" + party + "-" + coordinatorId);
     }
 
     /** Returns whether a coordinator with this id has stored something beside the snapshots. */

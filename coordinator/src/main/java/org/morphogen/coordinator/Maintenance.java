@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.backup.BackupFetch;
 import org.morphogen.coordinator.backup.Backups;
+import org.morphogen.coordinator.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.comparison.ReplicaAuditor;
 import org.morphogen.coordinator.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.condition.Fallbacks;
@@ -27,7 +28,6 @@ import org.morphogen.coordinator.view.CodeLimit;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.lifecycle.PeriodicTask;
-import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 
 /**
@@ -53,6 +53,7 @@ final class Maintenance implements AutoCloseable {
     private final MissingSnapshots missing;
     private final Optional<Backups> backups;
     private final ExecutionClientWatch executionClients;
+    private final ChainFactsWatch chainFacts;
 
     /**
      * Creates an object that does nothing until {@link #start}.
@@ -65,9 +66,11 @@ final class Maintenance implements AutoCloseable {
             SnapshotLibrary library,
             Supplier<Optional<LeaderCommands>> control,
             CodeLimit codeLimit,
+            ChainFactsWatch chainFacts,
             MonotonicClock clock,
             MeterRegistry registry) {
         this.executionClients = new ExecutionClientWatch(settings.chain().probes(), codeLimit::allowAmsterdam);
+        this.chainFacts = chainFacts;
         this.settings = settings;
         this.cluster = state.cluster();
         this.clock = clock;
@@ -119,10 +122,7 @@ final class Maintenance implements AutoCloseable {
                 () -> state.wanted().stream()
                         .map(generation -> new MissingSnapshots.Served(generation.snapshot(), generation.digest()))
                         .toList(),
-                () -> cluster.membership().coordinators().values().stream()
-                        .filter(one -> !one.coordinatorId().equals(settings.coordinatorId()))
-                        .map(one -> Endpoint.parse(one.endpoint()))
-                        .toList(),
+                () -> cluster.membership().otherCoordinators(settings.coordinatorId()),
                 other -> GrpcChannels.channel(other, settings.tls(), Thread::startVirtualThread));
     }
 
@@ -168,6 +168,7 @@ final class Maintenance implements AutoCloseable {
                         .known()
                         .flatMap(view -> state.load(view.getServing().getGeneration())),
                 executionClients.unknownFork(),
+                chainFacts.warnings(),
                 fallbacks());
     }
 

@@ -2,9 +2,13 @@ package org.morphogen.coordinator;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
+import org.morphogen.coordinator.blocks.ChainFactsWatch;
+import org.morphogen.coordinator.blocks.ChangeLists;
+import org.morphogen.coordinator.blocks.ListPeers;
 import org.morphogen.coordinator.epoch.ChainSettings;
 import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.coordinator.feed.BlockSources;
@@ -51,6 +55,10 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
         Duration second = Duration.ofSeconds(1);
         NodeWatch watch = new NodeWatch(
                 membership, () -> TERM, (_, _) -> {}, TlsSettings.NONE, () -> NodeAdmission.OPEN, Waits.TIMEOUT);
+        ServedView view = new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view"));
+        ListPeers noPeers = new ListPeers(List::of, _ -> {
+            throw new AssertionError();
+        });
         LeaderContext context = new LeaderContext(
                 client,
                 new ClusterState(
@@ -59,7 +67,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
                         membership,
                         new LeaderFinder(mirror, membership, PATHS),
                         watch,
-                        new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view"))),
+                        view),
                 new CoordinatorRegistration("c9", "127.0.0.1:1", "1.0"),
                 new SnapshotLibrary(party.snapshots()),
                 new OtherPartyWatch(0, Optional.empty(), second, MonotonicClock.SYSTEM),
@@ -68,6 +76,8 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
                 ChainSettings.none(),
                 BlockSources.NONE,
                 new CodeLimit(),
+                new ChangeLists(view, party.snapshots().resolve(".lists"), noPeers, 2, MonotonicClock.SYSTEM),
+                new ChainFactsWatch(List.of()),
                 () -> true,
                 copying,
                 party.timings(),

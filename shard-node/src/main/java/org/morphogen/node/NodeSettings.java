@@ -97,12 +97,12 @@ public record NodeSettings(
         @Setting(value = "Maximum queries at once on one stream; then the stream waits.", byDefault = "64")
         int maxQueriesPerStream,
 
-        @Setting(value = "Epochs that clients can query, the head included.", byDefault = "64")
+        @Setting(value = "Epochs that clients can query, the head included.", byDefault = "128")
         int windowEpochs,
 
         @Setting(
                 value = "Heap that the window's deltas may take; if they need more, the window is shorter.",
-                byDefault = "256MiB")
+                byDefault = "320MiB")
         ByteSize windowMemory,
 
         @Setting(

@@ -215,6 +215,7 @@ public final class ShardNode implements AutoCloseable {
                         settings.nodeId(),
                         engine.name(),
                         engine instanceof HostEngine,
+                        settings.windowEpochs(),
                         endpoints.clients(),
                         endpoints.web(),
                         settings.zone()),

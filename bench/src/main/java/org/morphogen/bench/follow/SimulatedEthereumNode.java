@@ -108,6 +108,9 @@ final class SimulatedEthereumNode implements AutoCloseable {
         if (number.equals("latest")) {
             return Optional.of(blocks.getLast());
         }
+        if (!number.startsWith("0x")) {
+            return Optional.empty();
+        }
         long index = Long.decode(number) - blocks.getFirst().info().number();
         return index >= 0 && index < blocks.size() ? Optional.of(blocks.get((int) index)) : Optional.empty();
     }

@@ -40,6 +40,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
         PartyStatus status = report.status();
         String content = summary(status)
                 + problems(status)
+                + warnings(status.getCondition())
                 + staged(status)
                 + nodes(report.nodes().getNodesList())
                 + coordinators(status.getCoordinatorsList())
@@ -96,6 +97,14 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
         String subject = problem.getSubject().isEmpty() ? "" : "<strong>" + text(problem.getSubject()) + "</strong>: ";
         return "<li>" + subject + text(problem.getDescription()) + since + "<br>What to do: "
                 + text(problem.getAdvice()) + "</li>";
+    }
+
+    static String warnings(PartyCondition condition) {
+        return condition.getWarningsCount() == 0
+                ? ""
+                : condition.getWarningsList().stream()
+                        .map(warning -> "<li>" + text(warning.getDescription()) + "<br>What to do: " + text(warning.getAdvice()) + "</li>")
+                        .collect(Collectors.joining("", "<h2>Warnings</h2><ul class=\"problems\">", "</ul>"));
     }
 
     private static String staged(PartyStatus status) {

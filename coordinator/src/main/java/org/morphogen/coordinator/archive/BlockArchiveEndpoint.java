@@ -2,8 +2,6 @@ package org.morphogen.coordinator.archive;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.morphogen.coordinator.feed.recording.CompressedBlock;
 import org.morphogen.failure.FailureReason;
@@ -17,7 +15,6 @@ import org.morphogen.server.grpc.FairShares;
 import org.morphogen.server.grpc.Peer;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
-import org.morphogen.server.grpc.StreamSender;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -26,7 +23,6 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArchiveServiceImplBase {
     private static final int MAX_PUBLIC_CALLS = 16;
-    private static final int PART_BYTES = 64 << 10;
 
     private final BlockArchive archive;
     private final FairShares publicCalls = new FairShares(MAX_PUBLIC_CALLS);
@@ -67,17 +63,6 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
             done.run();
             throw e;
         }
-        StreamSender.start(reply, parts(block).iterator(), done);
-    }
-
-    private static List<BlockPart> parts(Optional<CompressedBlock> block) {
-        ByteString bytes = ByteString.copyFrom(block.map(CompressedBlock::bytes).orElse(new byte[0]));
-        List<BlockPart> parts = new ArrayList<>();
-        for (int from = 0; from < bytes.size(); from += PART_BYTES) {
-            parts.add(BlockPart.newBuilder()
-                    .setData(bytes.substring(from, Math.min(bytes.size(), from + PART_BYTES)))
-                    .build());
-        }
-        return parts;
+        BlockParts.send(ByteString.copyFrom(block.map(CompressedBlock::bytes).orElse(new byte[0])), reply, done);
     }
 }

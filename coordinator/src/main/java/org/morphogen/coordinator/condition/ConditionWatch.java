@@ -48,6 +48,7 @@ public final class ConditionWatch {
                 .addAllProblems(history.date(problems, time).stream()
                         .map(problem -> HealingAdvice.addedTo(problem, now, time))
                         .toList())
+                .addAllWarnings(now.maintenance().warnings())
                 .addAllSilent(ShardCheck.silent(now).toList())
                 .setBytesComing(now.bytesComing())
                 .setMinutesLeft(loading.minutes(now.bytesComing(), TimeUnit.MILLISECONDS.toNanos(time.toEpochMilli())))

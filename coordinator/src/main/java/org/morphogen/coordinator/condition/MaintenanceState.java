@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.morphogen.coordinator.comparison.Difference;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.feed.probe.AnnouncedFork;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.RenewalStatus;
 
 /**
@@ -15,6 +16,7 @@ import org.morphogen.protocol.v1.RenewalStatus;
  * @param differences rows that differ although they should be equal; only the leader knows
  * @param load how full the served tables were found last
  * @param unknownFork a fork that an execution client announces and this release does not know
+ * @param warnings what the execution clients do not supply for wallets
  * @param fallbacks what the party could come back with
  */
 public record MaintenanceState(
@@ -23,12 +25,14 @@ public record MaintenanceState(
         List<Difference> differences,
         Optional<TableLoad> load,
         Optional<AnnouncedFork> unknownFork,
+        List<PartyWarning> warnings,
         Fallbacks fallbacks) {
     /** Nothing is due, and nothing is wrong. */
     public static final MaintenanceState NONE = new MaintenanceState(
-            RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty(), Fallbacks.NONE);
+            RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty(), List.of(), Fallbacks.NONE);
 
     public MaintenanceState {
         differences = List.copyOf(differences);
+        warnings = List.copyOf(warnings);
     }
 }

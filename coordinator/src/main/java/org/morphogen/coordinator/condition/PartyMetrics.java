@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.server.metrics.LookupVerdict;
 
@@ -40,6 +41,11 @@ public final class PartyMetrics {
         for (Problem.Kind kind : Problem.Kind.values()) {
             if (kind != Problem.Kind.UNSPECIFIED && kind != Problem.Kind.UNRECOGNIZED) {
                 problems(kind);
+            }
+        }
+        for (PartyWarning.Kind kind : PartyWarning.Kind.values()) {
+            if (kind != PartyWarning.Kind.UNSPECIFIED && kind != PartyWarning.Kind.UNRECOGNIZED) {
+                warnings(kind);
             }
         }
         for (StallReason reason : StallReason.values()) {
@@ -100,6 +106,16 @@ public final class PartyMetrics {
                 Tags.of("kind", kind.name()),
                 () -> watch.latest().getProblemsList().stream()
                         .filter(problem -> problem.getKind() == kind)
+                        .count());
+    }
+
+    private void warnings(PartyWarning.Kind kind) {
+        gauge(
+                "morphogen.party.warnings",
+                "Number of warnings of this kind.",
+                Tags.of("kind", kind.name()),
+                () -> watch.latest().getWarningsList().stream()
+                        .filter(warning -> warning.getKind() == kind)
                         .count());
     }
 

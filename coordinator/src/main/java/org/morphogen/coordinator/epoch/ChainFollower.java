@@ -50,6 +50,7 @@ final class ChainFollower implements AutoCloseable {
     private final SharedBlockFeed replayFeed;
 
     private final EpochRecordStore store;
+    private final NodeCalls calls;
     private final NodesAtHead nodes;
     private final GenerationDeltas deltas;
     private final int windowEpochs;
@@ -91,6 +92,7 @@ final class ChainFollower implements AutoCloseable {
         this.feed = new SharedBlockFeed(feeds);
         this.replayFeed = new SharedBlockFeed(feeds);
         this.store = store;
+        this.calls = calls;
         this.nodes = new NodesAtHead(calls, timings.stragglerTimeout());
         this.deltas = new GenerationDeltas(library, calls, nodes);
         this.windowEpochs = windowEpochs;
@@ -277,7 +279,7 @@ final class ChainFollower implements AutoCloseable {
             case BuiltDelta.Whole whole -> {
                 wrongRoots = 0;
                 feed.confirm(append.changes().block());
-                store.announce(append.changes());
+                store.announce(append.changes(), whole.changeList());
                 publish(followed, whole.delta());
             }
             case BuiltDelta.Impossible(Stall why)
@@ -307,12 +309,17 @@ final class ChainFollower implements AutoCloseable {
         deltas.remember(delta);
         List<Epoch> window = new ArrayList<>(followed.window());
         window.add(delta.header().epoch());
-        List<Epoch> kept = window.subList(Math.max(0, window.size() - windowEpochs), window.size());
+        List<Epoch> kept = window.subList(Math.max(0, window.size() - windowEpochs(followed)), window.size());
         store.publish(generation, kept, nodes.atHead());
         steps.reached(ChainStepListener.Step.HEAD_PUBLISHED);
         steps.taken(generation, delta.header().block(), Duration.ofNanos(System.nanoTime() - blockSince));
         deltas.keepOnly(kept);
         setFollowing(HeadPosition.ON_CHAIN);
+    }
+
+    /** A longer window than nodes keep would offer clients, reorgs and renewals epochs that nobody has. */
+    private int windowEpochs(FollowedGeneration followed) {
+        return Math.min(windowEpochs, calls.keptEpochs(followed));
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.epoch;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -86,13 +87,11 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
                 table -> Optional.ofNullable(readers.get(table.name())).orElseThrow();
         Optional<StateTries> tries = StateTries.of(manifest);
         if (tries.isEmpty()) {
-            return build(parent, before, block, rows, Map.of());
+            return build(parent, before, block, rows, Map.of(), Optional.empty());
         }
-        Optional<ChangedState> state = new BlockApplier(
-                        tries.get().accounts().shape(),
-                        tries.get().slots().shape(),
-                        new TablePieces(tries.get(), before, rows))
-                .apply(block, parent.block().stateRoot());
+        BlockApplier applier = new BlockApplier(
+                tries.get().accounts().shape(), tries.get().slots().shape(), new TablePieces(tries.get(), before, rows));
+        Optional<ChangedState> state = applier.apply(block, parent.block().stateRoot());
         if (state.isEmpty()) {
             return tooLarge(block);
         }
@@ -107,7 +106,9 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
         if (neededBytes > heapBytes) {
             return heapLacking(block, neededBytes);
         }
-        return build(parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block));
+        Optional<ByteString> changeList =
+                block.raw().isAmsterdam() ? Optional.empty() : applier.changeList(block.block().hash());
+        return build(parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block), changeList);
     }
 
     private BuiltDelta build(
@@ -115,7 +116,8 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
             Overflow before,
             BlockChanges block,
             Function<TableManifest, RowReader> rows,
-            Map<String, TablePlanner> ofState) {
+            Map<String, TablePlanner> ofState,
+            Optional<ByteString> changeList) {
         long number = parent.number() + 1;
         List<DeltaPiece> pieces = Collections.synchronizedList(new ArrayList<>());
         List<OverflowEntry> unplaced = new ArrayList<>();
@@ -151,7 +153,7 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
         Delta delta = Delta.of(header, OverflowChange.between(before, after.get()), pieces);
         return delta.entryBytes() > Delta.MAX_BYTES
                 ? tooLarge(block)
-                : new BuiltDelta.Whole(delta, after.get(), changes);
+                : new BuiltDelta.Whole(delta, after.get(), changes, changeList);
     }
 
     private static TablePlanner planner(TableManifest table, BlockChanges block) {

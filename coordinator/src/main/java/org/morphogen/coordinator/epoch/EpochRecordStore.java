@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.epoch;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +27,8 @@ public interface EpochRecordStore {
     /** Records how full a generation's tables are. */
     void record(long generation, TableLoad load);
 
-    /** Tells of a block before it becomes a head, so that the view that has it also allows for its code. */
-    void announce(BlockChanges block);
+    /** Tells of a block before it becomes a head, so that the view that has it allows for its code and states its list. */
+    void announce(BlockChanges block, Optional<ByteString> changeList) throws InterruptedException;
 
     /** Records which nodes are at a generation's head, and why the generation is stuck there if it is. */
     void report(long generation, ChainFollowerStatus status);

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
+import org.morphogen.coordinator.blocks.ChainFactsWatch;
+import org.morphogen.coordinator.blocks.ChangeLists;
 import org.morphogen.coordinator.epoch.ChainSettings;
 import org.morphogen.coordinator.epoch.ChainStepListener;
 import org.morphogen.coordinator.feed.BlockSources;
@@ -29,6 +31,8 @@ import org.morphogen.server.zookeeper.ClusterPaths;
  * @param chain the chain that the party follows, if any
  * @param blocks where the chain's blocks may be, beside the Ethereum nodes
  * @param codeLimit how long code can be on that chain
+ * @param changeLists the change lists of its newest blocks
+ * @param chainFacts what the execution clients tell of it
  * @param quiet whether moves that can wait may begin now
  * @param copying whether rows are being copied, so that no node should drop any
  * @param timings intervals and timeouts
@@ -45,6 +49,8 @@ public record LeaderContext(
         ChainSettings chain,
         BlockSources blocks,
         CodeLimit codeLimit,
+        ChangeLists changeLists,
+        ChainFactsWatch chainFacts,
         BooleanSupplier quiet,
         BooleanSupplier copying,
         LeaderTimings timings,

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.membership;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
@@ -7,6 +8,7 @@ import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.zookeeper.ClusterPaths;
 import org.morphogen.server.zookeeper.NodeRegistration;
 import org.morphogen.server.zookeeper.RecordCodec;
+import org.morphogen.transport.Endpoint;
 
 /**
  * The nodes and coordinators that are registered in ZooKeeper, according to this coordinator's copy of its contents.
@@ -52,5 +54,13 @@ public final class Membership {
 
     public Optional<CoordinatorRegistration> coordinator(String coordinatorId) {
         return mirror.read(paths.coordinator(coordinatorId), COORDINATOR);
+    }
+
+    /** Returns where the registered coordinators are, but for the one with this id. */
+    public List<Endpoint> otherCoordinators(String ownId) {
+        return coordinators().values().stream()
+                .filter(one -> !one.coordinatorId().equals(ownId))
+                .map(one -> Endpoint.parse(one.endpoint()))
+                .toList();
     }
 }

@@ -14,8 +14,8 @@ import org.morphogen.trie.TrieId;
 
 /** All that a block does to one account and its storage. Not thread-safe. */
 final class AccountEdit {
-    private static final AccountLeaf NEW =
-            new AccountLeaf(0, BigInteger.ZERO, AccountLeaf.EMPTY_ROOT, AccountLeaf.NO_CODE);
+    /** What an account has before it exists. */
+    static final AccountLeaf NEW = new AccountLeaf(0, BigInteger.ZERO, AccountLeaf.EMPTY_ROOT, AccountLeaf.NO_CODE);
 
     private final Bytes32 key;
     private final List<LeafChange> slots = new ArrayList<>();

@@ -1,14 +1,19 @@
 package org.morphogen.coordinator.tries;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.coordinator.feed.block.BlockChanges;
@@ -17,6 +22,7 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
 import org.morphogen.trie.ChangedTrie;
 import org.morphogen.trie.LeafChange;
+import org.morphogen.trie.Leaves;
 import org.morphogen.trie.PieceChange;
 import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.PieceReader;
@@ -41,6 +47,12 @@ public final class BlockApplier {
     private final Map<TrieId, ChangedTrie> changed = new HashMap<>();
     private final Set<Bytes32> codes = new HashSet<>();
 
+    /** The leaves of the edited accounts before the block. */
+    private final Map<Bytes32, AccountLeaf> before = new HashMap<>();
+
+    /** The storage tries of deleted accounts, as their removal left them. */
+    private final Map<TrieId, ChangedTrie> removed = new HashMap<>();
+
     /**
      * Creates an editor.
      *
@@ -62,11 +74,11 @@ public final class BlockApplier {
         block.updates().forEach(update -> edit(update.address()).update(update));
         block.credits().forEach(credit -> edit(credit.address()).credit(credit.wei()));
         block.slots().forEach(slot -> edit(slot.address()).add(leaf(slot)));
-        Map<Bytes32, AccountLeaf> before = leaves(rootBefore);
-        if (!removeStorage(before)) {
+        readLeaves(rootBefore);
+        if (!removeStorage()) {
             return Optional.empty();
         }
-        changeStorage(before);
+        changeStorage();
         List<LeafChange> accounts = new ArrayList<>();
         for (AccountEdit edit : edits.values()) {
             Optional<AccountLeaf> old = Optional.ofNullable(before.get(edit.key()));
@@ -84,6 +96,50 @@ public final class BlockApplier {
         return Optional.of(new ChangedState(world.root(), pieces, codes));
     }
 
+    /**
+     * Returns the RLP of the block's change list, after {@link #apply} has reached its state root; empty if the block can have
+     * none. Old and new values are compared, so the list does not depend on how a feed has told the block.
+     */
+    public Optional<ByteString> changeList(Bytes32 blockHash) {
+        ChangeListBuilder list = new ChangeListBuilder(ChangeListBuilder.MAX_BYTES);
+        for (AccountEdit edit : edits.values()) {
+            Optional<AccountLeaf> old = Optional.ofNullable(before.get(edit.key()));
+            Bytes32 oldRoot = old.orElse(AccountEdit.NEW).storageRoot();
+            list.add(edit.key(), old, edit.after(old, storageRoot(edit, old)), to -> otherSlots(edit, oldRoot, to));
+        }
+        return list.encode(blockHash);
+    }
+
+    /** Hands on the slots of an account whose words differ after the block. All pieces that this needs are read already. */
+    private void otherSlots(AccountEdit edit, Bytes32 oldRoot, Consumer<LeafChange> to) {
+        Map<Bytes32, Optional<byte[]>> written = new HashMap<>();
+        edit.slots().forEach(slot -> written.put(slot.key(), slot.value()));
+        BiConsumer<Bytes32, byte[]> compare = (key, old) -> {
+            Optional<byte[]> now = Objects.requireNonNullElse(written.remove(key), Optional.empty());
+            if (now.isEmpty() || !Arrays.equals(now.get(), old)) {
+                to.accept(new LeafChange(key, now));
+            }
+        };
+        ChangedTrie gone = removed.get(edit.storage());
+        if (gone != null) {
+            forEachLeaf(gone, compare);
+        } else {
+            tries.leaves(edit.storage(), oldRoot, List.copyOf(written.keySet())).forEach(compare);
+        }
+        written.forEach((key, now) -> now.ifPresent(_ -> to.accept(new LeafChange(key, now))));
+    }
+
+    private static void forEachLeaf(ChangedTrie gone, BiConsumer<Bytes32, byte[]> to) {
+        gone.pieces().forEach((key, piece) -> {
+            if (key.shape() == PieceKey.Shape.GROUP) {
+                Leaves leaves = Leaves.ofGroup(key.prefix(), piece.before().orElseThrow()).orElseThrow();
+                for (int leaf = 0; leaf < leaves.count(); leaf++) {
+                    to.accept(leaves.key(leaf), leaves.value(leaf));
+                }
+            }
+        });
+    }
+
     private AccountEdit edit(AccountAddress address) {
         return edits.computeIfAbsent(address, _ -> new AccountEdit(kind.accountKey(address.bytes())));
     }
@@ -92,8 +148,8 @@ public final class BlockApplier {
         return new LeafChange(kind.slotKey(slot.slot()), slot.after().map(word -> Rlp.number(word.bytes())));
     }
 
-    /** Returns the accounts' leaves before the block, and reads the pieces of storage tries in the same rounds. */
-    private Map<Bytes32, AccountLeaf> leaves(Bytes32 rootBefore) {
+    /** Reads the accounts' leaves before the block, and the pieces of storage tries in the same rounds. */
+    private void readLeaves(Bytes32 rootBefore) {
         List<Bytes32> accounts = edits.values().stream().map(AccountEdit::key).toList();
         Map<TrieId, List<Bytes32>> expected = new HashMap<>();
         expected.put(TrieId.WORLD, accounts);
@@ -105,28 +161,27 @@ public final class BlockApplier {
             }
         }
         tries.expect(expected);
-        Map<Bytes32, AccountLeaf> leaves = new HashMap<>();
         tries.leaves(TrieId.WORLD, rootBefore, accounts)
-                .forEach((key, value) -> leaves.put(key, AccountLeaf.ofStored(value)));
-        return leaves;
+                .forEach((key, value) -> before.put(key, AccountLeaf.ofStored(value)));
     }
 
     /** Empties the storage tries of accounts that were deleted; returns false if their pieces are too many for a delta. */
-    private boolean removeStorage(Map<Bytes32, AccountLeaf> before) {
+    private boolean removeStorage() {
         for (AccountEdit edit : edits.values()) {
             AccountLeaf old = before.get(edit.key());
             if (edit.losesStorage() && old != null && !old.storageRoot().equals(AccountLeaf.EMPTY_ROOT)) {
-                Optional<ChangedTrie> removed = tries.remove(edit.storage(), old.storageRoot(), MAX_REMOVED_BYTES);
-                if (removed.isEmpty()) {
+                Optional<ChangedTrie> gone = tries.remove(edit.storage(), old.storageRoot(), MAX_REMOVED_BYTES);
+                if (gone.isEmpty()) {
                     return false;
                 }
-                changed.put(edit.storage(), removed.get());
+                removed.put(edit.storage(), gone.get());
+                changed.put(edit.storage(), gone.get());
             }
         }
         return true;
     }
 
-    private void changeStorage(Map<Bytes32, AccountLeaf> before) {
+    private void changeStorage() {
         List<TrieChange> changes = new ArrayList<>();
         for (AccountEdit edit : edits.values()) {
             Optional<AccountLeaf> old = Optional.ofNullable(before.get(edit.key()));
@@ -139,8 +194,8 @@ public final class BlockApplier {
     }
 
     /** Returns the root of an account's storage as far as the block is applied to it. */
-    private Bytes32 storageRoot(AccountEdit edit, Optional<AccountLeaf> before) {
+    private Bytes32 storageRoot(AccountEdit edit, Optional<AccountLeaf> old) {
         ChangedTrie now = changed.get(edit.storage());
-        return now != null ? now.root() : before.map(AccountLeaf::storageRoot).orElse(AccountLeaf.EMPTY_ROOT);
+        return now != null ? now.root() : old.map(AccountLeaf::storageRoot).orElse(AccountLeaf.EMPTY_ROOT);
     }
 }

@@ -2,36 +2,52 @@ package org.morphogen.coordinator.view;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import java.util.Arrays;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import org.morphogen.coordinator.archive.BlockParts;
+import org.morphogen.coordinator.blocks.ChangeLists;
+import org.morphogen.coordinator.blocks.ServedBlocks;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.BlockHeaders;
+import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GetAccessListRequest;
+import org.morphogen.protocol.v1.GetBlockRequest;
+import org.morphogen.protocol.v1.GetChangeListRequest;
 import org.morphogen.protocol.v1.GetHeadersRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.PackedAccessList;
 import org.morphogen.protocol.v1.WatchViewRequest;
-import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
 /**
- * Serves the cluster view to clients: on which nodes they find which chunks, at which epochs, and the headers and access lists of these
- * epochs' blocks. Thread-safe.
+ * Serves the cluster view to clients: on which nodes they find which chunks, and at which epochs. Also serves what all clients
+ * fetch of blocks alike. Thread-safe.
  */
 public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterViewServiceImplBase {
     private static final int MAX_HEADERS = 100;
 
-    private final ServedView view;
-    private final WindowParts headers;
-    private final WindowParts accessLists;
+    /** Bounds the queue for the execution client, and the blocks that only a slow reader keeps in memory. */
+    private static final int MAX_CALLS_FOR_OLD_BLOCKS = 64;
 
-    public ClusterViewEndpoint(ServedView view, WindowParts headers, WindowParts accessLists) {
-        this.accessLists = accessLists;
+    private final ServedView view;
+    private final ServedBlocks blocks;
+    private final ChangeLists changeLists;
+    private final FairShares oldBlockCalls = new FairShares(MAX_CALLS_FOR_OLD_BLOCKS);
+
+    private interface Search<T> {
+        T run() throws InterruptedException;
+    }
+
+    public ClusterViewEndpoint(ServedView view, ServedBlocks blocks, ChangeLists changeLists) {
         this.view = view;
-        this.headers = headers;
+        this.blocks = blocks;
+        this.changeLists = changeLists;
     }
 
     @Override
@@ -51,24 +67,67 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
             throw FailureReason.REQUEST_INVALID.because("block_numbers: must be at most " + MAX_HEADERS + ".");
         }
         Set<Long> numbers = Set.copyOf(request.getBlockNumbersList());
-        reply.onNext(BlockHeaders.newBuilder()
-                .addAllHeaders(find(headers, block -> numbers.contains(block.number())))
+        Runnable done = admit(numbers);
+        try {
+            reply.onNext(BlockHeaders.newBuilder().addAllHeaders(run(() -> blocks.headers(numbers))).build());
+            reply.onCompleted();
+        } finally {
+            done.run();
+        }
+    }
+
+    @Override
+    public void getAccessList(GetAccessListRequest request, StreamObserver<PackedAccessList> reply) {
+        Bytes32 hash = hash(request.getBlockHash());
+        reply.onNext(PackedAccessList.newBuilder()
+                .setGzip(run(() -> blocks.accessList(hash)).orElse(ByteString.EMPTY))
                 .build());
         reply.onCompleted();
     }
 
     @Override
-    public void getAccessList(GetAccessListRequest request, StreamObserver<PackedAccessList> reply) {
-        byte[] hash = request.getBlockHash().toByteArray();
-        PackedAccessList.Builder list = PackedAccessList.newBuilder();
-        find(accessLists, block -> Arrays.equals(block.hash().bytes(), hash)).forEach(list::setGzip);
-        reply.onNext(list.build());
-        reply.onCompleted();
+    public void getChangeList(GetChangeListRequest request, StreamObserver<BlockPart> reply) {
+        Bytes32 hash = hash(request.getBlockHash());
+        BlockParts.send(run(() -> changeLists.find(hash)).orElse(ByteString.EMPTY), reply, () -> {});
     }
 
-    private List<ByteString> find(WindowParts parts, Predicate<BlockInfo> isWanted) {
+    @Override
+    public void getBlock(GetBlockRequest request, StreamObserver<BlockPart> reply) {
+        Bytes32 hash = hash(request.getBlockHash());
+        Runnable done = admit(Set.of(request.getBlockNumber()));
+        Optional<ByteString> block;
         try {
-            return parts.find(view.current(), isWanted);
+            block = run(() -> blocks.block(request.getBlockNumber(), hash));
+        } catch (RuntimeException e) {
+            done.run();
+            throw e;
+        }
+        BlockParts.send(block.orElse(ByteString.EMPTY), reply, done);
+    }
+
+    private static Bytes32 hash(ByteString bytes) {
+        if (bytes.size() != Bytes32.LENGTH) {
+            throw FailureReason.REQUEST_INVALID.because("block_hash: must have " + Bytes32.LENGTH + " bytes.");
+        }
+        return Bytes32.of(bytes.toByteArray());
+    }
+
+    /** Lets a call for these blocks begin, and returns what has to run at its end. Fails with BUSY. */
+    private Runnable admit(Set<Long> numbers) {
+        if (numbers.stream().noneMatch(blocks::isOld)) {
+            return () -> {};
+        }
+        Peer peer = Peer.current();
+        if (!oldBlockCalls.take(peer, 1)) {
+            RefusalCounters.count(Refusal.FILE);
+            throw FailureReason.BUSY.because("This coordinator is sending too many old blocks. Try again later.");
+        }
+        return () -> oldBlockCalls.giveBack(peer, 1);
+    }
+
+    private static <T> T run(Search<T> search) {
+        try {
+            return search.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE.because("The coordinator is stopping.");

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.morphogen.coordinator.blocks.ViewSource;
 import org.morphogen.coordinator.broadcast.Broadcast;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
 import org.morphogen.failure.FailureReason;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * So all coordinators serve the same versions, and continue while ZooKeeper or the leader is unavailable. The last view
  * is also stored on disk, so that a restarted coordinator can serve it without ZooKeeper. Thread-safe.
  */
-public final class ServedView {
+public final class ServedView implements ViewSource {
     private static final Logger LOG = LoggerFactory.getLogger(ServedView.class);
     private static final Duration ZOOKEEPER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
@@ -78,8 +79,21 @@ public final class ServedView {
      * Returns the newest cluster view; fails with UNAVAILABLE while ZooKeeper has not been read and no earlier view is
      * known.
      */
+    @Override
     public ClusterView current() {
         return views.newest().orElseThrow(() -> notRead());
+    }
+
+    @Override
+    public synchronized boolean awaitOther(ClusterView seen, Duration wait) throws InterruptedException {
+        long untilNanos = System.nanoTime() + wait.toNanos();
+        for (long leftNanos = wait.toNanos(); leftNanos > 0; leftNanos = untilNanos - System.nanoTime()) {
+            if (current().getVersion() != seen.getVersion()) {
+                return true;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+        }
+        return false;
     }
 
     /**
@@ -118,6 +132,7 @@ public final class ServedView {
             if (last.isEmpty() || isNewer(view, last.get())) {
                 last = Optional.of(view);
                 views.publish(view);
+                notifyAll();
                 if (!storing.isShutdown()) {
                     storing.execute(this::store);
                 }

@@ -174,7 +174,7 @@ class ConditionWatchTest {
                 List.of(),
                 load,
                 Optional.empty(),
-                Fallbacks.NONE);
+                List.of(), Fallbacks.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
@@ -189,7 +189,7 @@ class ConditionWatchTest {
                 List.of(),
                 load,
                 Optional.empty(),
-                Fallbacks.NONE);
+                List.of(), Fallbacks.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).isEmpty();
@@ -271,7 +271,7 @@ class ConditionWatchTest {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)));
+                List.of(), new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)));
         party = party(true, "", 100);
         assertThat(watch.check().getProblems(0).getAdvice()).contains("cannot heal by itself");
 

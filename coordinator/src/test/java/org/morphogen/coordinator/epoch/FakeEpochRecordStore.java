@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.epoch;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -124,7 +125,7 @@ final class FakeEpochRecordStore implements EpochRecordStore {
     }
 
     @Override
-    public void announce(BlockChanges block) {}
+    public void announce(BlockChanges block, Optional<ByteString> changeList) {}
 
     @Override
     public synchronized void report(long generation, ChainFollowerStatus now) {

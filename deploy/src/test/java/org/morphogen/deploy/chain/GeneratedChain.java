@@ -85,6 +85,9 @@ final class GeneratedChain {
         if (numberOrHash.equals("latest")) {
             return Optional.of(blocks.getLast());
         }
+        if (!numberOrHash.startsWith("0x")) {
+            return Optional.empty();
+        }
         if (numberOrHash.length() == 2 + 2 * Bytes32.LENGTH) {
             return blocks.reversed().stream()
                     .filter(block -> block.info().hash().toString().equals(numberOrHash))

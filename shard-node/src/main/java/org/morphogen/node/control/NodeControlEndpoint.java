@@ -66,6 +66,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
      *
      * @param engine name of its scan engine
      * @param lanes whether that takes queries with lanes
+     * @param windowEpochs number of epochs that it keeps
      * @param clientEndpoint where clients reach it, if they have a port of their own
      * @param webEndpoint where web pages reach it, if they do
      * @param zone what it shares with others that can fail with it, if it says so
@@ -74,6 +75,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
             String nodeId,
             String engine,
             boolean lanes,
+            int windowEpochs,
             Optional<Endpoint> clientEndpoint,
             Optional<Endpoint> webEndpoint,
             Optional<String> zone) {}
@@ -198,6 +200,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setState(NodeStatus.State.valueOf(condition.state().name()))
                 .setEngine(identity.engine())
                 .setLanes(identity.lanes())
+                .setWindowEpochs(identity.windowEpochs())
                 .setMemoryLimitBytes(budget.limitBytes())
                 .setMemoryUsedBytes(budget.usedBytes())
                 .setClusterId(generations.cluster().id().map(ClusterId::hex).orElse(""))

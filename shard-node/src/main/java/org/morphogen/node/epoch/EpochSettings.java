@@ -23,6 +23,6 @@ public record EpochSettings(int windowEpochs, long windowBytes, long logBytes, C
 
     /** Returns the default limits. */
     public static EpochSettings standard() {
-        return new EpochSettings(64, 256L << 20, 256L << 20, CrashPointListener.NONE);
+        return new EpochSettings(128, 320L << 20, 256L << 20, CrashPointListener.NONE);
     }
 }

@@ -70,6 +70,19 @@ public final class AnyNodeFeed implements NodeFeed {
         return expect(numbers.size(), ask(node -> node.rawAccessLists(numbers)));
     }
 
+    /** Asks all nodes if need be: one may lag, or have pruned the block. */
+    @Override
+    public Optional<ByteString> rawBlock(long number, Bytes32 hash) throws InterruptedException {
+        for (int asked = 0; asked < nodes.size(); asked++) {
+            Optional<ByteString> found = ask(node -> node.rawBlock(number, hash));
+            if (found.isPresent()) {
+                return found;
+            }
+            current++;
+        }
+        return Optional.empty();
+    }
+
     private Map<Bytes32, ByteString> expect(int count, Map<Bytes32, ByteString> found) {
         if (found.size() < count) {
             // This one may lag.

@@ -31,4 +31,13 @@ public interface NodeFeed extends BlockFeed {
     default Map<Bytes32, ByteString> rawAccessLists(List<Long> numbers) throws InterruptedException {
         return Map.of();
     }
+
+    /**
+     * Returns an RLP list of a block and the list of its receipts; empty unless the node has both on its chain.
+     *
+     * @throws org.morphogen.failure.MorphogenException UNAVAILABLE if the node fails
+     */
+    default Optional<ByteString> rawBlock(long number, Bytes32 hash) throws InterruptedException {
+        return Optional.empty();
+    }
 }

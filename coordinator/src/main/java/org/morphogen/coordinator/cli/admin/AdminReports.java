@@ -12,6 +12,7 @@ import org.morphogen.protocol.v1.GenerationInfo;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.Replica;
@@ -40,6 +41,7 @@ final class AdminReports {
             int party,
             PartyCondition.State state,
             List<ProblemLine> problems,
+            List<WarningLine> warnings,
             String coordinator,
             String leader,
             String leaderEndpoint,
@@ -71,6 +73,7 @@ final class AdminReports {
                     status.getCondition().getProblemsList().stream()
                             .map(ProblemLine::of)
                             .toList(),
+                    status.getCondition().getWarningsList().stream().map(WarningLine::of).toList(),
                     status.getCoordinatorId(),
                     status.getLeaderId(),
                     status.getLeaderEndpoint(),
@@ -133,6 +136,18 @@ final class AdminReports {
         String text() {
             return "problem      %s%s\n             %s\n             %s"
                     .formatted(kind, since.isEmpty() ? "" : " since " + since, description, advice);
+        }
+    }
+
+    /** What wallets lack at the party, in {@link Status}. It changes neither the state nor the exit code. */
+    record WarningLine(PartyWarning.Kind kind, String subject, String description, String advice) {
+        static WarningLine of(PartyWarning warning) {
+            return new WarningLine(warning.getKind(), warning.getSubject(), warning.getDescription(), warning.getAdvice());
+        }
+
+        /** Returns the warning as lines of text. */
+        String text() {
+            return "warning      %s\n             %s\n             %s".formatted(kind, description, advice);
         }
     }
 

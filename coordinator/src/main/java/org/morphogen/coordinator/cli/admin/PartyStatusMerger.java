@@ -6,6 +6,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyCondition.State;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 
@@ -36,9 +37,16 @@ final class PartyStatusMerger {
                 .forEach(status -> OWN.forEach(kind -> others.addAll(problems(status, kind))));
         answers.forEach(answer -> answer.failure()
                 .ifPresent(failure -> others.add(silent(answer.coordinator().toString(), failure))));
-        return others.isEmpty()
+        PartyCondition condition = others.isEmpty() ? main.getCondition() : with(others, main);
+        // Each coordinator may have execution clients of its own.
+        List<PartyWarning> warnings = statuses.stream()
+                .flatMap(status -> status.getCondition().getWarningsList().stream())
+                .filter(warning -> !condition.getWarningsList().contains(warning))
+                .distinct()
+                .toList();
+        return others.isEmpty() && warnings.isEmpty()
                 ? main
-                : main.toBuilder().setCondition(with(others, main)).build();
+                : main.toBuilder().setCondition(condition.toBuilder().addAllWarnings(warnings)).build();
     }
 
     private static PartyCondition with(List<Problem> others, PartyStatus main) {

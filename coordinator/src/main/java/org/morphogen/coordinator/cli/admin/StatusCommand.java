@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
             "4:DOWN or NOTHING_PUBLISHED: lookups fail, at this party or the other one",
             "5:not known: no coordinator that was named could tell"
         },
-        footer = "JSON: party, state, problems[kind, subject, since, description, advice], coordinator, leader,"
+        footer = "JSON: party, state, problems[kind, subject, since, description, advice],"
+                + " warnings[kind, subject, description, advice], coordinator, leader,"
                 + " leaderEndpoint, term, viewVersion, generation, snapshotDigest, blockNumber, blockHash, stateRoot,"
                 + " epoch, oldestEpoch,"
                 + " shards[id, chunks, replicas[node, endpoint, ready, problem]], staged[generation, snapshot, phase"

@@ -28,6 +28,7 @@ final class StatusText {
         line("party", Integer.toString(status.party()));
         line("state", status.state().name());
         status.problems().forEach(problem -> lines.add(problem.text()));
+        status.warnings().forEach(warning -> lines.add(warning.text()));
         String leader = status.leader().isEmpty() ? "none known" : status.leader() + " at " + status.leaderEndpoint();
         line("leader", verbose ? leader + " (term " + status.term() + ")" : leader);
         if (verbose) {

@@ -60,8 +60,7 @@ public final class GenerationControl implements AutoCloseable {
         this.term = term;
         this.store = GenerationStore.open(
                 context.client(), context.paths(), new FencedWriter(context.client(), context.paths(), term));
-        this.views = new ViewPublisher(
-                store, context.view(), context.codeLimit(), context.timings().placementTimeout());
+        this.views = new ViewPublisher(store, context);
         this.retirement = new Retirement(store, context.timings().retiredGrace());
         this.loop = new LeaderLoop(term.number(), onLost);
         this.followers = context.chain().isFollowed() ? Optional.of(openFollowers()) : Optional.empty();
@@ -94,7 +93,7 @@ public final class GenerationControl implements AutoCloseable {
     private ChainFollowers openFollowers() {
         return new ChainFollowers(
                 () -> context.chain().open(context.blocks()).orElseThrow(),
-                new LeaderEpochRecordStore(loop, store, statuses, context.codeLimit(), this::windowChanged),
+                new LeaderEpochRecordStore(loop, store, statuses, context.codeLimit(), context.changeLists(), this::windowChanged),
                 context.watch(),
                 context.library(),
                 context.paths().party(),

@@ -1,8 +1,10 @@
 package org.morphogen.coordinator.generation.leader;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.morphogen.coordinator.blocks.ChangeLists;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
 import org.morphogen.coordinator.epoch.EpochRecordStore;
 import org.morphogen.coordinator.epoch.FollowedGeneration;
@@ -28,6 +30,7 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
     private final GenerationStore store;
     private final ChainFollowerStatuses statuses;
     private final CodeLimit codeLimit;
+    private final ChangeLists changeLists;
     private final Runnable windowChanged;
 
     /** @param windowChanged runs on the leader's thread when the window of a generation has changed */
@@ -36,8 +39,10 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
             GenerationStore store,
             ChainFollowerStatuses statuses,
             CodeLimit codeLimit,
+            ChangeLists changeLists,
             Runnable windowChanged) {
         this.codeLimit = codeLimit;
+        this.changeLists = changeLists;
         this.loop = loop;
         this.store = store;
         this.statuses = statuses;
@@ -96,8 +101,11 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
     }
 
     @Override
-    public void announce(BlockChanges block) {
+    public void announce(BlockChanges block, Optional<ByteString> changeList) throws InterruptedException {
         codeLimit.allowFor(block);
+        if (changeList.isPresent()) {
+            changeLists.add(block.block().hash(), changeList.get());
+        }
     }
 
     private boolean isFollowed(long generation) {

@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.blocks.ChainFactsWatch;
+import org.morphogen.coordinator.blocks.ChangeLists;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
+import org.morphogen.coordinator.generation.LeaderContext;
 import org.morphogen.coordinator.generation.nodes.PartyObservation;
 import org.morphogen.coordinator.generation.records.EpochRecord;
 import org.morphogen.coordinator.generation.records.GenerationRecord;
@@ -34,7 +37,7 @@ final class ViewPublisher {
 
     /**
      * How long a new leader delays its first cluster view until it knows which nodes are at the heads of earlier
-     * generations.
+     * generations, and what its execution clients tell.
      */
     private static final Duration EARLIER_TIMEOUT = Duration.ofMillis(500);
 
@@ -50,20 +53,24 @@ final class ViewPublisher {
     private final GenerationStore store;
     private final ServedView served;
     private final CodeLimit codeLimit;
+    private final ChangeLists changeLists;
+    private final ChainFactsWatch chainFacts;
+
+    /** How long a new leader waits for nodes to register before it writes the cluster view. */
     private final Duration registrationTimeout;
+
     private boolean begun;
     private boolean written;
     private OptionalLong firstUpdateNanos = OptionalLong.empty();
     private OptionalLong servedKnownNanos = OptionalLong.empty();
 
-    /**
-     * @param registrationTimeout how long a new leader waits for nodes to register before it writes the cluster view
-     */
-    ViewPublisher(GenerationStore store, ServedView served, CodeLimit codeLimit, Duration registrationTimeout) {
-        this.codeLimit = codeLimit;
-        this.registrationTimeout = registrationTimeout;
+    ViewPublisher(GenerationStore store, LeaderContext context) {
         this.store = store;
-        this.served = served;
+        this.served = context.view();
+        this.codeLimit = context.codeLimit();
+        this.changeLists = context.changeLists();
+        this.chainFacts = context.chainFacts();
+        this.registrationTimeout = context.timings().placementTimeout();
     }
 
     /**
@@ -101,7 +108,7 @@ final class ViewPublisher {
         long since = servedKnownNanos.orElse(now.nanos());
         servedKnownNanos = OptionalLong.of(since);
         return now.nanos() - since >= EARLIER_TIMEOUT.toNanos()
-                || earlier().stream().allMatch(record -> isStatusKnown(record, statuses));
+                || (chainFacts.hasAsked() && earlier().stream().allMatch(record -> isStatusKnown(record, statuses)));
     }
 
     /**
@@ -133,6 +140,7 @@ final class ViewPublisher {
                 .setParty(store.view().getParty())
                 .setClusterId(store.cluster().hex())
                 .setMaxCodeBytes(codeLimit.after(store.view()));
+        chainFacts.state(view, store.view());
         if (store.served().isEmpty() && hasServed()) {
             return Optional.of(view.setPaused(store.staging().isPresent() ? REPLACING : LOST)
                     .build());
@@ -196,7 +204,9 @@ final class ViewPublisher {
                         .toBuilder()
                         .setStalled(status.map(known -> known.stall().reason().sentence())
                                 .orElse(""));
-        return built.setHeadSince(headSince(built)).build();
+        return built.setHeadSince(headSince(built))
+                .addAllChangeLists(changeLists.digests(built.getWindowList(), store.view()))
+                .build();
     }
 
     private boolean hasServed() {
@@ -227,10 +237,10 @@ final class ViewPublisher {
     }
 
     private static boolean sameContent(ClusterView one, ClusterView other) {
-        return one.getServing().equals(other.getServing())
-                && one.hasServing() == other.hasServing()
-                && one.getMaxCodeBytes() == other.getMaxCodeBytes()
-                && one.getPaused().equals(other.getPaused())
-                && one.getEarlierList().equals(other.getEarlierList());
+        return one.toBuilder()
+                .setVersion(other.getVersion())
+                .setClusterId(other.getClusterId())
+                .build()
+                .equals(other);
     }
 }

@@ -34,6 +34,7 @@ import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
+import org.morphogen.protocol.v1.ChangeListServiceGrpc;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.NodeControlServiceGrpc;
 import org.morphogen.protocol.v1.PartServiceGrpc;
@@ -54,6 +55,10 @@ final class RolesTest {
             ClusterView/Watch       x        x       x       x      x      x    x           x
             ClusterView/GetHeaders  x        x       x       x      x      x    x           x
             ClusterView/GetAccessList       x        x       x       x      x      x    x           x
+            ClusterView/GetChangeList x      x       x       x      x      x    x           x
+            ClusterView/GetBlock    x        x       x       x      x      x    x           x
+            ChangeList/Offer        -        -       -       -      -      -    x           -
+            ChangeList/Fetch        -        -       -       -      -      -    x           -
             Snapshot/Fetch          x        x       x       x      x      x    x           x
             Part/List               -        -       -       -      -      x    -           -
             Part/Fetch              -        -       -       -      -      x    -           -
@@ -104,6 +109,7 @@ final class RolesTest {
 
     private static final List<ServiceDescriptor> SERVICES = List.of(
             ClusterViewServiceGrpc.getServiceDescriptor(),
+            ChangeListServiceGrpc.getServiceDescriptor(),
             SnapshotServiceGrpc.getServiceDescriptor(),
             PartServiceGrpc.getServiceDescriptor(),
             BlockArchiveServiceGrpc.getServiceDescriptor(),
@@ -146,6 +152,7 @@ final class RolesTest {
                                 new RoundServiceGrpc.RoundServiceImplBase() {}),
                         List.of(
                                 new PartServiceGrpc.PartServiceImplBase() {},
+                                new ChangeListServiceGrpc.ChangeListServiceImplBase() {},
                                 new AdminServiceGrpc.AdminServiceImplBase() {},
                                 new NodeControlServiceGrpc.NodeControlServiceImplBase() {}),
                         CALLS)

@@ -48,6 +48,15 @@ public final class HeaderRlp {
                 .filter(rlp -> RawBlock.hash(rlp).equals(blockHash));
     }
 
+    /** Returns the number of a header's block; fails with RlpException for what is no header. */
+    public static long number(ByteString header) {
+        RlpReader fields = new RlpReader(header.toByteArray()).list();
+        for (int before = FIELDS.indexOf("number"); before > 0; before--) {
+            fields.skip();
+        }
+        return fields.number();
+    }
+
     /** Returns the hash of the block access list that a header states; empty before Amsterdam. */
     static Optional<Bytes32> accessListHash(ByteString header) {
         try {

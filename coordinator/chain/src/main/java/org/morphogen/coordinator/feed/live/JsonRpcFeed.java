@@ -43,6 +43,7 @@ public final class JsonRpcFeed implements NodeFeed {
 
     private final FeedLimits limits;
     private final EthereumBlockReader chain;
+    private final RawBlockReader rawBlocks;
     private final Consumer<MorphogenException> retried;
     private final Deque<BlockChanges> ahead = new ArrayDeque<>();
     /** Which changes the blocks that were fetched ahead contain. */
@@ -80,7 +81,9 @@ public final class JsonRpcFeed implements NodeFeed {
     public JsonRpcFeed(URI node, FeedLimits limits, boolean accessLists, Consumer<MorphogenException> retried) {
         this.limits = limits;
         this.retried = retried;
-        this.chain = new EthereumBlockReader(new EthereumNodeConnection(EthereumNodeUrl.of(node), limits), accessLists);
+        EthereumNodeConnection connection = new EthereumNodeConnection(EthereumNodeUrl.of(node), limits);
+        this.chain = new EthereumBlockReader(connection, accessLists);
+        this.rawBlocks = new RawBlockReader(connection);
         this.batchBlocks = limits.aheadBlocks();
     }
 
@@ -129,6 +132,13 @@ public final class JsonRpcFeed implements NodeFeed {
     @Override
     public Map<Bytes32, ByteString> rawAccessLists(List<Long> numbers) throws InterruptedException {
         return raw(numbers, chain::rawAccessList);
+    }
+
+    @Override
+    public Optional<ByteString> rawBlock(long number, Bytes32 hash) throws InterruptedException {
+        return rawBlocks.fetch(number, hash) instanceof RawBlockReader.Outcome.Found(ByteString rlp)
+                ? Optional.of(rlp)
+                : Optional.empty();
     }
 
     private interface RawPart {

@@ -89,6 +89,25 @@ public final class ExecutionClientProbe implements AutoCloseable {
         return blocks.newest().flatMap(BlockHeader::accessListHash).isPresent();
     }
 
+    /** Returns what the client tells of its chain. Fails with UNAVAILABLE. */
+    public ChainFacts chainFacts() throws InterruptedException {
+        return ChainFacts.of(node, call("eth_config"));
+    }
+
+    /** Tries whether the client supplies blocks and receipts. Fails with UNAVAILABLE. */
+    public BlockSupply blockSupply() throws InterruptedException {
+        return BlockSupply.of(node, newest());
+    }
+
+    /** Returns the client's address, without what may be secret. */
+    public String address() {
+        return node.toString();
+    }
+
+    private BlockHeader newest() throws InterruptedException {
+        return blocks.newest().orElseThrow(() -> node.unavailable("has no block", "Let it sync.", null));
+    }
+
     private Optional<JsonNode> call(String method) throws InterruptedException {
         return node.ask(RpcCall.of(method), ExecutionClientProbe::tree).result();
     }
@@ -134,8 +153,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
                 return;
             }
             facts.put("chain", chain(chain.get().asText()));
-            BlockHeader head =
-                    blocks.newest().orElseThrow(() -> node.unavailable("has no block", "Let it sync.", null));
+            BlockHeader head = newest();
             facts.put("newest block", Long.toString(head.block().number()));
             if (call("eth_syncing").filter(JsonNode::isObject).isPresent()) {
                 warnings.add(
@@ -143,6 +161,7 @@ public final class ExecutionClientProbe implements AutoCloseable {
             }
             batches();
             feeds(head);
+            supplies(head);
             Optional<AnnouncedFork> fork = nextFork();
             facts.put(
                     "next fork",
@@ -174,6 +193,16 @@ public final class ExecutionClientProbe implements AutoCloseable {
             if (!served) {
                 lacks.add("It refuses batches of %1$d calls. Start geth with --rpc.batch-request-limit %1$d or more."
                         .formatted(calls.size()));
+            }
+        }
+
+        /** A party works without these, so nothing here counts as a lack. */
+        private void supplies(BlockHeader head) throws InterruptedException {
+            BlockSupply supply = BlockSupply.of(node, head);
+            boolean hasAll = supply.level() == BlockSupply.Level.ALL;
+            facts.put("raw blocks", hasAll ? "yes, with receipts" : supply.hasNewest() ? "only the newest" : "no");
+            if (!hasAll) {
+                warnings.add(supply.description() + " " + supply.advice());
             }
         }
 

@@ -43,11 +43,16 @@ public record RpcCall(String method, String params) {
     }
 
     public static RpcCall header(long number) {
-        return new RpcCall("eth_getBlockByNumber", "[\"" + JsonHex.ofNumber(number) + "\",false]");
+        return header(JsonHex.ofNumber(number));
+    }
+
+    /** Creates the call for the block that a tag such as {@code finalized} names. */
+    public static RpcCall header(String tag) {
+        return new RpcCall("eth_getBlockByNumber", "[\"" + tag + "\",false]");
     }
 
     public static RpcCall newestHeader() {
-        return new RpcCall("eth_getBlockByNumber", "[\"latest\",false]");
+        return header("latest");
     }
 
     public static RpcCall traceByHash(BlockHeader header, String tracer) {
