@@ -89,6 +89,8 @@ public final class FakeNode implements AutoCloseable {
     private final List<HoldRequest> holds = new CopyOnWriteArrayList<>();
     private final List<DropRequest> drops = new CopyOnWriteArrayList<>();
     private final Set<ChunkRef> lostChunks = ConcurrentHashMap.newKeySet();
+    private volatile int statedWindow;
+    private volatile long memoryBytes = MEMORY_BYTES;
     private volatile List<String> donors = List.of();
     private volatile boolean loading = true;
     private volatile boolean hanging;
@@ -157,6 +159,15 @@ public final class FakeNode implements AutoCloseable {
                 : new NodeObservation(registration(), Optional.of(status()), 0, "", "");
     }
 
+    public void setMemoryBytes(long now) {
+        memoryBytes = now;
+    }
+
+    /** Makes the node claim to keep this many epochs. At first it states none, like a node of 0.4.0. */
+    public void stateWindow(int epochs) {
+        statedWindow = epochs;
+    }
+
     public boolean runs() {
         return server != null;
     }
@@ -166,9 +177,10 @@ public final class FakeNode implements AutoCloseable {
                 .setNodeId(nodeId)
                 .setState(NodeStatus.State.valueOf(state))
                 .setEngine("fake")
+                .setWindowEpochs(statedWindow)
                 .setNewestTerm(newestTerm)
                 .setClusterId(cluster.map(ClusterId::hex).orElse(""))
-                .setMemoryLimitBytes(MEMORY_BYTES);
+                .setMemoryLimitBytes(memoryBytes);
         diskFreeBytes.ifPresent(status::setDiskFreeBytes);
         held.values().forEach(command -> status.addGenerations(generation(command)));
         status.setMemoryUsedBytes(held.values().stream()

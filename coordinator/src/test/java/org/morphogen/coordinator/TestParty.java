@@ -2,6 +2,7 @@ package org.morphogen.coordinator;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.TablePlan;
@@ -37,6 +40,7 @@ import org.morphogen.coordinator.otherparty.OtherPartySettings;
 import org.morphogen.coordinator.round.RoundSettings;
 import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
+import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
 import org.morphogen.protocol.v1.GenerationInfo;
@@ -49,6 +53,7 @@ import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.row.RowSchema;
+import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
@@ -78,6 +83,8 @@ public final class TestParty implements AutoCloseable {
     private Optional<String> ethereumNode = Optional.empty();
     private Optional<OtherPartySettings> otherParty = Optional.empty();
     private Admission admission = Admission.ANY;
+    private Optional<Path> blockFile = Optional.empty();
+    private Optional<WebSocketSettings> web = Optional.empty();
     private int windowEpochs = 64;
     private final LeaderClock clock = new LeaderClock();
     private Duration pollDeadline = Waits.TIMEOUT;
@@ -128,6 +135,17 @@ public final class TestParty implements AutoCloseable {
     public void follow(URI node, int window) {
         ethereumNode = Optional.of(node.toString());
         windowEpochs = window;
+    }
+
+    /** Like {@link #follow}, with a file of recorded blocks. */
+    public void replay(Path file, int window) {
+        blockFile = Optional.of(file);
+        windowEpochs = window;
+    }
+
+    /** Makes the next coordinator accept WebSockets there. */
+    public void acceptBrowsers(Endpoint listen) {
+        web = Optional.of(new WebSocketSettings(listen, Optional.empty(), List.of()));
     }
 
     /** Makes coordinators that start from now on read the other party's view from that coordinator. */
@@ -216,7 +234,7 @@ public final class TestParty implements AutoCloseable {
 
     private FakeNode newNode(String id) {
         FakeNode node = new FakeNode(id, PARTY, zooKeeper);
-        return ethereumNode.isPresent() ? node.reading(snapshots()) : node;
+        return ethereumNode.isPresent() || blockFile.isPresent() ? node.reading(snapshots()) : node;
     }
 
     public List<FakeNode> startNodes(String... ids) {
@@ -313,6 +331,18 @@ public final class TestParty implements AutoCloseable {
                 .get(GetViewRequest.getDefaultInstance());
     }
 
+    /** Makes a call that streams compressed parts, and returns them unpacked; no bytes for an empty stream. */
+    public byte[] unpacked(
+            String coordinatorId, Function<ClusterViewServiceGrpc.ClusterViewServiceBlockingStub, Iterator<BlockPart>> call)
+            throws IOException {
+        ByteString.Output packed = ByteString.newOutput();
+        Iterator<BlockPart> parts = call.apply(ClusterViewServiceGrpc.newBlockingStub(channel(coordinatorId)));
+        while (parts.hasNext()) {
+            parts.next().getData().writeTo(packed);
+        }
+        return packed.size() == 0 ? new byte[0] : new GZIPInputStream(packed.toByteString().newInput()).readAllBytes();
+    }
+
     private ManagedChannel channel(String coordinatorId) {
         return channels.computeIfAbsent(
                 endpoint(coordinatorId),
@@ -362,7 +392,7 @@ public final class TestParty implements AutoCloseable {
                 zooKeeper.settings(),
                 TlsSettings.NONE,
                 Optional.empty(),
-                Optional.empty(),
+                web,
                 otherParty,
                 retiredGrace,
                 loadTimeout,
@@ -373,7 +403,7 @@ public final class TestParty implements AutoCloseable {
                 ethereumNode,
                 List.of(),
                 true,
-                Optional.empty(),
+                blockFile,
                 Duration.ZERO,
                 Optional.empty(),
                 windowEpochs,

@@ -1,5 +1,6 @@
 package org.morphogen.bench.follow;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,8 +43,11 @@ import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.deploy.cluster.PartyAdminClient;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.GetBlockRequest;
+import org.morphogen.protocol.v1.GetChangeListRequest;
 import org.morphogen.protocol.v1.WatchViewRequest;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -59,6 +64,9 @@ public final class FollowChainBench implements AutoCloseable {
     private static final long HEAD_SECONDS = 300;
     private static final int MAX_PAUSE_MILLIS = 1000;
     private static final String SNAPSHOT = "made";
+
+    /** The system counts processor time in steps of 10 ms, so it is read after several blocks. */
+    private static final int SERIES_BLOCKS = 3;
     /** More than the tables take for an account or a slot. */
     private static final long BYTES_PER_LEAF = 100;
 
@@ -296,6 +304,68 @@ public final class FollowChainBench implements AutoCloseable {
             footprint.blockTaken();
         }
         return new Iterations(fetchNanos, headNanos);
+    }
+
+    /**
+     * What a coordinator spends on blocks for wallets.
+     *
+     * @param processorTime for one block; the baseline has no list made, and nothing fetched
+     * @param listBytes as sent, like {@code blockBytes}
+     */
+    public record WalletCost(Iterations processorTime, long listBytes, long blockBytes) {}
+
+    /**
+     * Measures the coordinator's processor time for blocks whose change list, body and receipts a client fetches. The baseline is
+     * blocks of Amsterdam, for which no list is made; the party must have {@code accessLists: false}, so that both are traced.
+     */
+    public WalletCost walletCost(int accounts, int slots, int warmUps, int rounds) throws InterruptedException {
+        ProcessHandle coordinator = cluster.party(0).processes().stream()
+                .filter(process -> process.name().endsWith("coordinator"))
+                .flatMap(process -> ProcessHandle.of(process.pid()).stream())
+                .findFirst()
+                .orElseThrow();
+        List<Long> without = new ArrayList<>();
+        List<Long> with = new ArrayList<>();
+        long listBytes = 0;
+        long blockBytes = 0;
+        for (int series = -2 * warmUps; series < 2 * rounds; series++) {
+            // The order alternates, since the compiler makes later blocks cheaper.
+            boolean forWallets = Math.floorMod(series + 1, 4) >= 2;
+            List<GeneratedChain.Block> blocks = Stream.generate(
+                            () -> forWallets ? chain.next(accounts, slots) : chain.nextWithList(accounts, slots, List.of()))
+                    .limit(SERIES_BLOCKS)
+                    .toList();
+            blocks.forEach(ethereum::supply);
+            Duration before = coordinator.info().totalCpuDuration().orElseThrow();
+            for (GeneratedChain.Block block : blocks) {
+                awaitHead(ethereum.publish(block));
+                if (forWallets) {
+                    var stub = ClusterViewServiceGrpc.newBlockingStub(view);
+                    ByteString hash = ByteString.copyFrom(block.info().hash().bytes());
+                    listBytes = received(stub.getChangeList(GetChangeListRequest.newBuilder().setBlockHash(hash).build()));
+                    blockBytes = received(stub.getBlock(GetBlockRequest.newBuilder()
+                            .setBlockNumber(block.info().number())
+                            .setBlockHash(hash)
+                            .build()));
+                }
+            }
+            Duration spent = coordinator.info().totalCpuDuration().orElseThrow().minus(before);
+            if (series >= 0) {
+                (forWallets ? with : without).add(spent.toNanos() / SERIES_BLOCKS);
+            }
+        }
+        return new WalletCost(new Iterations(without, with), listBytes, blockBytes);
+    }
+
+    private static long received(Iterator<BlockPart> parts) {
+        long bytes = 0;
+        while (parts.hasNext()) {
+            bytes += parts.next().getData().size();
+        }
+        if (bytes == 0) {
+            throw new IllegalStateException("the coordinator lacks a list or a block");
+        }
+        return bytes;
     }
 
     /** Adds a block that joins the groups of all prepared contracts, and one that splits them. Returns what they took. */

@@ -13,11 +13,14 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import org.morphogen.bench.follow.GeneratedChain.Block;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
 
 /** A simulated Ethereum node: a JSON-RPC server on loopback that serves made blocks. Thread-safe. */
 final class SimulatedEthereumNode implements AutoCloseable {
@@ -26,6 +29,8 @@ final class SimulatedEthereumNode implements AutoCloseable {
 
     private final HttpServer server;
     private final List<Block> blocks = new CopyOnWriteArrayList<>();
+
+    private final Map<BlockInfo, GeneratedBody> bodies = new ConcurrentHashMap<>();
 
     /** Starts the server with the first block of a chain. */
     SimulatedEthereumNode(Block first) throws IOException {
@@ -45,6 +50,11 @@ final class SimulatedEthereumNode implements AutoCloseable {
     long publish(Block block) {
         blocks.add(block);
         return block.info().number();
+    }
+
+    /** Supplies a block's body and receipts from now on. Without any, the node lacks the methods for them. */
+    void supply(Block block) {
+        bodies.put(block.info(), GeneratedBody.of(block));
     }
 
     /** Returns the JSON-RPC requests that a coordinator sends to fetch the newest block. */
@@ -89,6 +99,10 @@ final class SimulatedEthereumNode implements AutoCloseable {
             case "debug_getRawBlockAccessList" ->
                 reply.put(
                         "result", "0x" + numbered(block).map(Block::accessList).orElse(""));
+            case String method when method.equals("debug_getRawBlock") && !bodies.isEmpty() ->
+                reply.put("result", body(numbered(block)).map(GeneratedBody::block).orElse("0x"));
+            case String method when method.equals("debug_getRawReceipts") && !bodies.isEmpty() ->
+                body(hashed(block)).map(GeneratedBody::receipts).orElse(List.of()).forEach(reply.putArray("result")::add);
             // Its diffs hide no creation.
             case String _ when call.at("/params/1/tracer").asText().equals("callTracer") -> reply.putArray("result");
             case "debug_traceBlockByHash" ->
@@ -102,6 +116,10 @@ final class SimulatedEthereumNode implements AutoCloseable {
             default -> reply.putObject("error").put("code", -32601).put("message", "unknown method");
         }
         return reply;
+    }
+
+    private Optional<GeneratedBody> body(Optional<Block> block) {
+        return block.map(found -> bodies.get(found.info()));
     }
 
     private Optional<Block> numbered(String number) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         description = "Blocks applied to a node process, and lookups there against a node that stands still.",
         mixinStandardHelpOptions = true)
 final class EpochCostCommand implements Callable<Integer> {
-    private static final int WINDOW = 64;
+    private static final int WINDOW = 128;
     private static final int LEAST_LOOKUPS = 100;
     private static final double ALLOWED_SHARE = 1.05;
     private static final double ALLOWED_MILLIS = 0.5;

@@ -1,7 +1,9 @@
 package org.morphogen.bench.launch;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +27,8 @@ import picocli.CommandLine.Option;
 final class FollowChainCommand implements Callable<Integer> {
     private static final int WARM_UPS = 20;
     private static final double GOAL_MILLIS = 400;
+    private static final int WALLET_WARM_UPS = 10;
+    private static final double GOAL_WALLET_COST = 1.1;
 
     @Option(
             names = "--accounts",
@@ -70,11 +74,20 @@ final class FollowChainCommand implements Callable<Integer> {
             })
     private int prepared;
 
+    @Option(
+            names = "--for-wallets",
+            description = "Instead, measure the coordinator's processor time with and without a block's change list, body and receipts.")
+    private boolean forWallets;
+
     @Mixin
     private ReportOptions report = new ReportOptions();
 
     @Override
     public Integer call() throws Exception {
+        if (forWallets) {
+            measureWalletCost();
+            return 0;
+        }
         Path folder = Files.createTempDirectory("morphogen-bench-");
         List<Result> results = new ArrayList<>();
         List<String> text = new ArrayList<>();
@@ -120,5 +133,33 @@ final class FollowChainCommand implements Callable<Integer> {
         text.forEach(System.out::println);
         report.show("fetching the same block's answers from the execution client", results);
         return 0;
+    }
+
+    private void measureWalletCost() throws IOException, InterruptedException {
+        Path folder = Files.createTempDirectory("morphogen-bench-");
+        FollowChainBench.Additions tracing = new FollowChainBench.Additions(
+                List.of(),
+                Optional.empty(),
+                (_, party) -> Files.writeString(party.coordinatorSettings(), "accessLists: false\n", StandardOpenOption.APPEND));
+        FollowChainBench.WalletCost cost;
+        try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, 0, nodes, false, tracing)) {
+            cost = bench.walletCost(changed / 3, changed - changed / 3, WALLET_WARM_UPS, report.rounds());
+        } finally {
+            WorkFolder.remove(folder);
+        }
+        Iterations time = cost.processorTime();
+        report.show(
+                "the coordinator's processor time for a block without a change list, of which nothing is fetched",
+                List.of(Result.ratio(
+                        changed + " writes, list and block made and served",
+                        time.subjectInBaselines(),
+                        Optional.of(Goal.atMost(GOAL_WALLET_COST)),
+                        String.format(
+                                Locale.ROOT,
+                                "%.0f ms, without %.0f ms; list %d KB, block %d KB",
+                                time.subjectMillis().median(),
+                                time.baselineMillis().median(),
+                                cost.listBytes() / 1000,
+                                cost.blockBytes() / 1000))));
     }
 }

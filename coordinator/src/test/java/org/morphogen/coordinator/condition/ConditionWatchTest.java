@@ -29,6 +29,7 @@ import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyCondition.State;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.RenewalStatus;
@@ -193,6 +194,20 @@ class ConditionWatchTest {
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).isEmpty();
+    }
+
+    @Test
+    void aWarningLeavesThePartyServing() {
+        PartyWarning pruned = PartyWarning.newBuilder().setKind(PartyWarning.Kind.HISTORY_PRUNED).build();
+        maintenance = new MaintenanceState(
+                RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty(), List.of(pruned), Fallbacks.NONE);
+        party = party(true, "", 100);
+
+        PartyCondition condition = watch.check();
+
+        assertThat(condition.getState()).isEqualTo(PartyCondition.State.SERVING);
+        assertThat(condition.getWarningsList()).containsExactly(pruned);
+        assertThat(metrics(watch, true).scrape()).contains("morphogen_party_warnings{kind=\"HISTORY_PRUNED\"} 1.0");
     }
 
     @Test

@@ -66,6 +66,24 @@ class ChainFollowerTest {
     }
 
     @Test
+    @Tag("slow")
+    void theWindowIsNoLongerThanThatOfANodeOfAnEarlierRelease() {
+        try (FollowedParty other = new FollowedParty(sub("other"), 2, 3, 128, Duration.ofSeconds(2))) {
+            other.node(0).stateWindow(128);
+            other.chain().grow(FakeNode.WINDOW_EPOCHS + 3);
+            other.startLeader();
+            other.awaitHead(0, 1);
+            assertThat(other.store().window()).hasSize(FakeNode.WINDOW_EPOCHS);
+
+            other.node(1).stateWindow(128);
+            other.chain().grow(2);
+            other.awaitHead(0, 1);
+
+            assertThat(other.store().window()).hasSize(FakeNode.WINDOW_EPOCHS + 2);
+        }
+    }
+
+    @Test
     void aFeedThatFailsAndComesBackOnlyTakesTime() {
         party.chain().grow(2);
         party.startLeader();

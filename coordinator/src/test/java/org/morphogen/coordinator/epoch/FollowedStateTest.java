@@ -54,10 +54,14 @@ class FollowedStateTest {
                 }
             }
             Applied parent = applied.getLast();
+            PlainState before = chain.state();
             BlockChanges block = chain.next(1 + i % 30);
             BuiltDelta.Whole built =
                     whole(builder.build(parent.epoch(), parent.overflow(), block, tables::reader), story);
 
+            assertThat(built.changeList().orElseThrow().toByteArray())
+                    .as(story)
+                    .isEqualTo(before.listTo(chain.state(), block.block().hash()).encode());
             // What a leader remembers of earlier blocks changes what it reads, not what it builds.
             remembered.moveTo(parent.epoch());
             BuiltDelta.Whole again = whole(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class LostChunksTest {
     void aNodeWhoseEpochNobodyElseAnswersForCopiesItsRows() {
         int window = 2 * FakeNode.WINDOW_EPOCHS;
         try (FollowedParty party = new FollowedParty(folder, 4, SEED, window, Duration.ofSeconds(2))) {
+            IntStream.range(0, 4).forEach(node -> party.node(node).stateWindow(window));
             party.startLeader();
             party.chain().grow(FakeNode.WINDOW_EPOCHS + 6);
             party.awaitHead(0, 1, 2, 3);

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.epoch;
 
+import com.google.common.collect.Sets;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.ChangeList;
 import org.morphogen.trie.TrieBuilder;
 import org.morphogen.trie.TrieId;
 import org.morphogen.trie.TrieKind;
@@ -24,6 +26,8 @@ import org.morphogen.trie.TrieKind;
 /** The state of a chain in plain maps. */
 final class PlainState {
     static final Comparator<Bytes32> ORDER = Comparator.comparing(Bytes32::bytes, Arrays::compareUnsigned);
+
+    private static final Account NONE = new Account(0, BigInteger.ZERO, ContractCode.of(new byte[0]), new TreeMap<>(ORDER));
 
     private final SortedMap<AccountAddress, Account> accounts = new TreeMap<>();
 
@@ -57,17 +61,14 @@ final class PlainState {
 
     Bytes32 root() {
         Map<Bytes32, byte[]> leaves = new TreeMap<>(ORDER);
-        accounts.forEach((address, account) -> {
-            Map<Bytes32, byte[]> slots = new TreeMap<>(ORDER);
-            account.slots().forEach((slot, word) -> slots.put(Keccak256.of(slot.bytes()), Rlp.string(number(word))));
-            AccountLeaf leaf = new AccountLeaf(
-                    account.nonce(),
-                    account.balance(),
-                    root(slots),
-                    account.code().hash());
-            leaves.put(address.hash(), leaf.stored());
-        });
+        accounts.forEach((address, account) -> leaves.put(address.hash(), leaf(account).stored()));
         return root(leaves);
+    }
+
+    private static AccountLeaf leaf(Account account) {
+        Map<Bytes32, byte[]> slots = new TreeMap<>(ORDER);
+        account.slots().forEach((slot, word) -> slots.put(Keccak256.of(slot.bytes()), Rlp.string(number(word))));
+        return new AccountLeaf(account.nonce(), account.balance(), root(slots), account.code().hash());
     }
 
     /** Returns the root of a trie with these stored values, which must ascend by their keys. */
@@ -85,6 +86,35 @@ final class PlainState {
             first++;
         }
         return Arrays.copyOfRange(bytes, first, bytes.length);
+    }
+
+    /** Returns the change list from this state to another, by comparing all of both. */
+    ChangeList listTo(PlainState after, Bytes32 blockHash) {
+        SortedMap<ChangeList.Key, Optional<ChangeList.Account>> listed = new TreeMap<>();
+        for (AccountAddress address : Sets.union(accounts.keySet(), after.accounts.keySet())) {
+            Optional<Account> old = Optional.ofNullable(accounts.get(address));
+            Optional<Account> now = Optional.ofNullable(after.accounts.get(address));
+            if (!old.map(PlainState::leaf).equals(now.map(PlainState::leaf))) {
+                listed.put(ChangeList.Key.of(address.hash()), now.map(account -> listed(old.orElse(NONE), account)));
+            }
+        }
+        return new ChangeList(blockHash, listed);
+    }
+
+    private static ChangeList.Account listed(Account old, Account now) {
+        SortedMap<ChangeList.Key, Bytes32> slots = new TreeMap<>();
+        for (Bytes32 slot : Sets.union(old.slots().keySet(), now.slots().keySet())) {
+            Bytes32 word = now.slots().getOrDefault(slot, Bytes32.ZERO);
+            if (!now.slots().isEmpty() && !word.equals(old.slots().getOrDefault(slot, Bytes32.ZERO))) {
+                slots.put(ChangeList.Key.of(Keccak256.of(slot.bytes())), word);
+            }
+        }
+        return new ChangeList.Account(
+                now.nonce(),
+                now.balance(),
+                Optional.of(leaf(now).storageRoot()).filter(root -> !root.equals(leaf(old).storageRoot())),
+                Optional.of(now.code().hash()).filter(hash -> !hash.equals(old.code().hash())),
+                slots);
     }
 
     /** Returns the state as a genesis file. */

@@ -55,7 +55,7 @@ class PartyCrashIT {
     private static final int DEEPEST_REORGANISATION = 5;
     private static final int MAX_MILLIS = 500;
     private static final int ADDRESSES = 40;
-    private static final int WINDOW = 64;
+    private static final int WINDOW = 128;
 
     /** Which process is killed, and at which step. */
     private enum Kind {

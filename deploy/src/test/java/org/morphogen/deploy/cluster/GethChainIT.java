@@ -43,12 +43,16 @@ class GethChainIT {
             followHardTransactions(parties, false);
             followOverloadedTracers(parties, HardTransactions.OVERLOADS_TRACERS);
             followPrograms(parties, FORK_BLOCK - 3);
+            GethChanges.requireListsAndBlocks(parties);
             assertThat(parties.status(0).getView().getMaxCodeBytes()).isZero();
 
             followPrograms(parties, FORK_BLOCK + SHORT_RUN);
             followHardTransactions(parties, true);
             followLongCode(parties);
             followReorg(parties);
+            assertThat(parties.status(1).getView().getServing().getChangeListsList().getLast())
+                    .as("the change list of a block with an access list")
+                    .isEmpty();
 
             archivesKeepHeadersAndLists(parties);
             await().untilAsserted(
@@ -70,6 +74,9 @@ class GethChainIT {
             followHardTransactions(parties, amsterdam);
             followOverloadedTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
             followPrograms(parties, parties.geth().head() + LONG_RUN);
+            if (!amsterdam) {
+                GethChanges.requireListsAndBlocks(parties);
+            }
         }
     }
 

@@ -40,7 +40,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 
 /** Makes blocks on a live node and checks that clients of the two parties read what the node reports. */
 final class LiveChainChecks implements AutoCloseable {
-    private static final int WINDOW = 64;
+    private static final int WINDOW = 128;
     private static final int OTHERS = 10;
     /** So many slots are hashed to find some whose hashes begin alike; some ten pairs are among them. */
     private static final int LOOKED_THROUGH = 300_000;

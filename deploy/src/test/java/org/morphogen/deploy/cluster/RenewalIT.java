@@ -41,6 +41,7 @@ class RenewalIT {
     private static final ByteSize MEMORY = new ByteSize(6 << 20);
 
     private static final String SETTINGS = """
+            windowEpochs: 64
             retiredGenerationGrace: 5s
             otherParty:
               coordinators: ["%s"]

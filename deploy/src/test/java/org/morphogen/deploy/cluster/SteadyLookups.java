@@ -31,7 +31,7 @@ final class SteadyLookups implements AutoCloseable {
     private static final int LOOKS = 3;
 
     /**
-     * On a slow machine, blocks wait for parties that are further behind than this. The parties answer for 64 blocks: at
+     * On a slow machine, blocks wait for parties that are further behind than this. The parties answer for 128 blocks: at
      * Ethereum's pace 13 minutes, here one and a half.
      */
     private static final long MAX_BEHIND = 32;

@@ -57,6 +57,9 @@ final class PrunedExecutionClient implements AutoCloseable {
     }
 
     private String header(String tag) {
+        if (tag.equals("safe") || tag.equals("finalized")) {
+            return "null";
+        }
         int number = tag.equals("latest") ? head : Integer.decode(tag);
         if (number > head) {
             return "null";

@@ -10,6 +10,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyCondition.State;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.transport.Endpoint;
@@ -41,6 +42,21 @@ class PartyStatusMergerTest {
         PartyStatus cutOff = status("c1", State.DOWN, AWAY);
 
         assertThat(PartyStatusMerger.of(List.of(answered(cutOff)))).isEqualTo(cutOff);
+    }
+
+    @Test
+    void theWarningOfAnyCoordinatorIsShownOnceAndLeavesTheState() {
+        PartyStatus.Builder warned = status("c2", State.SERVING).toBuilder();
+        warned.getConditionBuilder()
+                .addWarningsBuilder()
+                .setKind(PartyWarning.Kind.BLOCKS_UNAVAILABLE)
+                .setAdvice("Start geth.");
+
+        PartyStatus all = PartyStatusMerger.of(
+                List.of(answered(status("c1", State.SERVING)), answered(warned.build()), answered(warned.build())));
+
+        assertThat(all.getCondition()).isEqualTo(warned.getCondition());
+        assertThat(StatusText.of(AdminReports.Status.of(all), false)).contains("warning      BLOCKS_UNAVAILABLE", "Start geth.");
     }
 
     @Test

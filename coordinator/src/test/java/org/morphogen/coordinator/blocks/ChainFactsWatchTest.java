@@ -1,0 +1,122 @@
+package org.morphogen.coordinator.blocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.coordinator.feed.JsonRpcServer;
+import org.morphogen.coordinator.feed.RawChain;
+import org.morphogen.coordinator.feed.probe.ExecutionClientProbe;
+import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
+import org.morphogen.protocol.v1.BlobSchedule;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.PartyWarning;
+
+class ChainFactsWatchTest {
+    private static final ClusterView EARLIER = ClusterView.newBuilder().setServesBlocks(true).setSafeBlock(3).build();
+
+    private final RawChain chain = new RawChain(20, 10);
+    private JsonRpcServer node;
+    private ChainFactsWatch watch;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = new JsonRpcServer(chain);
+        watch = new ChainFactsWatch(List.of(new ExecutionClientProbe(node.url(), true)));
+    }
+
+    @AfterEach
+    void stop() {
+        watch.close();
+        node.close();
+    }
+
+    @Test
+    void statesWhatTheClientTellsAndKeepsItDuringAnOutage() throws InterruptedException {
+        chain.tag("finalized", 0);
+        watch.poll();
+        ClusterView told = ClusterView.newBuilder()
+                .setFinalizedBlock(0)
+                .setBlobSchedule(BlobSchedule.newBuilder().setSince(77).setTarget(6).setMax(9).setBaseFeeUpdateFraction(5_007_716))
+                .setServesBlocks(true)
+                .build();
+        assertThat(stated(watch, EARLIER)).isEqualTo(told);
+
+        node.close();
+        poll(2 * ChainFactsWatch.POLLS_PER_TRIAL);
+
+        assertThat(stated(watch, ClusterView.getDefaultInstance())).isEqualTo(told);
+        assertThat(watch.warnings()).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderKeepsWhatItDoesNotKnowYetUnlessItHasNoClient() {
+        assertThat(stated(watch, EARLIER)).isEqualTo(EARLIER);
+        assertThat(stated(new ChainFactsWatch(List.of()), EARLIER)).isEqualTo(ClusterView.getDefaultInstance());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"debug_getRawBlock", "debug_getRawReceipts"})
+    void aMissingMethodIsAWarningAtOnce(String method) throws InterruptedException {
+        chain.doesNotKnow(method);
+
+        watch.poll();
+
+        assertThat(stated(watch, EARLIER).getServesBlocks()).isFalse();
+        assertThat(watch.warnings()).singleElement().satisfies(warning -> {
+            assertThat(warning.getKind()).isEqualTo(PartyWarning.Kind.BLOCKS_UNAVAILABLE);
+            assertThat(warning.getDescription()).contains("does not serve " + method);
+            assertThat(warning.getAdvice()).contains("--http.api eth,debug,web3");
+        });
+        try (ExecutionClientProbe probe = new ExecutionClientProbe(node.url(), true)) {
+            ExecutionClientReport report = probe.report();
+            assertThat(report.warnings()).anyMatch(warning -> warning.contains(method));
+            assertThat(report.lacks()).isEmpty();
+        }
+    }
+
+    @Test
+    void anotherFailureCountsOnlyIfItLasts() throws InterruptedException {
+        chain.keepsReceiptsFrom(21);
+
+        poll(ChainFactsWatch.FAILED_TRIALS - 1);
+        assertThat(stated(watch, EARLIER).getServesBlocks()).isTrue();
+        poll(1);
+        assertThat(stated(watch, EARLIER).getServesBlocks()).isFalse();
+
+        chain.keepsReceiptsFrom(0);
+        poll(ChainFactsWatch.POLLS_PER_TRIAL);
+        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks()).isTrue();
+        assertThat(watch.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 0", "10, 1"})
+    void receiptsMayBePrunedOnlyBeforeTheServedBlocks(long oldest, int warnings) throws InterruptedException {
+        chain.growTo(8_200, 'a');
+        chain.keepsReceiptsFrom(oldest);
+
+        watch.poll();
+
+        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks()).isTrue();
+        assertThat(watch.warnings()).hasSize(warnings).allMatch(one -> one.getKind() == PartyWarning.Kind.HISTORY_PRUNED);
+    }
+
+    private void poll(int times) throws InterruptedException {
+        for (int i = 0; i < times; i++) {
+            watch.poll();
+        }
+    }
+
+    private static ClusterView stated(ChainFactsWatch watch, ClusterView before) {
+        ClusterView.Builder view = ClusterView.newBuilder();
+        watch.state(view, before);
+        return view.build();
+    }
+}
