@@ -79,6 +79,13 @@ groups:
         annotations:
           summary: "A hard fork is announced that this release does not know"
           action: "Upgrade Morphogen before the time that morphogen admin status names."
+      - alert: MorphogenNoBlocksForWallets
+        expr: max by (job) (morphogen_party_warnings) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "An execution client lacks blocks or receipts that wallets ask for"
+          action: "morphogen admin status says which, and what to change there. Lookups go on meanwhile."
       - alert: MorphogenRowsDiffer
         expr: max by (job) (morphogen_party_problems{kind="ROWS_DIFFER"}) > 0
         for: 5m

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
+import org.morphogen.coordinator.tries.BlockApplier;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -19,9 +20,6 @@ import org.morphogen.rlp.RlpReader;
  * @param digest the Keccak-256 of the list's RLP
  */
 record ListId(Bytes32 blockHash, Bytes32 digest) {
-    /** Most bytes of a list's RLP; none longer is made. */
-    static final int MAX_LIST_BYTES = 32 << 20;
-
     /** Returns the id with these parts; empty unless both are hashes. */
     static Optional<ListId> of(ByteString blockHash, ByteString digest) {
         return blockHash.size() == Bytes32.LENGTH && digest.size() == Bytes32.LENGTH
@@ -39,7 +37,7 @@ record ListId(Bytes32 blockHash, Bytes32 digest) {
     /** Whether these compressed bytes are the list. */
     boolean names(ByteString packed) {
         try (InputStream gzip = new GZIPInputStream(packed.newInput())) {
-            byte[] rlp = gzip.readNBytes(MAX_LIST_BYTES + 1);
+            byte[] rlp = gzip.readNBytes(BlockApplier.MAX_LIST_BYTES + 1);
             return Keccak256.of(rlp).equals(digest)
                     && Arrays.equals(new RlpReader(rlp).list().string(), blockHash.bytes());
         } catch (IOException | RlpException e) {

@@ -15,6 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.morphogen.coordinator.tries.BlockApplier;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.ChangeListOffer;
 import org.morphogen.protocol.v1.ChangeListServiceGrpc;
@@ -35,7 +37,7 @@ public final class ListPeers implements AutoCloseable {
     private static final Duration REST = Duration.ofSeconds(30);
 
     /** Compression can add a little. */
-    private static final int MAX_PACKED_BYTES = ListId.MAX_LIST_BYTES + (1 << 20);
+    private static final int MAX_PACKED_BYTES = BlockApplier.MAX_LIST_BYTES + (1 << 20);
 
     private final Supplier<List<Endpoint>> endpoints;
     private final Function<Endpoint, ManagedChannel> channels;
@@ -82,9 +84,16 @@ public final class ListPeers implements AutoCloseable {
                 Optional.ofNullable(others.remove(known)).ifPresent(gone -> gone.channel.shutdownNow());
             }
         }
-        return now.stream()
-                .map(endpoint -> others.computeIfAbsent(endpoint, at -> new Other(at, channels.apply(at))))
-                .toList();
+        List<Other> reached = new ArrayList<>();
+        for (Endpoint endpoint : now) {
+            try {
+                reached.add(others.computeIfAbsent(endpoint, at -> new Other(at, channels.apply(at))));
+            } catch (MorphogenException e) {
+                // Another coordinator's settings must not stop the blocks.
+                LOG.debug("Coordinator {} cannot be called. {}", endpoint, e.explain());
+            }
+        }
+        return reached;
     }
 
     @Override

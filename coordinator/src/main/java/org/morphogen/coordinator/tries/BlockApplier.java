@@ -38,6 +38,9 @@ import org.morphogen.trie.TrieShape;
  * before the block. Used for one block; not thread-safe.
  */
 public final class BlockApplier {
+    /** A longer change list is not made, since clients would not unpack it. */
+    public static final int MAX_LIST_BYTES = 32 << 20;
+
     /** Most bytes of pieces that are read into the heap to remove the storage of one deleted account. */
     private static final int MAX_REMOVED_BYTES = 64 << 20;
 
@@ -101,7 +104,7 @@ public final class BlockApplier {
      * none. Old and new values are compared, so the list does not depend on how a feed has told the block.
      */
     public Optional<ByteString> changeList(Bytes32 blockHash) {
-        ChangeListBuilder list = new ChangeListBuilder(ChangeListBuilder.MAX_BYTES);
+        ChangeListBuilder list = new ChangeListBuilder(MAX_LIST_BYTES);
         for (AccountEdit edit : edits.values()) {
             Optional<AccountLeaf> old = Optional.ofNullable(before.get(edit.key()));
             Bytes32 oldRoot = old.orElse(AccountEdit.NEW).storageRoot();

@@ -15,9 +15,6 @@ import org.morphogen.trie.LeafChange;
 
 /** Collects the leaves that differ between two states into a {@link ChangeList}. Not thread-safe. */
 final class ChangeListBuilder {
-    /** A longer list is not made, since clients would not unpack it. */
-    static final int MAX_BYTES = 32 << 20;
-
     /** A key with its head, and a value of one byte. */
     private static final int MIN_SLOT_BYTES = 22;
 

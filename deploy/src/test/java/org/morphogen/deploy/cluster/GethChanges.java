@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -56,10 +55,8 @@ final class GethChanges {
             EpochBinding epoch = serving.getWindow(i);
             Map<Bytes32, Leaf> after = state(parties.geth(), epoch.getBlockNumber());
             byte[] list = difference(Bytes32.of(epoch.getBlockHash().toByteArray()), before, after).encode();
-            assertThat(serving.getChangeLists(i).toByteArray())
-                    .as("the digest of block %d", epoch.getBlockNumber())
-                    .isEqualTo(Keccak256.of(list).bytes());
             requireServed(parties.cluster().party(i % 2).coordinator(), epoch, list, block(parties.geth(), epoch));
+            assertThat(serving.getChangeLists(i).toByteArray()).isEqualTo(Keccak256.of(list).bytes());
             before = after;
         }
     }
@@ -69,9 +66,11 @@ final class GethChanges {
         ManagedChannel channel = GrpcChannels.channel(coordinator, TlsSettings.NONE, Runnable::run);
         try {
             var stub = ClusterViewServiceGrpc.newBlockingStub(channel);
-            assertThat(unpacked(stub.getChangeList(
-                            GetChangeListRequest.newBuilder().setBlockHash(epoch.getBlockHash()).build())))
-                    .isEqualTo(list);
+            byte[] served = unpacked(stub.getChangeList(
+                    GetChangeListRequest.newBuilder().setBlockHash(epoch.getBlockHash()).build()));
+            assertThat(HexFormat.of().formatHex(served))
+                    .as("the list of block %d", epoch.getBlockNumber())
+                    .isEqualTo(HexFormat.of().formatHex(list));
             assertThat(unpacked(stub.getBlock(GetBlockRequest.newBuilder()
                             .setBlockNumber(epoch.getBlockNumber())
                             .setBlockHash(epoch.getBlockHash())
@@ -103,13 +102,13 @@ final class GethChanges {
     /** Returns all leaves after a block, by their paths. */
     private static Map<Bytes32, Leaf> state(Geth geth, long block) {
         Map<Bytes32, Leaf> leaves = new HashMap<>();
-        for (String from = ""; ; ) {
-            JsonNode page = geth.call("debug_accountRange", Anvil.hex(block), "0x" + from, 256, true, false, true);
+        for (String from = "0x"; ; ) {
+            JsonNode page = geth.call("debug_accountRange", Anvil.hex(block), from, 256, true, false, true);
             page.path("accounts").forEach(account -> leaves.put(word(account.get("key").asText()), leaf(account)));
             if (!page.hasNonNull("next")) {
                 return leaves;
             }
-            from = HexFormat.of().formatHex(Base64.getDecoder().decode(page.get("next").asText()));
+            from = page.get("next").asText();
         }
     }
 
