@@ -130,7 +130,14 @@ public final class Coordinator implements AutoCloseable {
             this.state = partyState(admissions);
             this.metrics = new ProcessMetrics(settings.snapshots());
             this.maintenance = new Maintenance(
-                    settings, state, library, leader::commands, codeLimit, chainFacts, timings.clock(), metrics.registry());
+                    settings,
+                    state,
+                    library,
+                    leader::commands,
+                    codeLimit,
+                    chainFacts,
+                    timings.clock(),
+                    metrics.registry());
             this.report = report(state, maintenance);
             createSnapshotDirectory();
             this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
@@ -209,7 +216,8 @@ public final class Coordinator implements AutoCloseable {
         ListPeers peers = parts.add(new ListPeers(
                 () -> cluster.membership().otherCoordinators(settings.coordinatorId()),
                 to -> GrpcChannels.channel(to, settings.tls(), Thread::startVirtualThread)));
-        return new ChangeLists(cluster.view(), settings.changeListFolder(), peers, settings.windowEpochs(), timings.clock());
+        return new ChangeLists(
+                cluster.view(), settings.changeListFolder(), peers, settings.windowEpochs(), timings.clock());
     }
 
     private PartyStateReader partyState(AdmissionReader admissions) {

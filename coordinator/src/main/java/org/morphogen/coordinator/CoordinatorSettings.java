@@ -147,7 +147,9 @@ public record CoordinatorSettings(
 
         Optional<BackupSettings> backups,
 
-        @Setting(value = "Epochs that clients can query, the head included; at most what nodes keep.", byDefault = "128")
+        @Setting(
+                value = "Epochs that clients can query, the head included; at most what nodes keep.",
+                byDefault = "128")
         int windowEpochs,
 
         RoundSettings rounds,

@@ -55,19 +55,14 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
         Duration second = Duration.ofSeconds(1);
         NodeWatch watch = new NodeWatch(
                 membership, () -> TERM, (_, _) -> {}, TlsSettings.NONE, () -> NodeAdmission.OPEN, Waits.TIMEOUT);
-        ServedView view = new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view"));
+        ServedView view =
+                new ServedView(mirror, PATHS, () -> 0, party.snapshots().resolve(".view"));
         ListPeers noPeers = new ListPeers(List::of, _ -> {
             throw new AssertionError();
         });
         LeaderContext context = new LeaderContext(
                 client,
-                new ClusterState(
-                        PATHS,
-                        mirror,
-                        membership,
-                        new LeaderFinder(mirror, membership, PATHS),
-                        watch,
-                        view),
+                new ClusterState(PATHS, mirror, membership, new LeaderFinder(mirror, membership, PATHS), watch, view),
                 new CoordinatorRegistration("c9", "127.0.0.1:1", "1.0"),
                 new SnapshotLibrary(party.snapshots()),
                 new OtherPartyWatch(0, Optional.empty(), second, MonotonicClock.SYSTEM),

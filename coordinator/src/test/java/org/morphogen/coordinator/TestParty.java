@@ -333,14 +333,17 @@ public final class TestParty implements AutoCloseable {
 
     /** Makes a call that streams compressed parts, and returns them unpacked; no bytes for an empty stream. */
     public byte[] unpacked(
-            String coordinatorId, Function<ClusterViewServiceGrpc.ClusterViewServiceBlockingStub, Iterator<BlockPart>> call)
+            String coordinatorId,
+            Function<ClusterViewServiceGrpc.ClusterViewServiceBlockingStub, Iterator<BlockPart>> call)
             throws IOException {
         ByteString.Output packed = ByteString.newOutput();
         Iterator<BlockPart> parts = call.apply(ClusterViewServiceGrpc.newBlockingStub(channel(coordinatorId)));
         while (parts.hasNext()) {
             parts.next().getData().writeTo(packed);
         }
-        return packed.size() == 0 ? new byte[0] : new GZIPInputStream(packed.toByteString().newInput()).readAllBytes();
+        return packed.size() == 0
+                ? new byte[0]
+                : new GZIPInputStream(packed.toByteString().newInput()).readAllBytes();
     }
 
     private ManagedChannel channel(String coordinatorId) {

@@ -58,7 +58,8 @@ class ChangeListVectorsTest {
             return Optional.empty();
         }
         SortedMap<ChangeList.Key, Bytes32> slots = new TreeMap<>();
-        entry.required("slots").forEach(slot -> slots.put(key(slot), hash(slot, "word").orElseThrow()));
+        entry.required("slots")
+                .forEach(slot -> slots.put(key(slot), hash(slot, "word").orElseThrow()));
         return Optional.of(new ChangeList.Account(
                 Long.parseLong(entry.required("nonce").asText()),
                 new BigInteger(entry.required("balance").asText()),
@@ -68,7 +69,8 @@ class ChangeListVectorsTest {
     }
 
     private static ChangeList.Key key(JsonNode leaf) {
-        Bytes32 path = Keccak256.of(HEX.parseHex(leaf.required(leaf.has("address") ? "address" : "slot").asText()));
+        Bytes32 path = Keccak256.of(HEX.parseHex(
+                leaf.required(leaf.has("address") ? "address" : "slot").asText()));
         assertThat(leaf.required("key").asText()).isEqualTo(path.hex().substring(0, 40));
         return ChangeList.Key.of(path);
     }

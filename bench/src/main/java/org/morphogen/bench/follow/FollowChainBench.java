@@ -331,8 +331,8 @@ public final class FollowChainBench implements AutoCloseable {
         for (int series = -2 * warmUps; series < 2 * rounds; series++) {
             // The order alternates, since the compiler makes later blocks cheaper.
             boolean forWallets = Math.floorMod(series + 1, 4) >= 2;
-            List<GeneratedChain.Block> blocks = Stream.generate(
-                            () -> forWallets ? chain.next(accounts, slots) : chain.nextWithList(accounts, slots, List.of()))
+            List<GeneratedChain.Block> blocks = Stream.generate(() ->
+                            forWallets ? chain.next(accounts, slots) : chain.nextWithList(accounts, slots, List.of()))
                     .limit(SERIES_BLOCKS)
                     .toList();
             blocks.forEach(ethereum::supply);
@@ -342,7 +342,8 @@ public final class FollowChainBench implements AutoCloseable {
                 if (forWallets) {
                     var stub = ClusterViewServiceGrpc.newBlockingStub(view);
                     ByteString hash = ByteString.copyFrom(block.info().hash().bytes());
-                    listBytes = received(stub.getChangeList(GetChangeListRequest.newBuilder().setBlockHash(hash).build()));
+                    listBytes = received(stub.getChangeList(
+                            GetChangeListRequest.newBuilder().setBlockHash(hash).build()));
                     blockBytes = received(stub.getBlock(GetBlockRequest.newBuilder()
                             .setBlockNumber(block.info().number())
                             .setBlockHash(hash)

@@ -23,8 +23,11 @@ record GeneratedBody(String block, List<String> receipts) {
 
     static GeneratedBody of(GeneratedChain.Block block) {
         Map<String, String> fields = new HashMap<>();
-        block.header().properties().forEach(field -> fields.put(field.getKey(), field.getValue().asText()));
-        byte[] header = HeaderRlp.encode(fields, block.info().hash()).orElseThrow().toByteArray();
+        block.header()
+                .properties()
+                .forEach(field -> fields.put(field.getKey(), field.getValue().asText()));
+        byte[] header =
+                HeaderRlp.encode(fields, block.info().hash()).orElseThrow().toByteArray();
         SplittableRandom random = new SplittableRandom(block.info().number());
         int count = block.header().get("transactions").size();
         byte[][] transactions = Stream.generate(() -> Rlp.string(words(TRANSACTION_WORDS, random)))
@@ -32,7 +35,9 @@ record GeneratedBody(String block, List<String> receipts) {
                 .toArray(byte[][]::new);
         return new GeneratedBody(
                 JsonHex.ofBytes(Rlp.list(header, Rlp.list(transactions), Rlp.list(), Rlp.list())),
-                Stream.generate(() -> JsonHex.ofBytes(words(RECEIPT_WORDS, random))).limit(count).toList());
+                Stream.generate(() -> JsonHex.ofBytes(words(RECEIPT_WORDS, random)))
+                        .limit(count)
+                        .toList());
     }
 
     private static byte[] words(int count, SplittableRandom random) {

@@ -99,10 +99,17 @@ final class SimulatedEthereumNode implements AutoCloseable {
             case "debug_getRawBlockAccessList" ->
                 reply.put(
                         "result", "0x" + numbered(block).map(Block::accessList).orElse(""));
-            case String method when method.equals("debug_getRawBlock") && !bodies.isEmpty() ->
-                reply.put("result", body(numbered(block)).map(GeneratedBody::block).orElse("0x"));
-            case String method when method.equals("debug_getRawReceipts") && !bodies.isEmpty() ->
-                body(hashed(block)).map(GeneratedBody::receipts).orElse(List.of()).forEach(reply.putArray("result")::add);
+            case String method
+            when method.equals("debug_getRawBlock") && !bodies.isEmpty() ->
+                reply.put(
+                        "result",
+                        body(numbered(block)).map(GeneratedBody::block).orElse("0x"));
+            case String method
+            when method.equals("debug_getRawReceipts") && !bodies.isEmpty() ->
+                body(hashed(block))
+                        .map(GeneratedBody::receipts)
+                        .orElse(List.of())
+                        .forEach(reply.putArray("result")::add);
             // Its diffs hide no creation.
             case String _ when call.at("/params/1/tracer").asText().equals("callTracer") -> reply.putArray("result");
             case "debug_traceBlockByHash" ->

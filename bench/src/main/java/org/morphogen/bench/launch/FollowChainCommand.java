@@ -30,6 +30,9 @@ final class FollowChainCommand implements Callable<Integer> {
     private static final int WALLET_WARM_UPS = 10;
     private static final double GOAL_WALLET_COST = 1.1;
 
+    /** An archive works on blocks seconds later, and its time would count for whichever are measured then. */
+    private static final String WALLET_COST_SETTINGS = "accessLists: false\nkeepBlocks: 0s\n";
+
     @Option(
             names = "--accounts",
             defaultValue = "4000000",
@@ -76,7 +79,8 @@ final class FollowChainCommand implements Callable<Integer> {
 
     @Option(
             names = "--for-wallets",
-            description = "Instead, measure the coordinator's processor time with and without a block's change list, body and receipts.")
+            description =
+                    "Instead, measure the coordinator's processor time with and without a block's change list, body and receipts.")
     private boolean forWallets;
 
     @Mixin
@@ -140,7 +144,8 @@ final class FollowChainCommand implements Callable<Integer> {
         FollowChainBench.Additions tracing = new FollowChainBench.Additions(
                 List.of(),
                 Optional.empty(),
-                (_, party) -> Files.writeString(party.coordinatorSettings(), "accessLists: false\n", StandardOpenOption.APPEND));
+                (_, party) -> Files.writeString(
+                        party.coordinatorSettings(), WALLET_COST_SETTINGS, StandardOpenOption.APPEND));
         FollowChainBench.WalletCost cost;
         try (FollowChainBench bench = new FollowChainBench(folder, accounts, slots, 0, nodes, false, tracing)) {
             cost = bench.walletCost(changed / 3, changed - changed / 3, WALLET_WARM_UPS, report.rounds());

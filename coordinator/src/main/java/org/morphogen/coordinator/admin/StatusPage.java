@@ -103,7 +103,8 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
         return condition.getWarningsCount() == 0
                 ? ""
                 : condition.getWarningsList().stream()
-                        .map(warning -> "<li>" + text(warning.getDescription()) + "<br>What to do: " + text(warning.getAdvice()) + "</li>")
+                        .map(warning -> "<li>" + text(warning.getDescription()) + "<br>What to do: "
+                                + text(warning.getAdvice()) + "</li>")
                         .collect(Collectors.joining("", "<h2>Warnings</h2><ul class=\"problems\">", "</ul>"));
     }
 

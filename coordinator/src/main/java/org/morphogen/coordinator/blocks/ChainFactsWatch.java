@@ -57,7 +57,8 @@ public final class ChainFactsWatch implements AutoCloseable {
         known.safeBlock().ifPresent(view::setSafeBlock);
         known.finalizedBlock().ifPresent(view::setFinalizedBlock);
         known.blobSchedule().ifPresent(view::setBlobSchedule);
-        List<BlockSupply> supplies = clients.stream().flatMap(client -> client.supply.stream()).toList();
+        List<BlockSupply> supplies =
+                clients.stream().flatMap(client -> client.supply.stream()).toList();
         view.setServesBlocks(supplies.stream().anyMatch(BlockSupply::hasNewest)
                 || (supplies.size() < clients.size() && before.getServesBlocks()));
     }
@@ -108,8 +109,12 @@ public final class ChainFactsWatch implements AutoCloseable {
     private static ChainFacts newest(List<ChainFacts> told) {
         return new ChainFacts(
                 told.stream().flatMapToLong(one -> one.safeBlock().stream()).max(),
-                told.stream().flatMapToLong(one -> one.finalizedBlock().stream()).max(),
-                told.stream().flatMap(one -> one.blobSchedule().stream()).max(Comparator.comparingLong(BlobSchedule::getSince)));
+                told.stream()
+                        .flatMapToLong(one -> one.finalizedBlock().stream())
+                        .max(),
+                told.stream()
+                        .flatMap(one -> one.blobSchedule().stream())
+                        .max(Comparator.comparingLong(BlobSchedule::getSince)));
     }
 
     @Override

@@ -60,7 +60,8 @@ public final class ChangeLists {
         Windows stated = new Windows(before);
         List<ByteString> digests = window.stream()
                 .map(epoch -> Bytes32.of(epoch.getBlockHash().toByteArray()))
-                .map(hash -> stated.find(hash).flatMap(Windows.Listed::changeList).or(() -> folder.find(hash)))
+                .map(hash ->
+                        stated.find(hash).flatMap(Windows.Listed::changeList).or(() -> folder.find(hash)))
                 .map(list -> list.map(id -> DeltaCodec.bytes(id.digest())).orElse(ByteString.EMPTY))
                 .toList();
         return digests.stream().allMatch(ByteString::isEmpty) ? List.of() : digests;
@@ -68,7 +69,8 @@ public final class ChangeLists {
 
     /** Returns a block's compressed list; empty if it cannot be had. */
     public Optional<ByteString> find(Bytes32 blockHash) throws InterruptedException {
-        Optional<ListId> id = windows.await(now -> now.find(blockHash).isPresent() || folder.find(blockHash).isPresent())
+        Optional<ListId> id = windows.await(now -> now.find(blockHash).isPresent()
+                        || folder.find(blockHash).isPresent())
                 .find(blockHash)
                 .flatMap(Windows.Listed::changeList)
                 .or(() -> folder.find(blockHash));
@@ -92,7 +94,11 @@ public final class ChangeLists {
     /** Returns a compressed list from wherever it is, and keeps it. */
     Optional<ByteString> obtain(ListId id) throws InterruptedException {
         Optional<ByteString> packed = cache.get(
-                id, _ -> folder.read(id).or(() -> peers.fetch(id)).map(found -> Map.of(id, found)).orElse(Map.of()));
+                id,
+                _ -> folder.read(id)
+                        .or(() -> peers.fetch(id))
+                        .map(found -> Map.of(id, found))
+                        .orElse(Map.of()));
         if (packed.isPresent() && !folder.has(id)) {
             keep(id, packed.get());
         }

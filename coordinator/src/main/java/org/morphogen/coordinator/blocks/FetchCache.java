@@ -88,7 +88,8 @@ final class FetchCache<K> {
         long untilNanos = System.nanoTime() + MAX_WAIT.toNanos();
         for (CompletableFuture<Map<K, ByteString>> fetch : begin(keys, fetcher, found)) {
             try {
-                found.putAll(Maps.filterKeys(fetch.get(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS), keys::contains));
+                found.putAll(Maps.filterKeys(
+                        fetch.get(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS), keys::contains));
             } catch (TimeoutException | ExecutionException e) {
                 LOG.debug("A fetch has not ended in time", e);
             }
@@ -99,7 +100,8 @@ final class FetchCache<K> {
     /** Adds the cached values to {@code found}, and returns the fetches of the others. */
     private synchronized Set<CompletableFuture<Map<K, ByteString>>> begin(
             Set<K> keys, Fetcher<K> fetcher, Map<K, ByteString> found) {
-        while (!failedNanos.isEmpty() && clock.nanos() - failedNanos.firstEntry().getValue() >= RETRY_PAUSE.toNanos()) {
+        while (!failedNanos.isEmpty()
+                && clock.nanos() - failedNanos.firstEntry().getValue() >= RETRY_PAUSE.toNanos()) {
             failedNanos.pollFirstEntry();
         }
         Set<CompletableFuture<Map<K, ByteString>>> awaited = new HashSet<>();

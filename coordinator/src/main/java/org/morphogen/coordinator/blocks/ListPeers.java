@@ -118,7 +118,10 @@ public final class ListPeers implements AutoCloseable {
 
         void offer(ListId id) {
             try {
-                var _ = stub(OFFER_DEADLINE).offer(ChangeListOffer.newBuilder().setList(id.message()).build());
+                var _ = stub(OFFER_DEADLINE)
+                        .offer(ChangeListOffer.newBuilder()
+                                .setList(id.message())
+                                .build());
                 failedNanos = System.nanoTime() - REST.toNanos();
             } catch (StatusRuntimeException e) {
                 fail(e);
@@ -140,7 +143,8 @@ public final class ListPeers implements AutoCloseable {
         }
 
         private ChangeListServiceGrpc.ChangeListServiceBlockingStub stub(Duration deadline) {
-            return ChangeListServiceGrpc.newBlockingStub(channel).withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+            return ChangeListServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         private void fail(StatusRuntimeException e) {

@@ -88,7 +88,8 @@ public final class ServedBlocks implements AutoCloseable {
 
     /** Returns the RLP of the headers with these numbers, as far as they can be had, in any order. */
     public List<ByteString> headers(Set<Long> numbers) throws InterruptedException {
-        Windows now = await(some -> numbers.stream().allMatch(number -> number <= some.head() || !some.at(number).isEmpty()));
+        Windows now = await(some -> numbers.stream()
+                .allMatch(number -> number <= some.head() || !some.at(number).isEmpty()));
         Set<BlockInfo> listed = numbers.stream()
                 .flatMap(number -> now.at(number).stream())
                 .map(Windows.Listed::block)
@@ -115,7 +116,8 @@ public final class ServedBlocks implements AutoCloseable {
     /** Returns a block and its receipts, compressed; empty if they cannot be had. */
     public Optional<ByteString> block(long number, Bytes32 hash) throws InterruptedException {
         BlockId id = new BlockId(number, hash);
-        Optional<ByteString> cached = recent.blocks().cached(id).or(() -> old.blocks().cached(id));
+        Optional<ByteString> cached =
+                recent.blocks().cached(id).or(() -> old.blocks().cached(id));
         if (cached.isPresent()) {
             return cached;
         }
@@ -127,13 +129,20 @@ public final class ServedBlocks implements AutoCloseable {
     }
 
     private static Map<BlockId, ByteString> fetch(NodeFeed feed, BlockId id) throws InterruptedException {
-        return feed.rawBlock(id.number(), id.hash()).map(rlp -> Map.of(id, Gzip.pack(rlp))).orElse(Map.of());
+        return feed.rawBlock(id.number(), id.hash())
+                .map(rlp -> Map.of(id, Gzip.pack(rlp)))
+                .orElse(Map.of());
     }
 
     private boolean isOnChain(Windows now, BlockId id, Tier tier) throws InterruptedException {
         return isEarlier(now, id.number())
-                ? earlierHeaders.get(id.number(), headersBy(tier)).map(RawBlock::hash).equals(Optional.of(id.hash()))
-                : now.find(id.hash()).filter(listed -> listed.block().number() == id.number()).isPresent();
+                ? earlierHeaders
+                        .get(id.number(), headersBy(tier))
+                        .map(RawBlock::hash)
+                        .equals(Optional.of(id.hash()))
+                : now.find(id.hash())
+                        .filter(listed -> listed.block().number() == id.number())
+                        .isPresent();
     }
 
     private static boolean isBefore(Windows now, long number) {
@@ -148,7 +157,10 @@ public final class ServedBlocks implements AutoCloseable {
     private static FetchCache.Fetcher<Long> headersBy(Tier tier) {
         return numbers -> {
             Map<Long, ByteString> found = new HashMap<>();
-            tier.feeds().ask(feed -> feed.rawHeaders(numbers)).values().forEach(rlp -> found.put(HeaderRlp.number(rlp), rlp));
+            tier.feeds()
+                    .ask(feed -> feed.rawHeaders(numbers))
+                    .values()
+                    .forEach(rlp -> found.put(HeaderRlp.number(rlp), rlp));
             return found;
         };
     }
@@ -164,7 +176,8 @@ public final class ServedBlocks implements AutoCloseable {
         if (now.head() != seenHead) {
             seenHead = now.head();
             recent.blocks()
-                    .remove(id -> id.number() <= now.head() - RECENT_BLOCKS && now.at(id.number()).isEmpty())
+                    .remove(id -> id.number() <= now.head() - RECENT_BLOCKS
+                            && now.at(id.number()).isEmpty())
                     .forEach(old.blocks()::put);
         }
         if (now.view().getServing().getGeneration() != seenGeneration) {

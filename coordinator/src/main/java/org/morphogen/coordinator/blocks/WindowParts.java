@@ -59,8 +59,10 @@ final class WindowParts implements AutoCloseable {
     }
 
     private Map<BlockInfo, ByteString> fetch(Windows windows, List<BlockInfo> blocks) throws InterruptedException {
-        cache.remove(block -> block.number() < windows.head() && windows.find(block.hash()).isEmpty());
-        List<Long> numbers = blocks.stream().map(BlockInfo::number).distinct().sorted().toList();
+        cache.remove(block ->
+                block.number() < windows.head() && windows.find(block.hash()).isEmpty());
+        List<Long> numbers =
+                blocks.stream().map(BlockInfo::number).distinct().sorted().toList();
         Map<Bytes32, ByteString> ofNode =
                 feed.ask(node -> part == Part.HEADER ? node.rawHeaders(numbers) : node.rawAccessLists(numbers));
         Map<BlockInfo, ByteString> found = new HashMap<>();

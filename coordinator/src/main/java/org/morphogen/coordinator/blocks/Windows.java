@@ -30,7 +30,9 @@ final class Windows {
         this.view = view;
         view.getEarlierList().forEach(this::add);
         add(view.getServing());
-        byHash.values().forEach(one -> byNumber.computeIfAbsent(one.block().number(), _ -> new ArrayList<>()).add(one));
+        byHash.values()
+                .forEach(one -> byNumber.computeIfAbsent(one.block().number(), _ -> new ArrayList<>())
+                        .add(one));
     }
 
     private void add(ServedGeneration generation) {
@@ -47,7 +49,10 @@ final class Windows {
             byHash.merge(
                     block.hash(),
                     new Listed(block, parent, list),
-                    (one, other) -> new Listed(block, one.parent().or(other::parent), one.changeList().or(other::changeList)));
+                    (one, other) -> new Listed(
+                            block,
+                            one.parent().or(other::parent),
+                            one.changeList().or(other::changeList)));
             parent = Optional.of(block);
         }
     }
@@ -77,6 +82,8 @@ final class Windows {
 
     /** Returns the change lists that the view states, oldest first. */
     List<ListId> changeLists() {
-        return byHash.values().stream().flatMap(one -> one.changeList().stream()).toList();
+        return byHash.values().stream()
+                .flatMap(one -> one.changeList().stream())
+                .toList();
     }
 }

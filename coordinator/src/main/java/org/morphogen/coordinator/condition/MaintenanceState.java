@@ -29,7 +29,13 @@ public record MaintenanceState(
         Fallbacks fallbacks) {
     /** Nothing is due, and nothing is wrong. */
     public static final MaintenanceState NONE = new MaintenanceState(
-            RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty(), List.of(), Fallbacks.NONE);
+            RenewalStatus.getDefaultInstance(),
+            "",
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Fallbacks.NONE);
 
     public MaintenanceState {
         differences = List.copyOf(differences);

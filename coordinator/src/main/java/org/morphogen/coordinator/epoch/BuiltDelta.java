@@ -17,7 +17,8 @@ sealed interface BuiltDelta {
      * @param changes the changed rows of each table, by the table's name
      * @param changeList the RLP of the block's change list; empty without tries, and for a block with an access list
      */
-    record Whole(Delta delta, Overflow overflow, Map<String, List<RowChange>> changes, Optional<ByteString> changeList) implements BuiltDelta {}
+    record Whole(Delta delta, Overflow overflow, Map<String, List<RowChange>> changes, Optional<ByteString> changeList)
+            implements BuiltDelta {}
 
     /** The block cannot be applied; {@code why} explains to an administrator what to do. */
     record Impossible(Stall why) implements BuiltDelta {}

@@ -90,7 +90,9 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
             return build(parent, before, block, rows, Map.of(), Optional.empty());
         }
         BlockApplier applier = new BlockApplier(
-                tries.get().accounts().shape(), tries.get().slots().shape(), new TablePieces(tries.get(), before, rows));
+                tries.get().accounts().shape(),
+                tries.get().slots().shape(),
+                new TablePieces(tries.get(), before, rows));
         Optional<ChangedState> state = applier.apply(block, parent.block().stateRoot());
         if (state.isEmpty()) {
             return tooLarge(block);
@@ -106,9 +108,11 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
         if (neededBytes > heapBytes) {
             return heapLacking(block, neededBytes);
         }
-        Optional<ByteString> changeList =
-                block.raw().isAmsterdam() ? Optional.empty() : applier.changeList(block.block().hash());
-        return build(parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block), changeList);
+        Optional<ByteString> changeList = block.raw().isAmsterdam()
+                ? Optional.empty()
+                : applier.changeList(block.block().hash());
+        return build(
+                parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block), changeList);
     }
 
     private BuiltDelta build(

@@ -62,7 +62,8 @@ record NodeCalls(KnownNodes nodes, int party, long term, Duration deadline, Chai
         return followed.assignment()
                 .holders()
                 .flatMap(replica -> Stream.ofNullable(observations.get(replica.nodeId())))
-                .flatMap(node -> node.status().map(status -> keptEpochs(status, node.held(followed.generation()))).stream())
+                .flatMap(node ->
+                        node.status().map(status -> keptEpochs(status, node.held(followed.generation()))).stream())
                 .min(Comparator.naturalOrder())
                 .orElse(Integer.MAX_VALUE);
     }
@@ -70,7 +71,8 @@ record NodeCalls(KnownNodes nodes, int party, long term, Duration deadline, Chai
     private static int keptEpochs(NodeStatus status, Optional<GenerationStatus> held) {
         long epochs = status.getWindowEpochs() > 0
                 ? status.getWindowEpochs()
-                : held.map(has -> has.getHead().getEpoch() - has.getOldest().getEpoch() + 1).orElse(0L);
+                : held.map(has -> has.getHead().getEpoch() - has.getOldest().getEpoch() + 1)
+                        .orElse(0L);
         return Math.clamp(epochs, EARLIER_WINDOW_EPOCHS, Integer.MAX_VALUE);
     }
 

@@ -135,7 +135,8 @@ public final class BlockApplier {
     private static void forEachLeaf(ChangedTrie gone, BiConsumer<Bytes32, byte[]> to) {
         gone.pieces().forEach((key, piece) -> {
             if (key.shape() == PieceKey.Shape.GROUP) {
-                Leaves leaves = Leaves.ofGroup(key.prefix(), piece.before().orElseThrow()).orElseThrow();
+                Leaves leaves = Leaves.ofGroup(key.prefix(), piece.before().orElseThrow())
+                        .orElseThrow();
                 for (int leaf = 0; leaf < leaves.count(); leaf++) {
                     to.accept(leaves.key(leaf), leaves.value(leaf));
                 }

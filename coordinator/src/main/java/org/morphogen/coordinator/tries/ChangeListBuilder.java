@@ -49,7 +49,10 @@ final class ChangeListBuilder {
             slots.accept(slot -> {
                 slotCount++;
                 if (!isCertainlyTooLong()) {
-                    put(words, slot.key(), slot.value().map(ChangeListBuilder::word).orElse(Bytes32.ZERO));
+                    put(
+                            words,
+                            slot.key(),
+                            slot.value().map(ChangeListBuilder::word).orElse(Bytes32.ZERO));
                 }
             });
         }

@@ -69,7 +69,9 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
         Set<Long> numbers = Set.copyOf(request.getBlockNumbersList());
         Runnable done = admit(numbers);
         try {
-            reply.onNext(BlockHeaders.newBuilder().addAllHeaders(run(() -> blocks.headers(numbers))).build());
+            reply.onNext(BlockHeaders.newBuilder()
+                    .addAllHeaders(run(() -> blocks.headers(numbers)))
+                    .build());
             reply.onCompleted();
         } finally {
             done.run();

@@ -19,7 +19,8 @@ import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyWarning;
 
 class ChainFactsWatchTest {
-    private static final ClusterView EARLIER = ClusterView.newBuilder().setServesBlocks(true).setSafeBlock(3).build();
+    private static final ClusterView EARLIER =
+            ClusterView.newBuilder().setServesBlocks(true).setSafeBlock(3).build();
 
     private final RawChain chain = new RawChain(20, 10);
     private JsonRpcServer node;
@@ -43,7 +44,11 @@ class ChainFactsWatchTest {
         watch.poll();
         ClusterView told = ClusterView.newBuilder()
                 .setFinalizedBlock(0)
-                .setBlobSchedule(BlobSchedule.newBuilder().setSince(77).setTarget(6).setMax(9).setBaseFeeUpdateFraction(5_007_716))
+                .setBlobSchedule(BlobSchedule.newBuilder()
+                        .setSince(77)
+                        .setTarget(6)
+                        .setMax(9)
+                        .setBaseFeeUpdateFraction(5_007_716))
                 .setServesBlocks(true)
                 .build();
         assertThat(stated(watch, EARLIER)).isEqualTo(told);
@@ -92,7 +97,8 @@ class ChainFactsWatchTest {
 
         chain.keepsReceiptsFrom(0);
         poll(ChainFactsWatch.POLLS_PER_TRIAL);
-        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks()).isTrue();
+        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks())
+                .isTrue();
         assertThat(watch.warnings()).isEmpty();
     }
 
@@ -104,8 +110,11 @@ class ChainFactsWatchTest {
 
         watch.poll();
 
-        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks()).isTrue();
-        assertThat(watch.warnings()).hasSize(warnings).allMatch(one -> one.getKind() == PartyWarning.Kind.HISTORY_PRUNED);
+        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks())
+                .isTrue();
+        assertThat(watch.warnings())
+                .hasSize(warnings)
+                .allMatch(one -> one.getKind() == PartyWarning.Kind.HISTORY_PRUNED);
     }
 
     private void poll(int times) throws InterruptedException {

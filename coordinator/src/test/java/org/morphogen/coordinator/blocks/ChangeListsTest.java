@@ -45,8 +45,8 @@ class ChangeListsTest {
     private final FakeViews views = new FakeViews();
     private final List<Endpoint> others = new CopyOnWriteArrayList<>();
     private final List<Server> servers = new ArrayList<>();
-    private final ListPeers peers =
-            new ListPeers(() -> List.copyOf(others), to -> GrpcChannels.channel(to, TlsSettings.NONE, Thread::startVirtualThread));
+    private final ListPeers peers = new ListPeers(
+            () -> List.copyOf(others), to -> GrpcChannels.channel(to, TlsSettings.NONE, Thread::startVirtualThread));
 
     @AfterEach
     void stop() {
@@ -76,7 +76,8 @@ class ChangeListsTest {
         ChangeLists leader = open("leader");
         leader.add(hash(1), list(1));
         ClusterView before = stating(leader, 1);
-        List<EpochBinding> window = FakeViews.of(Chains.infos('a', 1, 2)).getServing().getWindowList();
+        List<EpochBinding> window =
+                FakeViews.of(Chains.infos('a', 1, 2)).getServing().getWindowList();
         ClusterView.Builder unfit = before.toBuilder();
         unfit.getServingBuilder().addWindow(window.getLast());
 
@@ -119,8 +120,12 @@ class ChangeListsTest {
         listen(List.of(new ChangeListEndpoint(open("follower"))));
         ListId id = new ListId(hash(1), Keccak256.of(list(1).toByteArray()));
 
-        TestParty.calling(others.getLast(), channel -> ChangeListServiceGrpc.newBlockingStub(channel)
-                .offer(ChangeListOffer.newBuilder().setList(id.message()).build()));
+        TestParty.calling(
+                others.getLast(),
+                channel -> ChangeListServiceGrpc.newBlockingStub(channel)
+                        .offer(ChangeListOffer.newBuilder()
+                                .setList(id.message())
+                                .build()));
         servers.forEach(Server::shutdownNow);
 
         assertThat(open("follower").own(id)).contains(Gzip.pack(list(1)));

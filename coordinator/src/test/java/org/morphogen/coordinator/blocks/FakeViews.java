@@ -19,7 +19,9 @@ final class FakeViews implements ViewSource {
                 .setBlockNumber(block.number())
                 .setBlockHash(DeltaCodec.bytes(block.hash()))
                 .setStateRoot(DeltaCodec.bytes(block.stateRoot())));
-        return ClusterView.newBuilder().setServing(serving.setHead(serving.getWindow(window.size() - 1))).build();
+        return ClusterView.newBuilder()
+                .setServing(serving.setHead(serving.getWindow(window.size() - 1)))
+                .build();
     }
 
     void show(ClusterView next) {

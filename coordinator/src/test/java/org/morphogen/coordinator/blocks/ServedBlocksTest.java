@@ -59,7 +59,11 @@ class ServedBlocksTest {
         });
         views.show(view(HEAD));
         blocks = new ServedBlocks(
-                views, () -> Optional.of(new JsonRpcFeed(node.url(), FeedLimits.DEFAULT)), List.of(), nanos::get, 4 * RECEIPT_BYTES);
+                views,
+                () -> Optional.of(new JsonRpcFeed(node.url(), FeedLimits.DEFAULT)),
+                List.of(),
+                nanos::get,
+                4 * RECEIPT_BYTES);
     }
 
     @AfterEach
@@ -98,9 +102,12 @@ class ServedBlocksTest {
     @Test
     void callersWaitForTheFetchThatRunsAndShareIt() throws Exception {
         heldBlock = HEAD;
-        List<Future<byte[]>> bodies = IntStream.range(0, 8).mapToObj(_ -> callers.submit(() -> block(HEAD))).toList();
-        List<Future<List<ByteString>>> headers =
-                IntStream.range(0, 8).mapToObj(_ -> callers.submit(() -> blocks.headers(Set.of(HEAD)))).toList();
+        List<Future<byte[]>> bodies = IntStream.range(0, 8)
+                .mapToObj(_ -> callers.submit(() -> block(HEAD)))
+                .toList();
+        List<Future<List<ByteString>>> headers = IntStream.range(0, 8)
+                .mapToObj(_ -> callers.submit(() -> blocks.headers(Set.of(HEAD))))
+                .toList();
         held.await();
         Future<List<ByteString>> behind = callers.submit(() -> blocks.headers(Set.of(HEAD - 1)));
 
@@ -185,8 +192,10 @@ class ServedBlocksTest {
     @Test
     void withoutAnExecutionClientKeptBlocksGiveHeadersAndAccessLists() throws Exception {
         RawBlock raw = new RawBlock(Optional.of(header(HEAD)), Optional.of(ByteString.copyFrom(new byte[100_000])));
-        BlockChanges kept = new BlockChanges(chain.block(HEAD), chain.block(HEAD - 1).hash(), List.of(), List.of(), List.of());
-        try (ServedBlocks fromFile = new ServedBlocks(views, Optional::empty, List.of(_ -> Optional.of(kept.with(raw))), nanos::get)) {
+        BlockChanges kept =
+                new BlockChanges(chain.block(HEAD), chain.block(HEAD - 1).hash(), List.of(), List.of(), List.of());
+        try (ServedBlocks fromFile =
+                new ServedBlocks(views, Optional::empty, List.of(_ -> Optional.of(kept.with(raw))), nanos::get)) {
             ByteString packed = fromFile.accessList(kept.block().hash()).orElseThrow();
 
             assertThat(packed.size()).isLessThan(1000);
@@ -198,7 +207,9 @@ class ServedBlocksTest {
     }
 
     private ClusterView view(long head) {
-        return FakeViews.of(LongStream.rangeClosed(head - WINDOW + 1, head).mapToObj(chain::block).toList());
+        return FakeViews.of(LongStream.rangeClosed(head - WINDOW + 1, head)
+                .mapToObj(chain::block)
+                .toList());
     }
 
     private ByteString header(long number) {

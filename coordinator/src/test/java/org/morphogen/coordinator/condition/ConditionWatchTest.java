@@ -175,7 +175,8 @@ class ConditionWatchTest {
                 List.of(),
                 load,
                 Optional.empty(),
-                List.of(), Fallbacks.NONE);
+                List.of(),
+                Fallbacks.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).singleElement().satisfies(problem -> {
@@ -190,7 +191,8 @@ class ConditionWatchTest {
                 List.of(),
                 load,
                 Optional.empty(),
-                List.of(), Fallbacks.NONE);
+                List.of(),
+                Fallbacks.NONE);
         party = party(true, "", 100);
 
         assertThat(watch.check().getProblemsList()).isEmpty();
@@ -198,9 +200,17 @@ class ConditionWatchTest {
 
     @Test
     void aWarningLeavesThePartyServing() {
-        PartyWarning pruned = PartyWarning.newBuilder().setKind(PartyWarning.Kind.HISTORY_PRUNED).build();
+        PartyWarning pruned = PartyWarning.newBuilder()
+                .setKind(PartyWarning.Kind.HISTORY_PRUNED)
+                .build();
         maintenance = new MaintenanceState(
-                RenewalStatus.getDefaultInstance(), "", List.of(), Optional.empty(), Optional.empty(), List.of(pruned), Fallbacks.NONE);
+                RenewalStatus.getDefaultInstance(),
+                "",
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(pruned),
+                Fallbacks.NONE);
         party = party(true, "", 100);
 
         PartyCondition condition = watch.check();
@@ -286,7 +296,8 @@ class ConditionWatchTest {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of(), new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)));
+                List.of(),
+                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ofMinutes(15)));
         party = party(true, "", 100);
         assertThat(watch.check().getProblems(0).getAdvice()).contains("cannot heal by itself");
 

@@ -64,7 +64,8 @@ class BlockChangeListTest {
     @Test
     void storageThatIsClearedOrDestroyedHasTheEmptyRootAndNoSlots() {
         BlockChanges cleared = chain.next(
-                List.of(), IntStream.rangeClosed(1, SLOTS).mapToObj(slot -> write(slot, 0)).toList());
+                List.of(),
+                IntStream.rangeClosed(1, SLOTS).mapToObj(slot -> write(slot, 0)).toList());
 
         assertThat(contract(cleared).storageRoot()).contains(AccountLeaf.EMPTY_ROOT);
         assertThat(contract(cleared).slots()).isEmpty();
@@ -76,7 +77,8 @@ class BlockChangeListTest {
         List<SlotChange> kept = List.of(write(1, 1), write(2, 9), write(SLOTS + 1, 4));
         BlockChanges written = chain.next(
                 List.of(),
-                Stream.concat(kept.stream(), IntStream.rangeClosed(3, SLOTS).mapToObj(slot -> write(slot, 0))).toList());
+                Stream.concat(kept.stream(), IntStream.rangeClosed(3, SLOTS).mapToObj(slot -> write(slot, 0)))
+                        .toList());
 
         assertThat(list(recreated(written, kept))).isEqualTo(list(written));
         assertThat(contract(written).slots()).hasSize(SLOTS).doesNotContainKey(key(1));
@@ -93,12 +95,20 @@ class BlockChangeListTest {
     void aCreditAndAnUpdateGiveTheSameListAsAValue() {
         BlockChanges block = chain.next(List.of(balance(OTHER, 10)), List.of());
         BalanceCredit credit = new BalanceCredit(OTHER, BigInteger.valueOf(4));
-        AccountUpdate update = new AccountUpdate(OTHER, Optional.of(BigInteger.TEN), Optional.empty(), Optional.empty());
+        AccountUpdate update =
+                new AccountUpdate(OTHER, Optional.of(BigInteger.TEN), Optional.empty(), Optional.empty());
 
         assertThat(list(new BlockChanges(block.block(), block.parentHash(), List.of(), List.of(), List.of(credit))))
                 .isEqualTo(list(block));
         assertThat(list(new BlockChanges(
-                        block.block(), block.parentHash(), List.of(), List.of(), List.of(), List.of(), List.of(update), RawBlock.NONE)))
+                        block.block(),
+                        block.parentHash(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(update),
+                        RawBlock.NONE)))
                 .isEqualTo(list(block));
     }
 
@@ -122,7 +132,10 @@ class BlockChangeListTest {
     }
 
     private ChangeList.Account contract(BlockChanges block) {
-        return list(block).accounts().getOrDefault(key(CONTRACT), Optional.empty()).orElseThrow();
+        return list(block)
+                .accounts()
+                .getOrDefault(key(CONTRACT), Optional.empty())
+                .orElseThrow();
     }
 
     private static SlotChange write(long slot, long word) {

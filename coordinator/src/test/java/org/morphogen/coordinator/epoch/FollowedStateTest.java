@@ -61,7 +61,8 @@ class FollowedStateTest {
 
             assertThat(built.changeList().orElseThrow().toByteArray())
                     .as(story)
-                    .isEqualTo(before.listTo(chain.state(), block.block().hash()).encode());
+                    .isEqualTo(
+                            before.listTo(chain.state(), block.block().hash()).encode());
             // What a leader remembers of earlier blocks changes what it reads, not what it builds.
             remembered.moveTo(parent.epoch());
             BuiltDelta.Whole again = whole(

@@ -27,7 +27,8 @@ import org.morphogen.trie.TrieKind;
 final class PlainState {
     static final Comparator<Bytes32> ORDER = Comparator.comparing(Bytes32::bytes, Arrays::compareUnsigned);
 
-    private static final Account NONE = new Account(0, BigInteger.ZERO, ContractCode.of(new byte[0]), new TreeMap<>(ORDER));
+    private static final Account NONE =
+            new Account(0, BigInteger.ZERO, ContractCode.of(new byte[0]), new TreeMap<>(ORDER));
 
     private final SortedMap<AccountAddress, Account> accounts = new TreeMap<>();
 
@@ -61,14 +62,16 @@ final class PlainState {
 
     Bytes32 root() {
         Map<Bytes32, byte[]> leaves = new TreeMap<>(ORDER);
-        accounts.forEach((address, account) -> leaves.put(address.hash(), leaf(account).stored()));
+        accounts.forEach(
+                (address, account) -> leaves.put(address.hash(), leaf(account).stored()));
         return root(leaves);
     }
 
     private static AccountLeaf leaf(Account account) {
         Map<Bytes32, byte[]> slots = new TreeMap<>(ORDER);
         account.slots().forEach((slot, word) -> slots.put(Keccak256.of(slot.bytes()), Rlp.string(number(word))));
-        return new AccountLeaf(account.nonce(), account.balance(), root(slots), account.code().hash());
+        return new AccountLeaf(
+                account.nonce(), account.balance(), root(slots), account.code().hash());
     }
 
     /** Returns the root of a trie with these stored values, which must ascend by their keys. */
@@ -112,8 +115,10 @@ final class PlainState {
         return new ChangeList.Account(
                 now.nonce(),
                 now.balance(),
-                Optional.of(leaf(now).storageRoot()).filter(root -> !root.equals(leaf(old).storageRoot())),
-                Optional.of(now.code().hash()).filter(hash -> !hash.equals(old.code().hash())),
+                Optional.of(leaf(now).storageRoot())
+                        .filter(root -> !root.equals(leaf(old).storageRoot())),
+                Optional.of(now.code().hash())
+                        .filter(hash -> !hash.equals(old.code().hash())),
                 slots);
     }
 

@@ -85,7 +85,8 @@ class ServedChangeListsTest {
         party.startCoordinator("c3");
         assertServesWindow("c3");
         ClusterView view = party.view("c3");
-        assertThat(view.getServesBlocks() || view.hasSafeBlock() || view.hasBlobSchedule()).isFalse();
+        assertThat(view.getServesBlocks() || view.hasSafeBlock() || view.hasBlobSchedule())
+                .isFalse();
     }
 
     @Test
@@ -99,8 +100,12 @@ class ServedChangeListsTest {
     }
 
     private void writeSnapshot(String name) throws IOException {
-        Path genesis = Files.writeString(folder.resolve(name + ".json"), chain.state().genesis());
-        FollowedTables.snapshot(chain.head(), genesis, Files.createDirectories(party.snapshots()).resolve(name));
+        Path genesis =
+                Files.writeString(folder.resolve(name + ".json"), chain.state().genesis());
+        FollowedTables.snapshot(
+                chain.head(),
+                genesis,
+                Files.createDirectories(party.snapshots()).resolve(name));
     }
 
     private void mine() throws IOException {
@@ -108,12 +113,17 @@ class ServedChangeListsTest {
         BlockChanges block = chain.next(5);
         Bytes32 hash = block.block().hash();
         expected.put(DeltaCodec.bytes(hash), before.listTo(chain.state(), hash).encode());
-        byte[] line = new GZIPInputStream(new ByteArrayInputStream(CompressedBlock.of(block).bytes())).readAllBytes();
+        byte[] line = new GZIPInputStream(
+                        new ByteArrayInputStream(CompressedBlock.of(block).bytes()))
+                .readAllBytes();
         Files.write(folder.resolve("blocks.jsonl"), line, StandardOpenOption.APPEND);
     }
 
     private ClusterView awaitHead(String coordinator) {
-        return party.awaitView(coordinator, view -> view.getServing().getHead().getBlockNumber() == chain.head().number());
+        return party.awaitView(
+                coordinator,
+                view -> view.getServing().getHead().getBlockNumber()
+                        == chain.head().number());
     }
 
     private void assertServesWindow(String coordinator) throws IOException {
@@ -126,7 +136,9 @@ class ServedChangeListsTest {
     private void assertServes(String coordinator, ServedGeneration shown, int epoch) throws IOException {
         ByteString hash = shown.getWindow(epoch).getBlockHash();
         byte[] list = party.unpacked(
-                coordinator, stub -> stub.getChangeList(GetChangeListRequest.newBuilder().setBlockHash(hash).build()));
+                coordinator,
+                stub -> stub.getChangeList(
+                        GetChangeListRequest.newBuilder().setBlockHash(hash).build()));
         assertThat(list).isEqualTo(expected.get(hash));
         assertThat(shown.getChangeListsList()).hasSameSizeAs(shown.getWindowList());
         assertThat(shown.getChangeLists(epoch)).isEqualTo(DeltaCodec.bytes(Keccak256.of(list)));

@@ -25,7 +25,8 @@ class ChangeListBuilderTest {
 
     @Test
     void aListMayBeAsLongAsTheLimitAndNoLonger() {
-        int bytes = list(1000, List.of(PATH), List.of(PATH, OTHER)).orElseThrow().size();
+        int bytes =
+                list(1000, List.of(PATH), List.of(PATH, OTHER)).orElseThrow().size();
 
         assertThat(list(bytes, List.of(PATH), List.of(PATH, OTHER))).isPresent();
         assertThat(list(bytes - 1, List.of(PATH), List.of(PATH, OTHER))).isEmpty();
@@ -36,7 +37,10 @@ class ChangeListBuilderTest {
         ChangeListBuilder list = new ChangeListBuilder(maxBytes);
         AccountLeaf leaf = new AccountLeaf(1, BigInteger.ONE, PATH, AccountLeaf.NO_CODE);
         for (Bytes32 account : accounts) {
-            list.add(account, Optional.empty(), Optional.of(leaf),
+            list.add(
+                    account,
+                    Optional.empty(),
+                    Optional.of(leaf),
                     to -> slots.forEach(slot -> to.accept(new LeafChange(slot, Optional.of(new byte[] {1})))));
         }
         return list.encode(Bytes32.ZERO);

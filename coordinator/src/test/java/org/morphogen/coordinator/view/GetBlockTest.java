@@ -72,7 +72,8 @@ class GetBlockTest {
     @Test
     void blocksOfManyPartsComeOverGrpcAndWebSocket() throws Exception {
         for (long number : List.of(HEAD, 1L)) {
-            assertThat(party.unpacked("c1", stub -> stub.getBlock(request(number)))).isEqualTo(chain.payload(number));
+            assertThat(party.unpacked("c1", stub -> stub.getBlock(request(number))))
+                    .isEqualTo(chain.payload(number));
             assertThat(overWebSocket(request(number))).isEqualTo(chain.payload(number));
         }
         GetBlockRequest unknown = request(1).toBuilder().setBlockNumber(2).build();

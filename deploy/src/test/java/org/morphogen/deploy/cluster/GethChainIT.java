@@ -50,7 +50,11 @@ class GethChainIT {
             followHardTransactions(parties, true);
             followLongCode(parties);
             followReorg(parties);
-            assertThat(parties.status(1).getView().getServing().getChangeListsList().getLast())
+            assertThat(parties.status(1)
+                            .getView()
+                            .getServing()
+                            .getChangeListsList()
+                            .getLast())
                     .as("the change list of a block with an access list")
                     .isEmpty();
 

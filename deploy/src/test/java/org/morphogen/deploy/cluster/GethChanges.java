@@ -49,14 +49,17 @@ final class GethChanges {
         ClusterView view = parties.status(0).getView();
         assertThat(view.getServesBlocks() && view.hasBlobSchedule()).isTrue();
         ServedGeneration serving = view.getServing();
-        assertThat(parties.status(1).getView().getServing().getChangeListsList()).isEqualTo(serving.getChangeListsList());
+        assertThat(parties.status(1).getView().getServing().getChangeListsList())
+                .isEqualTo(serving.getChangeListsList());
         Map<Bytes32, Leaf> before = state(parties.geth(), serving.getWindow(0).getBlockNumber());
         for (int i = 1; i < serving.getWindowCount(); i++) {
             EpochBinding epoch = serving.getWindow(i);
             Map<Bytes32, Leaf> after = state(parties.geth(), epoch.getBlockNumber());
-            byte[] list = difference(Bytes32.of(epoch.getBlockHash().toByteArray()), before, after).encode();
+            byte[] list = difference(Bytes32.of(epoch.getBlockHash().toByteArray()), before, after)
+                    .encode();
             requireServed(parties.cluster().party(i % 2).coordinator(), epoch, list, block(parties.geth(), epoch));
-            assertThat(serving.getChangeLists(i).toByteArray()).isEqualTo(Keccak256.of(list).bytes());
+            assertThat(serving.getChangeLists(i).toByteArray())
+                    .isEqualTo(Keccak256.of(list).bytes());
             before = after;
         }
     }
@@ -66,8 +69,9 @@ final class GethChanges {
         ManagedChannel channel = GrpcChannels.channel(coordinator, TlsSettings.NONE, Runnable::run);
         try {
             var stub = ClusterViewServiceGrpc.newBlockingStub(channel);
-            byte[] served = unpacked(stub.getChangeList(
-                    GetChangeListRequest.newBuilder().setBlockHash(epoch.getBlockHash()).build()));
+            byte[] served = unpacked(stub.getChangeList(GetChangeListRequest.newBuilder()
+                    .setBlockHash(epoch.getBlockHash())
+                    .build()));
             assertThat(HexFormat.of().formatHex(served))
                     .as("the list of block %d", epoch.getBlockNumber())
                     .isEqualTo(HexFormat.of().formatHex(list));
@@ -104,7 +108,8 @@ final class GethChanges {
         Map<Bytes32, Leaf> leaves = new HashMap<>();
         for (String from = "0x"; ; ) {
             JsonNode page = geth.call("debug_accountRange", Anvil.hex(block), from, 256, true, false, true);
-            page.path("accounts").forEach(account -> leaves.put(word(account.get("key").asText()), leaf(account)));
+            page.path("accounts")
+                    .forEach(account -> leaves.put(word(account.get("key").asText()), leaf(account)));
             if (!page.hasNonNull("next")) {
                 return leaves;
             }
@@ -116,7 +121,8 @@ final class GethChanges {
         Map<Bytes32, Bytes32> slots = new HashMap<>();
         account.path("storage")
                 .properties()
-                .forEach(slot -> slots.put(Keccak256.of(bytes(slot.getKey())), word(slot.getValue().asText())));
+                .forEach(slot -> slots.put(
+                        Keccak256.of(bytes(slot.getKey())), word(slot.getValue().asText())));
         return new Leaf(
                 new AccountLeaf(
                         account.get("nonce").asLong(),
@@ -132,7 +138,8 @@ final class GethChanges {
             if (!Objects.equals(before.get(path), after.get(path))) {
                 accounts.put(
                         ChangeList.Key.of(path),
-                        Optional.ofNullable(after.get(path)).map(now -> difference(before.getOrDefault(path, NEW), now)));
+                        Optional.ofNullable(after.get(path))
+                                .map(now -> difference(before.getOrDefault(path, NEW), now)));
             }
         }
         return new ChangeList(blockHash, accounts);
@@ -141,15 +148,18 @@ final class GethChanges {
     private static ChangeList.Account difference(Leaf old, Leaf now) {
         SortedMap<ChangeList.Key, Bytes32> slots = new TreeMap<>();
         for (Bytes32 path : Sets.union(old.slots().keySet(), now.slots().keySet())) {
-            if (!now.slots().isEmpty() && !Objects.equals(old.slots().get(path), now.slots().get(path))) {
+            if (!now.slots().isEmpty()
+                    && !Objects.equals(old.slots().get(path), now.slots().get(path))) {
                 slots.put(ChangeList.Key.of(path), now.slots().getOrDefault(path, Bytes32.ZERO));
             }
         }
         return new ChangeList.Account(
                 now.account().nonce(),
                 now.account().balance(),
-                Optional.of(now.account().storageRoot()).filter(root -> !root.equals(old.account().storageRoot())),
-                Optional.of(now.account().codeHash()).filter(hash -> !hash.equals(old.account().codeHash())),
+                Optional.of(now.account().storageRoot())
+                        .filter(root -> !root.equals(old.account().storageRoot())),
+                Optional.of(now.account().codeHash())
+                        .filter(hash -> !hash.equals(old.account().codeHash())),
                 slots);
     }
 

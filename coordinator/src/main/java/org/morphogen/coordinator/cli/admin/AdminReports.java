@@ -73,7 +73,9 @@ final class AdminReports {
                     status.getCondition().getProblemsList().stream()
                             .map(ProblemLine::of)
                             .toList(),
-                    status.getCondition().getWarningsList().stream().map(WarningLine::of).toList(),
+                    status.getCondition().getWarningsList().stream()
+                            .map(WarningLine::of)
+                            .toList(),
                     status.getCoordinatorId(),
                     status.getLeaderId(),
                     status.getLeaderEndpoint(),
@@ -142,7 +144,8 @@ final class AdminReports {
     /** What wallets lack at the party, in {@link Status}. It changes neither the state nor the exit code. */
     record WarningLine(PartyWarning.Kind kind, String subject, String description, String advice) {
         static WarningLine of(PartyWarning warning) {
-            return new WarningLine(warning.getKind(), warning.getSubject(), warning.getDescription(), warning.getAdvice());
+            return new WarningLine(
+                    warning.getKind(), warning.getSubject(), warning.getDescription(), warning.getAdvice());
         }
 
         /** Returns the warning as lines of text. */

@@ -46,7 +46,9 @@ final class PartyStatusMerger {
                 .toList();
         return others.isEmpty() && warnings.isEmpty()
                 ? main
-                : main.toBuilder().setCondition(condition.toBuilder().addAllWarnings(warnings)).build();
+                : main.toBuilder()
+                        .setCondition(condition.toBuilder().addAllWarnings(warnings))
+                        .build();
     }
 
     private static PartyCondition with(List<Problem> others, PartyStatus main) {

@@ -93,7 +93,8 @@ public final class GenerationControl implements AutoCloseable {
     private ChainFollowers openFollowers() {
         return new ChainFollowers(
                 () -> context.chain().open(context.blocks()).orElseThrow(),
-                new LeaderEpochRecordStore(loop, store, statuses, context.codeLimit(), context.changeLists(), this::windowChanged),
+                new LeaderEpochRecordStore(
+                        loop, store, statuses, context.codeLimit(), context.changeLists(), this::windowChanged),
                 context.watch(),
                 context.library(),
                 context.paths().party(),

@@ -56,7 +56,8 @@ class PartyStatusMergerTest {
                 List.of(answered(status("c1", State.SERVING)), answered(warned.build()), answered(warned.build())));
 
         assertThat(all.getCondition()).isEqualTo(warned.getCondition());
-        assertThat(StatusText.of(AdminReports.Status.of(all), false)).contains("warning      BLOCKS_UNAVAILABLE", "Start geth.");
+        assertThat(StatusText.of(AdminReports.Status.of(all), false))
+                .contains("warning      BLOCKS_UNAVAILABLE", "Start geth.");
     }
 
     @Test

@@ -46,7 +46,8 @@ public final class RawBlockReader {
 
     /** Asks for a block of the client's chain. Fails with UNAVAILABLE if the client does not answer. */
     public Outcome fetch(long number, Bytes32 hash) throws InterruptedException {
-        // Not every client finds a raw block by its hash. Receipts by number could be those of a block that replaced it.
+        // Not every client finds a raw block by its hash. Receipts by number could be those of a block that replaced
+        // it.
         List<RpcAnswer<List<byte[]>>> answers = node.ask(
                 List.of(RpcCall.of(BLOCK, JsonHex.ofNumber(number)), RpcCall.of(RECEIPTS, hash.toString())),
                 RawBlockReader::strings);

@@ -23,8 +23,9 @@ public record BlockSupply(Level level, String description, String advice) {
 
     private static final String NO_BLOCKS = ", so this party serves wallets no blocks or receipts.";
 
-    private static final String METHOD_ADVICE = "Start geth or reth with --http.api eth,debug,web3, and let it sync. Until"
-            + " then wallets take blocks from the other party, or need --upstream.";
+    private static final String METHOD_ADVICE =
+            "Start geth or reth with --http.api eth,debug,web3, and let it sync. Until"
+                    + " then wallets take blocks from the other party, or need --upstream.";
 
     /** How much the client supplies. */
     public enum Level {
@@ -40,12 +41,14 @@ public record BlockSupply(Level level, String description, String advice) {
     /** Tries the newest block, and one of the oldest. Fails with UNAVAILABLE if the client does not answer. */
     static BlockSupply of(EthereumNodeConnection node, BlockHeader head) throws InterruptedException {
         if (fetch(node, head) instanceof RawBlockReader.Outcome.Missing(String what, boolean isMethodUnknown)) {
-            return new BlockSupply(isMethodUnknown ? Level.NEVER : Level.NOT_NOW, "It " + what + NO_BLOCKS, METHOD_ADVICE);
+            return new BlockSupply(
+                    isMethodUnknown ? Level.NEVER : Level.NOT_NOW, "It " + what + NO_BLOCKS, METHOD_ADVICE);
         }
         long oldest = Math.max(1, head.block().number() - SERVED_BLOCKS + 1);
         for (long number = oldest; number < Math.min(head.block().number(), oldest + MAX_SEARCHED_BLOCKS); number++) {
-            Optional<BlockHeader> header =
-                    node.ask(RpcCall.header(number), BlockHeaderReader::ofNode).result().flatMap(Function.identity());
+            Optional<BlockHeader> header = node.ask(RpcCall.header(number), BlockHeaderReader::ofNode)
+                    .result()
+                    .flatMap(Function.identity());
             if (header.isEmpty()) {
                 return pruned(number);
             }
@@ -62,10 +65,12 @@ public record BlockSupply(Level level, String description, String advice) {
     private static RawBlockReader.Outcome fetch(EthereumNodeConnection node, BlockHeader header)
             throws InterruptedException {
         try {
-            return new RawBlockReader(node).fetch(header.block().number(), header.block().hash());
+            return new RawBlockReader(node)
+                    .fetch(header.block().number(), header.block().hash());
         } catch (MorphogenException e) {
             // A proxy may refuse the methods with a status of HTTP.
-            return new RawBlockReader.Outcome.Missing("does not complete debug_getRawBlock and debug_getRawReceipts", false);
+            return new RawBlockReader.Outcome.Missing(
+                    "does not complete debug_getRawBlock and debug_getRawReceipts", false);
         }
     }
 
