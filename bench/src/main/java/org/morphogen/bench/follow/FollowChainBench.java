@@ -1,5 +1,6 @@
 package org.morphogen.bench.follow;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
@@ -18,12 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.bench.measure.Iterations;
@@ -71,6 +74,7 @@ public final class FollowChainBench implements AutoCloseable {
     private static final long BYTES_PER_LEAF = 100;
 
     private final GeneratedChain chain;
+    private final Map<AccountAddress, RealAccount> real;
     private final SimulatedEthereumNode ethereum;
     private final LocalCluster cluster;
     private final List<LocalParty> parties;
@@ -136,6 +140,7 @@ public final class FollowChainBench implements AutoCloseable {
         SnapshotDirectory snapshot = isKept ? SnapshotDirectory.open(kept) : build(export, kept);
         long built = System.nanoTime();
         Files.deleteIfExists(export);
+        real = Maps.uniqueIndex(more.accounts(), RealAccount::address);
         chain = new GeneratedChain(state, snapshot);
         ethereum = new SimulatedEthereumNode(chain.first());
         for (LocalParty party : parties) {
@@ -253,10 +258,14 @@ public final class FollowChainBench implements AutoCloseable {
         return parties.size() * trieBytes;
     }
 
-    /** Adds a block, and returns its number. It has an access list if there are further writes, even none. */
-    public long addBlock(int accounts, int slots, Optional<List<SlotChange>> more) {
-        return ethereum.publish(more.map(writes -> chain.nextWithList(accounts, slots, writes))
-                .orElseGet(() -> chain.next(accounts, slots)));
+    /** Adds a block of Osaka, or of Amsterdam, that also writes to these slots of real accounts. Returns its number. */
+    public long addBlock(int accounts, int slots, List<SlotChange> more, boolean withAccessList) {
+        Map<RealAccount, List<SlotChange>> writes = more.stream()
+                .collect(Collectors.groupingBy(
+                        one -> Objects.requireNonNull(real.get(one.address())),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return ethereum.publish(chain.next(accounts, slots, writes, withAccessList));
     }
 
     /** Returns the first slot of a made contract, with the word that it has now. */
@@ -331,8 +340,8 @@ public final class FollowChainBench implements AutoCloseable {
         for (int series = -2 * warmUps; series < 2 * rounds; series++) {
             // The order alternates, since the compiler makes later blocks cheaper.
             boolean forWallets = Math.floorMod(series + 1, 4) >= 2;
-            List<GeneratedChain.Block> blocks = Stream.generate(() ->
-                            forWallets ? chain.next(accounts, slots) : chain.nextWithList(accounts, slots, List.of()))
+            List<GeneratedChain.Block> blocks = Stream.generate(
+                            () -> chain.next(accounts, slots, Map.of(), !forWallets))
                     .limit(SERIES_BLOCKS)
                     .toList();
             blocks.forEach(ethereum::supply);

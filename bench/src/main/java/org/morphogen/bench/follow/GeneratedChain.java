@@ -141,20 +141,20 @@ final class GeneratedChain implements AutoCloseable {
      * @param changedSlots slots that get another word
      */
     Block next(int changedAccounts, int changedSlots) {
-        Changes changes = new Changes();
-        changes.changeAccounts(changedAccounts);
-        changes.changeSlots(changedSlots);
-        return next(changes, false);
+        return next(changedAccounts, changedSlots, Map.of(), false);
     }
 
-    /** Makes the next block as one of Amsterdam, which also writes to these slots. Only its access list has them. */
-    Block nextWithList(int changedAccounts, int changedSlots, List<SlotChange> more) {
+    /**
+     * Makes the next block, which also writes to these slots of real accounts.
+     *
+     * @param withList whether it is one of Amsterdam, and not of Osaka
+     */
+    Block next(int changedAccounts, int changedSlots, Map<RealAccount, List<SlotChange>> more, boolean withList) {
         Changes changes = new Changes();
         changes.changeAccounts(changedAccounts);
         changes.changeSlots(changedSlots);
-        more.forEach(change ->
-                changes.setWord(change.address(), change.slot(), change.after().orElse(Bytes32.ZERO)));
-        return next(changes, true);
+        more.forEach(changes::write);
+        return next(changes, withList);
     }
 
     /**
@@ -181,12 +181,7 @@ final class GeneratedChain implements AutoCloseable {
                 header(new BlockInfo(unknown.number(), unknown.hash(), now.root()), head.hash(), changes.transactions);
         byte[] list = withList ? GeneratedList.of(changes.block(unknown), random) : new byte[0];
         if (withList) {
-            header.put("blobGasUsed", hex(0))
-                    .put("excessBlobGas", hex(0))
-                    .put("parentBeaconBlockRoot", Bytes32.ZERO.toString())
-                    .put("requestsHash", Bytes32.ZERO.toString())
-                    .put("blockAccessListHash", Keccak256.of(list).toString())
-                    .put("slotNumber", hex(unknown.number()));
+            header.put("blockAccessListHash", Keccak256.of(list).toString()).put("slotNumber", hex(unknown.number()));
         }
         // The gateway runs calls only under a header that has the block's hash.
         BlockInfo info = HeaderJson.parse(header).orElseThrow().block();
@@ -239,7 +234,11 @@ final class GeneratedChain implements AutoCloseable {
                 .put("difficulty", hex(0))
                 .put("mixHash", Bytes32.ZERO.toString())
                 .put("nonce", "0x" + "00".repeat(Long.BYTES))
-                .put("withdrawalsRoot", AccountLeaf.EMPTY_ROOT.toString());
+                .put("withdrawalsRoot", AccountLeaf.EMPTY_ROOT.toString())
+                .put("blobGasUsed", hex(0))
+                .put("excessBlobGas", hex(0))
+                .put("parentBeaconBlockRoot", Bytes32.ZERO.toString())
+                .put("requestsHash", Bytes32.ZERO.toString());
         header.set("transactions", transactions);
         header.putArray("withdrawals");
         return header;
@@ -300,25 +299,31 @@ final class GeneratedChain implements AutoCloseable {
         /** Adds a transaction that writes slots of one contract. */
         void write(int contract, Map<Slot, Bytes32> written) {
             AccountAddress address = GeneratedState.address(contract);
-            AccountValue value = state.account(contract);
-            ObjectNode diff = transaction();
-            ObjectNode pre = diff.withObject("/pre").putObject(address.toString());
-            put(pre, value);
-            pre.put(
-                    "code",
-                    "0x" + HexFormat.of().formatHex(GeneratedState.code().bytes()));
-            ObjectNode post =
-                    diff.withObject("/post").putObject(address.toString()).putObject("storage");
-            after.put(address, new AccountChange(address, Optional.of(value)));
+            ObjectNode post = transactionOf(address, state.account(contract), GeneratedState.code());
             written.forEach((some, word) -> {
-                Bytes32 slot = GeneratedState.slot(some.number());
-                post.put(slot.toString(), word.toString());
                 words.put(some, word);
-                setWord(address, slot, word);
+                setWord(post, address, GeneratedState.slot(some.number()), word);
             });
         }
 
-        void setWord(AccountAddress address, Bytes32 slot, Bytes32 word) {
+        void write(RealAccount account, List<SlotChange> written) {
+            ObjectNode post = transactionOf(account.address(), account.value(), account.code());
+            written.forEach(
+                    one -> setWord(post, one.address(), one.slot(), one.after().orElse(Bytes32.ZERO)));
+        }
+
+        /** Adds a transaction that calls a contract, and returns the storage that its trace has afterwards. */
+        private ObjectNode transactionOf(AccountAddress address, AccountValue value, ContractCode code) {
+            ObjectNode diff = transaction();
+            ObjectNode pre = diff.withObject("/pre").putObject(address.toString());
+            put(pre, value);
+            pre.put("code", "0x" + HexFormat.of().formatHex(code.bytes()));
+            after.put(address, new AccountChange(address, Optional.of(value)));
+            return diff.withObject("/post").putObject(address.toString()).putObject("storage");
+        }
+
+        private void setWord(ObjectNode post, AccountAddress address, Bytes32 slot, Bytes32 word) {
+            post.put(slot.toString(), word.toString());
             wordsAfter
                     .computeIfAbsent(address, _ -> new TreeMap<>(Comparator.comparing(Bytes32::hex)))
                     .put(slot, word);

@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
         name = "wallet",
         description = {
             "A wallet's journeys on real contracts, through the gateway and two parties of real processes.",
+            "Blocks follow Osaka's rules; the session is then repeated with Amsterdam's access lists.",
             "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
             "Needs a checkout, Node.js 20 or newer, and some 130 bytes of memory and 300 of disk for each leaf."
         },
@@ -80,11 +81,13 @@ final class WalletCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory("morphogen-bench-");
         WalletBench.Costs own = new WalletBench.Costs(ClusterPlan.ownLauncher());
         Optional<WalletBench.Costs> other = against.map(launcher -> new WalletBench.Costs(launcher.toAbsolutePath()));
+        WalletBench.Costs withAccessLists = new WalletBench.Costs(ClusterPlan.ownLauncher());
         List<Double> passes = new ArrayList<>();
         long passBytes;
         try (WalletBench bench = new WalletBench(folder, keep.orElse(folder), leaves)) {
             passBytes = bench.passBytes();
             measure(bench, own, other, passes);
+            bench.session(withAccessLists, minutes, 0, true);
         } finally {
             WorkFolder.remove(folder);
         }
@@ -95,7 +98,7 @@ final class WalletCommand implements Callable<Integer> {
                         "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms",
                         passBytes / 1e9,
                         pass / 1e6),
-                new WalletResults(own, other, pass, passBytes).all());
+                new WalletResults(own, withAccessLists, other, pass, passBytes).all());
         return 0;
     }
 
@@ -126,10 +129,10 @@ final class WalletCommand implements Callable<Integer> {
         if (other.isPresent()) {
             bench.journeys(other.get());
         }
-        bench.session(own, minutes, 0);
+        bench.session(own, minutes, 0, false);
         if (other.isPresent()) {
             int played = Math.clamp(againstMinutes, 1, minutes);
-            bench.session(other.get(), played, minutes - played);
+            bench.session(other.get(), played, minutes - played, false);
         }
     }
 }

@@ -17,12 +17,18 @@ import org.morphogen.bench.wallet.WalletBench;
 /**
  * Turns what a wallet's journeys took into results.
  *
+ * @param withAccessLists what the session took on a chain with access lists
  * @param other what they took with another build of the gateway
  */
-record WalletResults(WalletBench.Costs own, Optional<WalletBench.Costs> other, double passNanos, long passBytes) {
+record WalletResults(
+        WalletBench.Costs own,
+        WalletBench.Costs withAccessLists,
+        Optional<WalletBench.Costs> other,
+        double passNanos,
+        long passBytes) {
     List<Result> all() {
         Stream.of(Journey.values())
-                .flatMap(journey -> own.of(journey).stream())
+                .flatMap(journey -> Stream.concat(own.of(journey).stream(), withAccessLists.of(journey).stream()))
                 .flatMap(cost -> cost.problem().stream())
                 .findFirst()
                 .ifPresent(why -> {
@@ -55,6 +61,21 @@ record WalletResults(WalletBench.Costs own, Optional<WalletBench.Costs> other, d
                 spread(own, Journey.HALF_HOUR, cost -> cost.work() / passBytes),
                 Optional.empty(),
                 detail(Journey.HALF_HOUR)));
+        results.add(Result.ratio(
+                "  the most keys a row for one of its refreshes",
+                Spread.of(List.of(own.of(Journey.REFRESH).stream()
+                        .mapToDouble(cost -> cost.work() / passBytes)
+                        .max()
+                        .orElseThrow())),
+                Optional.of(Goal.atMost(0)),
+                ""));
+        double withLists =
+                spread(withAccessLists, Journey.HALF_HOUR, Journey.Cost::work).median();
+        results.add(Result.ratio(
+                "  its keys over those with access lists",
+                spread(own, Journey.HALF_HOUR, cost -> cost.work() / withLists),
+                Optional.of(Goal.atMost(1.1)),
+                "with access lists: " + detail(withAccessLists, Journey.HALF_HOUR)));
         other.ifPresent(costs -> {
             results.add(share("  the other build's over this", costs, Journey.Cost::work, 20));
             results.add(share("  the other build's bytes over these", costs, cost -> cost.bytes(), 5));

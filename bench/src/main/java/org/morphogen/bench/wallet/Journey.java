@@ -7,14 +7,14 @@ import org.morphogen.bench.measure.Goal;
 public enum Journey {
     FIRST_TIME("3 x 20 by Multicall3, first time ever", 30, 65),
     AFTER_RESTART("the same after a restart", 12, 16),
-    SEPARATE("60 known balanceOf calls at once", 12, 0),
+    SEPARATE("60 known balanceOf calls at once, at a new block", 12, 0),
     BATCH("a batch of 60 eth_getStorageAt", 12, 0),
     PROXY("a token behind a proxy, first time", 14, 0),
     QUOTE("a Uniswap V3 quote, first time", 36, 0),
     BALANCE("one balance", 2.5, 0),
     DISTURBED("the same beside 100 bad requests a second", 0, 0),
-    REFRESH("3 x 20 again, all changed, with access lists", 0, 0),
-    HALF_HOUR("half an hour, with access lists", 0, 0);
+    REFRESH("3 x 20 again, all changed", 0, 0),
+    HALF_HOUR("half an hour", 0, 0);
 
     private final String text;
     private final double passes;

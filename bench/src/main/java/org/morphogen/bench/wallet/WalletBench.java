@@ -83,7 +83,7 @@ public final class WalletBench implements AutoCloseable {
         return parties.trieBytes();
     }
 
-    /** Runs the journeys on a chain without access lists, with a gateway that has seen nothing. */
+    /** Runs the journeys under Osaka's rules, with a gateway that has seen nothing. */
     public void journeys(Costs costs) throws IOException, InterruptedException {
         Path own = newFolder();
         try (GatewayProcess gateway = start(costs, own)) {
@@ -112,13 +112,15 @@ public final class WalletBench implements AutoCloseable {
     }
 
     /**
-     * Runs a wallet on a chain with access lists, faster than in real time: it opens, refreshes once a minute, and makes two
-     * new calls. All its balances change each minute. Blocks have access lists from then on.
+     * Runs a wallet faster than in real time: it opens, refreshes once a minute, and makes two new calls. All its balances
+     * change each minute.
      *
+     * @param withAccessLists whether the blocks are of Amsterdam, and not of Osaka
      * @param unplayed so many further minutes are counted with the cost of the last refresh
      */
-    public void session(Costs costs, int minutes, int unplayed) throws IOException, InterruptedException {
-        long first = parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, Optional.of(List.of()));
+    public void session(Costs costs, int minutes, int unplayed, boolean withAccessLists)
+            throws IOException, InterruptedException {
+        long first = parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, List.of(), withAccessLists);
         try (GatewayProcess gateway = start(costs, newFolder())) {
             gateway.awaitBlock(first);
             long bytes = meter.bytes();
@@ -129,7 +131,8 @@ public final class WalletBench implements AutoCloseable {
                     gateway.awaitBlock(parties.addBlock(
                             CHANGED_ACCOUNTS,
                             CHANGED_SLOTS,
-                            Optional.of(block == BLOCKS_A_MINUTE ? portfolio.changeBalances() : List.of())));
+                            block == BLOCKS_A_MINUTE ? portfolio.changeBalances() : List.of(),
+                            withAccessLists));
                 }
                 all.add(cost(gateway, portfolio.multicall()));
                 costs.of(Journey.REFRESH).add(all.getLast());
@@ -174,7 +177,7 @@ public final class WalletBench implements AutoCloseable {
     }
 
     private void nextBlock(GatewayProcess gateway) throws IOException, InterruptedException {
-        gateway.awaitBlock(parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, Optional.empty()));
+        gateway.awaitBlock(parties.addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, List.of(), false));
     }
 
     private Portfolio.Ask storage(int contract) {

@@ -102,7 +102,10 @@ public final class Gateway implements AutoCloseable {
                 .description("1 while a burst of reads is sent to the parties.")
                 .register(registry);
         for (ListOutcome outcome : ListOutcome.values()) {
-            FunctionCounter.builder("morphogen.gateway.lists", wallet, of -> of.node().state().lists().count(outcome))
+            FunctionCounter.builder(
+                            "morphogen.gateway.lists",
+                            wallet,
+                            of -> of.node().state().lists().count(outcome))
                     .description("Blocks whose access list or change list was wanted, by what came of it.")
                     .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                     .register(registry);

@@ -92,12 +92,15 @@ public record GatewaySettings(
             lacks.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
         }
         if (peers.upstream().isEmpty()) {
-            lacks.add(partiesServeBlocks
- ? "Blocks, logs and others' transactions reach " + PartyBlocks.reach(limits.searchBlocks()) + " blocks back; for older ones, add --upstream URL."
- : "Fees, blocks and past transactions are missing while neither party serves blocks: add --upstream URL.");
+            lacks.add(
+                    partiesServeBlocks
+                            ? "Blocks, logs and others' transactions reach " + PartyBlocks.reach(limits.searchBlocks())
+                                    + " blocks back; for older ones, add --upstream URL."
+                            : "Fees, blocks and past transactions are missing while neither party serves blocks: add --upstream URL.");
         }
         if (peers.upstream().isPresent() && !partiesServeBlocks) {
-            lacks.add("While neither party serves blocks, they all come from --upstream, which then sees when you send.");
+            lacks.add(
+                    "While neither party serves blocks, they all come from --upstream, which then sees when you send.");
         }
         if (peers.relay().isEmpty()) {
             lacks.add("Transactions cannot be sent: add --relay URL.");

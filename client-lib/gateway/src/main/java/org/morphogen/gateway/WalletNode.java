@@ -71,10 +71,16 @@ final class WalletNode implements AutoCloseable {
         this.history = new History(names, sent, settings.limits(), settings.chainId(), usage, clock);
         StateFiles files = new StateFiles(settings.folder(), settings.chainId(), settings.remembers());
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
-        this.state = new PrivateState(peers.parties(), head, chain, usage, files, settings.roundPause(), trustsChangeLists, clock, wallClock);
+        this.state = new PrivateState(
+                peers.parties(), head, chain, usage, files, settings.roundPause(), trustsChangeLists, clock, wallClock);
         this.filters = new FilterMethods(names, history, clock);
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
-        RpcMethods ofChain = new StateMethods(names, state, calls, relay, DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream));
+        RpcMethods ofChain = new StateMethods(
+                names,
+                state,
+                calls,
+                relay,
+                DeadlineMethods.around(new ChainMethods(names, history, relay, filters), upstream));
         this.methods = new NodeMethods(settings.chainId(), head, (method, parameters) -> {
             usage.note();
             return ofChain.answer(method, parameters);

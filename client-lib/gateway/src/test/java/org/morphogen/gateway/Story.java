@@ -54,7 +54,9 @@ final class Story implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Lists are fetched side by side. */
-    private static final Comparator<String> BY_LABEL = Comparator.comparing((String label) -> Integer.parseInt(label.replaceAll("\\D", ""))).thenComparing(label -> label);
+    private static final Comparator<String> BY_LABEL = Comparator.comparing(
+                    (String label) -> Integer.parseInt(label.replaceAll("\\D", "")))
+            .thenComparing(label -> label);
 
     private final Path folder;
     private final StoryChain chain;
@@ -132,8 +134,8 @@ final class Story implements AutoCloseable {
                 new HeadSettings(
                         Duration.ofSeconds(settings.path("refresh").asLong()),
                         Duration.ofSeconds(settings.path("maxAgeSeconds").asLong(120)),
-Duration.ofMillis(settings.path("upstreamWaitMillis").asLong()),
-settings.path("trustChangeLists").asBoolean()),
+                        Duration.ofMillis(settings.path("upstreamWaitMillis").asLong()),
+                        settings.path("trustChangeLists").asBoolean()),
                 new HistoryLimits(
                         settings.path("searchBlocks").asInt(256),
                         settings.path("historyBlocks").asInt(8192),
@@ -240,7 +242,10 @@ settings.path("trustChangeLists").asBoolean()),
             }
             case "resume" -> wallet.state().resume();
             case "problem" ->
-                assertThat(wallet.state().problem().or(wallet.state().lists()::miss)).get().asString().contains(value.asText());
+                assertThat(wallet.state().problem().or(wallet.state().lists()::miss))
+                        .get()
+                        .asString()
+                        .contains(value.asText());
             case "stored" -> assertThat(hasStoredReads()).isEqualTo(value.asBoolean());
             default -> throw new IllegalArgumentException("no step: " + step);
         }
@@ -288,7 +293,17 @@ settings.path("trustChangeLists").asBoolean()),
                 .map(wave -> wave.replica() - parties.sent.getFirst().replica())
                 .distinct()
                 .toList();
-        Map.of("bursts", bursts(), "lists", parties.lists.stream().sorted(BY_LABEL).toList(), "fetched", parties.fetched, "replicas", replicas, "upstreamAsked", upstreamAsked.size())
+        Map.of(
+                        "bursts",
+                        bursts(),
+                        "lists",
+                        parties.lists.stream().sorted(BY_LABEL).toList(),
+                        "fetched",
+                        parties.fetched,
+                        "replicas",
+                        replicas,
+                        "upstreamAsked",
+                        upstreamAsked.size())
                 .forEach((name, seen) -> {
                     if (step.has(name)) {
                         assertThat(JSON.<JsonNode>valueToTree(seen))

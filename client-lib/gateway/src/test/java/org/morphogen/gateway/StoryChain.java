@@ -69,19 +69,30 @@ final class StoryChain {
         /** Returns the change list that both parties state. */
         byte[] changeList() {
             SortedMap<ChangeList.Key, Optional<ChangeList.Account>> accounts = new TreeMap<>();
-            plan.path(plan.has("listed") ? "listed" : "writes").forEachEntry((address, writes) -> accounts.put(
-                    ChangeList.Key.of(Keccak256.of(Hex.bytes(JSON.textNode(address)))),
-                    Optional.of(changed(address, writes)).filter(_ -> !writes.has("gone"))));
-            return new ChangeList(block(plan.path("listOf").asText(label)).header.block().hash(), accounts).encode();
+            plan.path(plan.has("listed") ? "listed" : "writes")
+                    .forEachEntry((address, writes) -> accounts.put(
+                            ChangeList.Key.of(Keccak256.of(Hex.bytes(JSON.textNode(address)))),
+                            Optional.of(changed(address, writes)).filter(_ -> !writes.has("gone"))));
+            return new ChangeList(
+                            block(plan.path("listOf").asText(label))
+                                    .header
+                                    .block()
+                                    .hash(),
+                            accounts)
+                    .encode();
         }
 
         private ChangeList.Account changed(String address, JsonNode writes) {
             SortedMap<ChangeList.Key, Bytes32> slots = new TreeMap<>();
-            writes.path("slots").forEachEntry((slot, word) -> slots.put(
-                    ChangeList.Key.of(Keccak256.of(Story.word(Long.parseLong(slot)).bytes())), Story.word(word.asLong())));
+            writes.path("slots")
+                    .forEachEntry((slot, word) -> slots.put(
+                            ChangeList.Key.of(Keccak256.of(
+                                    Story.word(Long.parseLong(slot)).bytes())),
+                            Story.word(word.asLong())));
             return new ChangeList.Account(
                     writes.path("nonce").asLong(written(address, "/nonce").asLong()),
-                    BigInteger.valueOf(writes.path("balance").asLong(written(address, "/balance").asLong())),
+                    BigInteger.valueOf(writes.path("balance")
+                            .asLong(written(address, "/balance").asLong())),
                     Optional.of(Story.word(7)).filter(_ -> !slots.isEmpty()),
                     Optional.ofNullable(writes.get("code")).map(code -> Keccak256.of(Hex.bytes(code))),
                     slots);

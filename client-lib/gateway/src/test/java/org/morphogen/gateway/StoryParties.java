@@ -126,7 +126,8 @@ final class StoryParties implements Parties {
         if (count > 1) {
             fetched.add(count + " headers");
         }
-        return block(child.block().hash()).andAncestors()
+        return block(child.block().hash())
+                .andAncestors()
                 .skip(1)
                 .limit(withholds("headers") || withholds("ancestors") ? 0 : count)
                 .map(parent -> parent.header)
@@ -135,20 +136,26 @@ final class StoryParties implements Parties {
 
     @Override
     public StatedChain chain() {
-        OptionalLong finalized = behaviour.has("finalized") ? OptionalLong.of(behaviour.path("finalized").asLong()) : OptionalLong.empty();
+        OptionalLong finalized = behaviour.has("finalized")
+                ? OptionalLong.of(behaviour.path("finalized").asLong())
+                : OptionalLong.empty();
         return new StatedChain(finalized, finalized, Optional.empty(), serve);
     }
 
     @Override
     public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
-        LongSummaryStatistics numbers = headers.stream().mapToLong(one -> one.block().number()).summaryStatistics();
+        LongSummaryStatistics numbers =
+                headers.stream().mapToLong(one -> one.block().number()).summaryStatistics();
         if (!headers.isEmpty()) {
             fetched.add(headers.size() + " of " + numbers.getMin() + " to " + numbers.getMax());
         }
         for (BlockHeader header : headers) {
             StoryChain.Block block = block(header.block().hash());
             byte[] sent = block.asSent();
-            boolean isSpoiled = behaviour.path("spoil").valueStream().anyMatch(one -> one.asText().equals(block.label));
+            boolean isSpoiled = behaviour
+                    .path("spoil")
+                    .valueStream()
+                    .anyMatch(one -> one.asText().equals(block.label));
             sent[sent.length - 1] ^= (byte) (isSpoiled ? 1 : 0);
             var _ = accepts.test(header, isSpoiled && !block.plan.has("body") ? new byte[1] : sent);
         }
@@ -232,11 +239,13 @@ final class StoryParties implements Parties {
 
     private static ProvenAccount account(StoryChain.Block block, StateVersion asOf, AccountSlots wanted) {
         String name = Leaf.account(wanted.account()).name();
-        AccountLeaf leaf = block.plan.at("/writes/" + name).has("gone") ? Value.NO_ACCOUNT : new AccountLeaf(
-                block.written(name, "/nonce").asLong(),
-                BigInteger.valueOf(block.written(name, "/balance").asLong()),
-                Story.word(7),
-                Keccak256.of(code(block, wanted.account())));
+        AccountLeaf leaf = block.plan.at("/writes/" + name).has("gone")
+                ? Value.NO_ACCOUNT
+                : new AccountLeaf(
+                        block.written(name, "/nonce").asLong(),
+                        BigInteger.valueOf(block.written(name, "/balance").asLong()),
+                        Story.word(7),
+                        Keccak256.of(code(block, wanted.account())));
         List<ProvenSlot> slots = wanted.slots().stream()
                 .map(slot -> new ProvenSlot(
                         slot,

@@ -124,7 +124,9 @@ final class StoryUpstream implements Upstream.Node {
     synchronized void requireSeen(JsonNode expected) {
         assertThat(calls)
                 .as("calls, for %s", expected)
-                .isBetween(expected.path("minCalls").asInt(), expected.path("maxCalls").asInt(Integer.MAX_VALUE));
+                .isBetween(
+                        expected.path("minCalls").asInt(),
+                        expected.path("maxCalls").asInt(Integer.MAX_VALUE));
         assertThat(refused).isLessThanOrEqualTo(expected.path("maxRefused").asInt(Integer.MAX_VALUE));
         if (expected.has("nothingTwice")) {
             assertThat(answered).doesNotHaveDuplicates();

@@ -42,14 +42,19 @@ import org.morphogen.snapshot.TrieManifest;
 
 /**
  * Turns the changes that a block made into the delta of its epoch. The result depends only on the block, and on the rows
- * and the overflow of the epoch before, so both parties build the same delta. Immutable and thread-safe.
+ * and the overflow of the epoch before, so both parties build the same delta. Thread-safe.
  *
  * @param manifest describes the snapshot from which the generation started
  * @param heapBytes the most heap that this process may take; it decides whether a delta is built, never its bytes
+ * @param fork decides whether a change list comes with a delta
  */
-record DeltaBuilder(Manifest manifest, long heapBytes) {
+record DeltaBuilder(Manifest manifest, long heapBytes, AccessListFork fork) {
     /** Most bytes of memory for the rows of one table that a block needs; if it needs more, some are read again. */
     private static final long MAX_ROW_BYTES = 32L << 20;
+
+    DeltaBuilder(Manifest manifest, long heapBytes) {
+        this(manifest, heapBytes, new AccessListFork());
+    }
 
     /** Creates a builder that may use the heap of this process. */
     DeltaBuilder(Manifest manifest) {
@@ -108,9 +113,8 @@ record DeltaBuilder(Manifest manifest, long heapBytes) {
         if (neededBytes > heapBytes) {
             return heapLacking(block, neededBytes);
         }
-        Optional<ByteString> changeList = block.raw().isAmsterdam()
-                ? Optional.empty()
-                : applier.changeList(block.block().hash());
+        Optional<ByteString> changeList =
+                fork.needsChangeList(block) ? applier.changeList(block.block().hash()) : Optional.empty();
         return build(
                 parent, before, block, rows, StatePlanners.of(manifest, tries.get(), state.get(), block), changeList);
     }

@@ -73,8 +73,9 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--trust-change-lists",
-            description = "With --headers or --consensus: still refresh without lookups on a chain without access lists."
-                    + " Both parties together could then forge a value.")
+            description =
+                    "With --headers or --consensus: still refresh without lookups on a chain without access lists."
+                            + " Both parties together could then forge a value.")
     private boolean trustsChangeLists;
 
     @Option(
@@ -143,8 +144,9 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--public-logs",
             paramLabel = "ADDRESS[@BLOCK]",
-            description = "Contract, such as a shielded pool, whose older logs are taken from --upstream unverified, from"
-                    + " the block of its deployment on. The upstream learns the address, but no topic. Repeatable.")
+            description =
+                    "Contract, such as a shielded pool, whose older logs are taken from --upstream unverified, from"
+                            + " the block of its deployment on. The upstream learns the address, but no topic. Repeatable.")
     private List<String> publicLogs = new ArrayList<>();
 
     @Option(names = "--null-receipts", description = "A transaction hash that is not found is null, not an error.")
@@ -229,7 +231,11 @@ final class GatewayCommand implements Callable<Integer> {
                 folder,
                 !noRemember,
                 client.roundPause(),
-                new HeadSettings(Duration.ofSeconds(refresh), Duration.ofSeconds(maxAge), HeadSettings.USUAL.timeout(), trustsChangeLists),
+                new HeadSettings(
+                        Duration.ofSeconds(refresh),
+                        Duration.ofSeconds(maxAge),
+                        HeadSettings.USUAL.timeout(),
+                        trustsChangeLists),
                 new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)));
     }
 

@@ -22,7 +22,12 @@ final class BothWallets implements AutoCloseable {
                         "chainId", Geth.CHAIN_ID,
                         "launcher", TestLauncher.path().toString(),
                         "clientSettings", clientSettings.toString(),
-                        "parties", web.stream().map(all -> all.stream().map(one -> "http://" + one).toList()).toList()));
+                        "parties",
+                                web.stream()
+                                        .map(all -> all.stream()
+                                                .map(one -> "http://" + one)
+                                                .toList())
+                                        .toList()));
         node = new ProcessBuilder("node", "src/test/javascript/wallets/serve.mjs", stack.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -31,7 +36,8 @@ final class BothWallets implements AutoCloseable {
     }
 
     private Stream<String> words() throws IOException {
-        return Stream.of(Objects.requireNonNull(out.readLine(), "the wallets have ended").split(" ", -1));
+        return Stream.of(
+                Objects.requireNonNull(out.readLine(), "the wallets have ended").split(" ", -1));
     }
 
     /** Returns the gateway's URL, and the provider's. */

@@ -17,7 +17,8 @@ class CarriedValuesIT {
     private Path folder;
 
     private final RandomPrograms programs = new RandomPrograms(Seeds.seed());
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Set<JsonNode> statesSeen = new HashSet<>();
 
     @AfterEach
@@ -39,7 +40,8 @@ class CarriedValuesIT {
 
     private void carry(int blocksOfAPhase, int maxAccounts) throws Exception {
         int fork = (PHASES - 1) * (blocksOfAPhase + 2);
-        GethGenesis genesis = programs.prepare(HardTransactions.prepare(new GethGenesis())).fork("amsterdam", fork);
+        GethGenesis genesis =
+                programs.prepare(HardTransactions.prepare(new GethGenesis())).fork("amsterdam", fork);
         try (GethParties parties = new GethParties(folder, genesis);
                 RecordingNode ofParty1 = new RecordingNode(parties.geth().url())) {
             RunningCluster cluster = parties.cluster();
@@ -86,7 +88,9 @@ class CarriedValuesIT {
                     otherParty:
                       coordinators: ["%2$s"]
                       blockArchives: ["%2$s"]
-                    """.formatted(party == 0 ? parties.geth().url() : ofParty1, cluster.party(1 - party).coordinator()),
+                    """.formatted(
+                                    party == 0 ? parties.geth().url() : ofParty1,
+                                    cluster.party(1 - party).coordinator()),
                     StandardOpenOption.APPEND);
             cluster.restartCoordinator(party);
         }
@@ -100,7 +104,11 @@ class CarriedValuesIT {
                 folder.resolve("wallet.yaml"),
                 Files.readString(cluster.clientSettings()).replace(first, first + ", \"" + second.endpoint() + "\""));
         return new BothWallets(
-                folder, settings, List.of(List.of(cluster.party(0).web(), second.web()), List.of(cluster.party(1).web())));
+                folder,
+                settings,
+                List.of(
+                        List.of(cluster.party(0).web(), second.web()),
+                        List.of(cluster.party(1).web())));
     }
 
     /** Returns the methods and parameters that read what is watched, without the block. */
@@ -108,11 +116,15 @@ class CarriedValuesIT {
         List<String> accounts = Stream.of(
                         List.of(Geth.SENDER),
                         programs.accounts(),
-                        IntStream.range(0, CREATED).mapToObj(i -> HardTransactions.created(Geth.SENDER, 3L * i)).toList())
+                        IntStream.range(0, CREATED)
+                                .mapToObj(i -> HardTransactions.created(Geth.SENDER, 3L * i))
+                                .toList())
                 .flatMap(List::stream)
                 .limit(maxAccounts)
                 .toList();
-        List<String> slots = IntStream.range(0, RandomPrograms.SLOTS).mapToObj("0x%064x"::formatted).toList();
+        List<String> slots = IntStream.range(0, RandomPrograms.SLOTS)
+                .mapToObj("0x%064x"::formatted)
+                .toList();
         List<List<Object>> requests = new ArrayList<>();
         for (String account : accounts) {
             requests.add(List.of("eth_getBalance", account));
@@ -122,7 +134,8 @@ class CarriedValuesIT {
         return requests;
     }
 
-    private JsonNode results(URI url, List<List<Object>> requests, String block) throws IOException, InterruptedException {
+    private JsonNode results(URI url, List<List<Object>> requests, String block)
+            throws IOException, InterruptedException {
         ArrayNode batch = JSON.createArrayNode();
         for (List<Object> request : requests) {
             batch.addObject()
@@ -137,7 +150,8 @@ class CarriedValuesIT {
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(batch.toString()))
                 .build();
-        JsonNode replies = JSON.readTree(http.send(post, HttpResponse.BodyHandlers.ofString()).body());
+        JsonNode replies = JSON.readTree(
+                http.send(post, HttpResponse.BodyHandlers.ofString()).body());
         assertThat(replies.findValues("error")).as("errors of %s", url).isEmpty();
         return JSON.valueToTree(replies.findValues("result"));
     }
@@ -174,9 +188,14 @@ class CarriedValuesIT {
                     await("block " + head.number() + " at " + wallet)
                             .pollInterval(Duration.ofMillis(20))
                             .ignoreExceptions()
-                            .until(() -> client.call("eth_getBlockByNumber", "latest", false).path("hash").asText().equals(head.hash().toString()));
+                            .until(() -> client.call("eth_getBlockByNumber", "latest", false)
+                                    .path("hash")
+                                    .asText()
+                                    .equals(head.hash().toString()));
                 }
-                assertThat(results(wallet, requests, "latest")).as("block %d at %s", head.number(), wallet).isEqualTo(right);
+                assertThat(results(wallet, requests, "latest"))
+                        .as("block %d at %s", head.number(), wallet)
+                        .isEqualTo(right);
             }
         }
 
@@ -185,7 +204,8 @@ class CarriedValuesIT {
             List<List<Object>> some = requests.subList(0, 2);
             JsonNode right = results(parties.geth().url(), some, "finalized");
             for (URI wallet : wallets.urls()) {
-                await().untilAsserted(() -> assertThat(results(wallet, some, "finalized")).isEqualTo(right));
+                await().untilAsserted(() ->
+                        assertThat(results(wallet, some, "finalized")).isEqualTo(right));
             }
         }
     }

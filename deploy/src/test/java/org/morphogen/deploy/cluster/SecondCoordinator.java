@@ -16,7 +16,8 @@ final class SecondCoordinator implements AutoCloseable {
                 .replace("listen: " + first.coordinator(), "listen: " + endpoint)
                 .replace("listen: " + first.web(), "listen: " + web);
         settings = SettingsFile.load(
-                Files.writeString(first.coordinatorSettings().resolveSibling("second.yaml"), text), CoordinatorSettings.class);
+                Files.writeString(first.coordinatorSettings().resolveSibling("second.yaml"), text),
+                CoordinatorSettings.class);
         running = Coordinator.start(settings);
     }
 

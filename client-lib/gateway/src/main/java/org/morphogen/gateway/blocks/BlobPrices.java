@@ -64,7 +64,8 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
 
     /** Returns which share of its room for blobs a block has used; empty if several remain possible. */
     Optional<Double> usedRatio(BlockHeader header) {
-        double used = HeaderJson.number(header, "blobGasUsed").orElse(BigInteger.ZERO).doubleValue();
+        double used =
+                HeaderJson.number(header, "blobGasUsed").orElse(BigInteger.ZERO).doubleValue();
         return agreed(header, schedule -> used / (schedule.max() * GAS_PER_BLOB));
     }
 
@@ -78,10 +79,17 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
         BigInteger excess = HeaderJson.number(header, "excessBlobGas").orElseThrow();
         BigInteger used = HeaderJson.number(header, "blobGasUsed").orElseThrow();
         BigInteger beyondTarget = excess.add(used).subtract(BigInteger.valueOf(schedule.target() * GAS_PER_BLOB));
-        BigInteger reserve = HeaderJson.number(header, "baseFeePerGas").orElseThrow().multiply(BigInteger.valueOf(BLOB_BASE_COST));
-        long osaka = Optional.ofNullable(FORK_TIMES.get(chainId)).map(ForkTimes::osaka).orElse(0L);
-        boolean isBelowReserve = has(header, "requestsHash") && header.time().getEpochSecond() >= osaka
-                && price(excess, schedule).multiply(BigInteger.valueOf(GAS_PER_BLOB)).compareTo(reserve) < 0;
+        BigInteger reserve =
+                HeaderJson.number(header, "baseFeePerGas").orElseThrow().multiply(BigInteger.valueOf(BLOB_BASE_COST));
+        long osaka = Optional.ofNullable(FORK_TIMES.get(chainId))
+                .map(ForkTimes::osaka)
+                .orElse(0L);
+        boolean isBelowReserve = has(header, "requestsHash")
+                && header.time().getEpochSecond() >= osaka
+                && price(excess, schedule)
+                                .multiply(BigInteger.valueOf(GAS_PER_BLOB))
+                                .compareTo(reserve)
+                        < 0;
         if (beyondTarget.signum() < 0 || !isBelowReserve) {
             return beyondTarget.max(BigInteger.ZERO);
         }

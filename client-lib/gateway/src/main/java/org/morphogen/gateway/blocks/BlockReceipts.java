@@ -44,7 +44,8 @@ public final class BlockReceipts {
     /** Some nodes state a price of 0 for transactions without blobs. */
     private static List<JsonNode> statedPrices(VerifiedBlock block, JsonNode sent) {
         return IntStream.range(0, block.transactions().size())
-                .filter(i -> block.transactions().get(i).hasBlobs() && sent.path(i).hasNonNull("blobGasPrice"))
+                .filter(i ->
+                        block.transactions().get(i).hasBlobs() && sent.path(i).hasNonNull("blobGasPrice"))
                 .mapToObj(i -> sent.path(i).path("blobGasPrice"))
                 .toList();
     }
@@ -67,7 +68,8 @@ public final class BlockReceipts {
         VerifiedBlock.requireRoot(
                 HeaderJson.of(block.header()),
                 "receipts",
-                Streams.zip(block.transactions().stream(), receipts.stream(), Transaction::typed).toList());
+                Streams.zip(block.transactions().stream(), receipts.stream(), Transaction::typed)
+                        .toList());
         this.block = block;
         this.receipts = receipts;
         this.blobPrice = blobPrice;

@@ -114,8 +114,7 @@ public final class BlockStore {
         return inRange(newest, wanted, bodies);
     }
 
-    private <T> List<T> inRange(BlockInfo newest, BlockRange wanted, BlockFetcher<T> part)
-            throws InterruptedException {
+    private <T> List<T> inRange(BlockInfo newest, BlockRange wanted, BlockFetcher<T> part) throws InterruptedException {
         return outcomes(newest, wanted, part).stream().map(Outcome::get).toList();
     }
 
@@ -142,8 +141,8 @@ public final class BlockStore {
     private <T> void requireUnpruned(List<BlockHeader> range, BlockFetcher<T> part) throws InterruptedException {
         List<BlockHeader> filled = range.stream()
                 .filter(header -> !upstream.isNew(header.block().number()))
-                .filter(header ->
-                        !Hex.hash(HeaderJson.of(header).path("transactionsRoot")).equals(AccountLeaf.EMPTY_ROOT))
+                .filter(header -> !Hex.hash(HeaderJson.of(header).path("transactionsRoot"))
+                        .equals(AccountLeaf.EMPTY_ROOT))
                 .toList();
         if (filled.size() > 2 && outcome(filled.getLast(), part).isPruned()) {
             Outcome<T> first = outcome(filled.getFirst(), part);

@@ -41,8 +41,9 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns the error for what is older than the parties are asked for. */
     public RpcError lacksUpstream() {
-        return RpcError.failed("Only the last " + parties.reach() + " blocks come from the parties. For older history, start"
-                + " the gateway with --upstream URL, which then learns which ranges of blocks you look at.");
+        return RpcError.failed(
+                "Only the last " + parties.reach() + " blocks come from the parties. For older history, start"
+                        + " the gateway with --upstream URL, which then learns which ranges of blocks you look at.");
     }
 
     private BlockStore store() {
@@ -73,7 +74,9 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns blocks of the chain that lie in one aligned range, oldest first. */
     public List<BlockReceipts> withReceipts(BlockInfo latest, BlockRange wanted) throws InterruptedException {
-        return isFromParties(latest, wanted.first()) ? parties.get(latest, wanted) : store().withReceipts(latest, wanted);
+        return isFromParties(latest, wanted.first())
+                ? parties.get(latest, wanted)
+                : store().withReceipts(latest, wanted);
     }
 
     /** Returns the longest suffix, oldest first. A hash is searched in all of it, wherever it is. */
@@ -92,12 +95,15 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /** Returns the receipts of the block in which that search of these blocks has found it, from whoever gave them. */
-    public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number) throws InterruptedException {
+    public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number)
+            throws InterruptedException {
         BlockRange found = new BlockRange(number, number);
         if (reachBack(latest, searched.first())) {
             return parties.getOlder(latest, found).getFirst();
         }
-        return isFromParties(latest, searched.first()) ? one(latest, number) : store().withReceipts(latest, found).getFirst();
+        return isFromParties(latest, searched.first())
+                ? one(latest, number)
+                : store().withReceipts(latest, found).getFirst();
     }
 
     /** Returns a header of the chain for that search. */
@@ -119,7 +125,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /** Returns the block in an aligned range that has a transaction, by the upstream. */
-    public Optional<BlockInfo> find(BlockInfo latest, BlockRange range, Bytes32 transaction) throws InterruptedException {
+    public Optional<BlockInfo> find(BlockInfo latest, BlockRange range, Bytes32 transaction)
+            throws InterruptedException {
         return store().find(latest, range, transaction);
     }
 

@@ -46,7 +46,9 @@ public final class Fees {
 
     /** Answers eth_gasPrice. */
     public BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
-        return blocks.areFromParties() ? tip(latest).add(HeaderJson.baseFee(latest)) : upstream().gasPrice(latest);
+        return blocks.areFromParties()
+                ? tip(latest).add(HeaderJson.baseFee(latest))
+                : upstream().gasPrice(latest);
     }
 
     /** Answers eth_blobBaseFee; empty before Cancun, where nodes answer null. */
@@ -56,8 +58,9 @@ public final class Fees {
         }
         Optional<BigInteger> price = blobPrices.of(latest).filter(_ -> blocks.areFromParties());
         if (price.isEmpty() && upstream.isEmpty()) {
-            throw RpcError.failed("The price of blobs is unknown: the parties do not state a blob schedule that fits this"
-                    + " chain. Check --chain-id, upgrade Morphogen, or add --upstream URL.");
+            throw RpcError.failed(
+                    "The price of blobs is unknown: the parties do not state a blob schedule that fits this"
+                            + " chain. Check --chain-id, upgrade Morphogen, or add --upstream URL.");
         }
         return price.isPresent() ? price : Optional.of(upstream().blobPrice(latest));
     }
@@ -69,7 +72,8 @@ public final class Fees {
         ObjectNode history = JsonNodeFactory.instance.objectNode().put("oldestBlock", Hex.of(range.first()));
         for (BlockHeader header : headers) {
             history.withArrayProperty("baseFeePerGas").add(Hex.of(HeaderJson.baseFee(header)));
-            history.withArrayProperty("gasUsedRatio").add(header.gasUsed().doubleValue() / gasLimit(header).doubleValue());
+            history.withArrayProperty("gasUsedRatio")
+                    .add(header.gasUsed().doubleValue() / gasLimit(header).doubleValue());
         }
         history.withArrayProperty("baseFeePerGas").add(Hex.of(nextBaseFee(headers.getLast())));
         if (!blocks.isFromParties(newest, range.first())) {
@@ -90,11 +94,14 @@ public final class Fees {
                         headers.stream().map(blobPrices::of), Stream.of(blobPrices.after(headers.getLast())))
                 .toList();
         if (prices.stream().allMatch(Optional::isPresent)) {
-            prices.forEach(price -> history.withArrayProperty("baseFeePerBlobGas").add(Hex.of(price.orElseThrow())));
+            prices.forEach(
+                    price -> history.withArrayProperty("baseFeePerBlobGas").add(Hex.of(price.orElseThrow())));
         }
-        List<Optional<Double>> ratios = headers.stream().map(blobPrices::usedRatio).toList();
+        List<Optional<Double>> ratios =
+                headers.stream().map(blobPrices::usedRatio).toList();
         if (ratios.stream().allMatch(Optional::isPresent)) {
-            ratios.forEach(ratio -> history.withArrayProperty("blobGasUsedRatio").add(ratio.orElseThrow()));
+            ratios.forEach(
+                    ratio -> history.withArrayProperty("blobGasUsedRatio").add(ratio.orElseThrow()));
         }
     }
 

@@ -166,7 +166,9 @@ public final class HeaderChain {
                 .reduce((_, earlier) -> earlier)
                 .filter(header -> header.block().number() > Math.max(0, first));
         if (oldest.isPresent() && parties.isPresent() && parties.get().chain().servesBlocks()) {
-            parties.get().ancestors(oldest.get(), (int) (oldest.get().block().number() - first)).forEach(this::add);
+            parties.get()
+                    .ancestors(oldest.get(), (int) (oldest.get().block().number() - first))
+                    .forEach(this::add);
         }
     }
 

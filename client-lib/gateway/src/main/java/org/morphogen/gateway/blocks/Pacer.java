@@ -146,14 +146,14 @@ final class Pacer {
         }
         requests.expire();
         boolean isForNobody = requests.areGivenUp();
-        drop(turn ->
-                turn.rank == Rank.URGENT ? now() - turn.queuedAt >= WaitingRequests.MAX_WAIT_MILLIS : isForNobody);
+        drop(turn -> turn.rank == Rank.URGENT ? now() - turn.queuedAt >= WaitingRequests.MAX_WAIT_MILLIS : isForNobody);
     }
 
     private void start(Turn turn) {
         if (mustSlow) {
             // Only now have the calls ended that were under way at the refusal.
-            long count = taken.stream().filter(at -> at > refusedAt - SECOND_MILLIS).count();
+            long count =
+                    taken.stream().filter(at -> at > refusedAt - SECOND_MILLIS).count();
             double measured = MIN_SLOWING * SECOND_MILLIS / Math.max(1, count);
             double most = Math.max(MAX_SLOWING * gap(), MAX_FIRST_GAP_MILLIS);
             gapMillis = Math.min(Math.clamp(measured, MIN_SLOWING * gap(), most), MAX_GAP_MILLIS);

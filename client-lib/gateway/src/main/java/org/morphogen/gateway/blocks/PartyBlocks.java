@@ -124,7 +124,8 @@ public final class PartyBlocks {
         attempts.values().removeIf(one -> one.number() < oldest);
         // Reorgs without end would leave ever more blocks at the same heights.
         if (blocks.size() + attempts.size() > MAX_SUFFIX + BlockRange.ALIGNED) {
-            Set<Bytes32> hashes = followed.stream().map(one -> one.block().hash()).collect(Collectors.toSet());
+            Set<Bytes32> hashes =
+                    followed.stream().map(one -> one.block().hash()).collect(Collectors.toSet());
             blocks.keySet().retainAll(hashes);
             attempts.keySet().retainAll(hashes);
         }
@@ -237,9 +238,13 @@ public final class PartyBlocks {
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));
         Map<Bytes32, BlockReceipts> found = new ConcurrentHashMap<>(searched.entries());
-        List<BlockHeader> lacking =
-                headers.stream().filter(one -> !found.containsKey(one.block().hash())).toList();
-        fetch(lacking, block -> found.put(block.block().hash(), searched.add(block.block().hash(), block)));
+        List<BlockHeader> lacking = headers.stream()
+                .filter(one -> !found.containsKey(one.block().hash()))
+                .toList();
+        fetch(
+                lacking,
+                block -> found.put(
+                        block.block().hash(), searched.add(block.block().hash(), block)));
         return headers.stream()
                 .filter(header -> wanted.contains(header.block().number()))
                 .map(header -> Optional.ofNullable(found.get(header.block().hash()))
@@ -248,9 +253,10 @@ public final class PartyBlocks {
     }
 
     private RpcError notSent(BlockHeader header, String advice) {
-        return RpcError.failed("Neither party has sent block " + header.block().number() + " with receipts that fit its header"
-                + (upstream.isPresent() ? ", nor has --upstream. " : ". ") + advice
-                + " If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.");
+        return RpcError.failed(
+                "Neither party has sent block " + header.block().number() + " with receipts that fit its header"
+                        + (upstream.isPresent() ? ", nor has --upstream. " : ". ") + advice
+                        + " If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.");
     }
 
     private static void await(CompletableFuture<Void> end) throws InterruptedException {

@@ -26,8 +26,13 @@ final class Tips {
 
     /** Returns the tip to suggest after these blocks. */
     static BigInteger suggested(List<BlockReceipts> blocks) {
-        List<BigInteger> tips = blocks.stream().flatMap(one -> lowest(one.block()).stream()).sorted().toList();
-        return tips.isEmpty() ? IDLE_TIP : tips.get((tips.size() - 1) * PERCENTILE / 100).min(MAX_TIP);
+        List<BigInteger> tips = blocks.stream()
+                .flatMap(one -> lowest(one.block()).stream())
+                .sorted()
+                .toList();
+        return tips.isEmpty()
+                ? IDLE_TIP
+                : tips.get((tips.size() - 1) * PERCENTILE / 100).min(MAX_TIP);
     }
 
     /** What a block's builder pays to itself says nothing of the market. */
@@ -65,7 +70,8 @@ final class Tips {
     private static List<Paid> ascending(VerifiedBlock block) {
         BigInteger baseFee = HeaderJson.baseFee(block.header());
         return IntStream.range(0, block.transactions().size())
-                .mapToObj(i -> new Paid(i, block.transactions().get(i).tip(baseFee).max(BigInteger.ZERO)))
+                .mapToObj(i ->
+                        new Paid(i, block.transactions().get(i).tip(baseFee).max(BigInteger.ZERO)))
                 .sorted(Comparator.comparing(Paid::tip))
                 .toList();
     }

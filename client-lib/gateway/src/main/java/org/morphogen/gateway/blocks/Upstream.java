@@ -282,7 +282,8 @@ public final class Upstream {
             throws InterruptedException {
         Duration left = mayCome ? timeout : Duration.ZERO;
         for (Duration pause = FIRST_PAUSE; ; pause = Comparators.min(pause.multipliedBy(2), MAX_PAUSE)) {
-            Optional<T> found = read(sent -> sent.isNull() ? Optional.empty() : Optional.of(verifier.apply(sent)), call);
+            Optional<T> found =
+                    read(sent -> sent.isNull() ? Optional.empty() : Optional.of(verifier.apply(sent)), call);
             if (found.isPresent() || !left.isPositive()) {
                 return found;
             }

@@ -78,9 +78,11 @@ public enum UpstreamFailure {
         } else if (code.equals("-32005")) {
             // "Limit exceeded" (EIP-1474) does not say which.
             return isSearch ? TOO_LARGE : RATE_LIMIT;
-        } else if (code.matches("-32601|-32004|4200") || METHOD_WORDS.matcher(words).find()) {
+        } else if (code.matches("-32601|-32004|4200")
+                || METHOD_WORDS.matcher(words).find()) {
             return UNKNOWN_METHOD;
-        } else if (status.matches("40[13]") || AUTHORIZATION_WORDS.matcher(words).find()) {
+        } else if (status.matches("40[13]")
+                || AUTHORIZATION_WORDS.matcher(words).find()) {
             return UNAUTHORIZED;
         } else if (status.equals("504") || TIMEOUT_WORDS.matcher(words).find()) {
             return TIMEOUT;

@@ -17,7 +17,6 @@ record UpstreamFees(Upstream upstream) {
     /** A tip may always be so high, 5 gwei; else twice the base fee. */
     private static final BigInteger USUAL_TIP = BigInteger.valueOf(5_000_000_000L);
 
-
     /** Answers eth_maxPriorityFeePerGas. */
     BigInteger tip(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_maxPriorityFeePerGas")).min(maxTip(latest));
@@ -54,7 +53,8 @@ record UpstreamFees(Upstream upstream) {
         try {
             return upstream.call("eth_feeHistory", parameters);
         } catch (RpcError e) {
-            if (!e.text().contains("beyond head") || upstream.awaitHeader(last.hash()).isEmpty()) {
+            if (!e.text().contains("beyond head")
+                    || upstream.awaitHeader(last.hash()).isEmpty()) {
                 throw e;
             }
             return upstream.call("eth_feeHistory", parameters);

@@ -74,7 +74,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     public <T> T read(Function<JsonNode, T> reader, long expectedBytes, String method, Object... params) {
         try (ReplyMemory memory = new ReplyMemory()) {
             Set<String> skipped = expectedBytes > MAX_BYTES ? DERIVED_FIELDS : Set.of();
-            Reply reply = exchange(memory, skipped, Math.clamp(expectedBytes, MAX_BYTES, MAX_EXPECTED_BYTES), method, params);
+            Reply reply =
+                    exchange(memory, skipped, Math.clamp(expectedBytes, MAX_BYTES, MAX_EXPECTED_BYTES), method, params);
             // Some providers send a null result beside their error.
             if (!reply.json().has("result") || reply.json().path("error").has("message")) {
                 throw refusal(method, reply.status(), reply.json().path("error"));
@@ -96,7 +97,9 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
         try {
             return http.call(
-                    request.toString(), maxBytes, (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
+                    request.toString(),
+                    maxBytes,
+                    (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
         } catch (HttpConnectTimeoutException e) {
             throw failed(method, "no connection within " + DEADLINE.toSeconds() + " s", e);
         } catch (HttpTimeoutException e) {
@@ -113,7 +116,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     /** The parser's exceptions are not kept as causes: they quote the reply, which may quote the request. */
-    private JsonNode parse(ReplyMemory memory, Set<String> skipped, String method, EthereumNodeHttp.Status status, InputStream body)
+    private JsonNode parse(
+            ReplyMemory memory, Set<String> skipped, String method, EthereumNodeHttp.Status status, InputStream body)
             throws IOException {
         try {
             JsonNode reply = memory.read(body, skipped);
@@ -134,7 +138,9 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         MorphogenException failure = failed(
                         method, words.isEmpty() ? "no result, HTTP status " + status.code() : words, null)
                 .with(UpstreamFailure.STATUS, Integer.toString(status.code()))
-                .with(UpstreamFailure.CODE, error.path("code").isInt() ? error.path("code").asText() : "")
+                .with(
+                        UpstreamFailure.CODE,
+                        error.path("code").isInt() ? error.path("code").asText() : "")
                 .with(UpstreamFailure.WORDS, PrintableText.of(words, MAX_REASON_CHARS));
         return status.retryAfter(Instant.now())
                 .map(pause -> failure.with(UpstreamFailure.RETRY_AFTER, Long.toString(pause.toMillis())))

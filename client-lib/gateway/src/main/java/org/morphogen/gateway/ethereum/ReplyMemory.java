@@ -33,6 +33,7 @@ final class ReplyMemory implements AutoCloseable {
 
     /** Up to two thirds of the tokens may be skipped. */
     private static final ObjectMapper JSON = BoundedJson.mapper(3 * MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
+
     private static final Semaphore TURN = new Semaphore(1, true);
 
     private volatile boolean hasTurn;

@@ -14,7 +14,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Finds the blocks that callers name. A named block is that block or an error. Thread-safe. */
-public record NamedBlocks(ChainHead head, HeaderTrust trust, HeaderChain chain, PartyHistory parties, Optional<Upstream> upstream) {
+public record NamedBlocks(
+        ChainHead head, HeaderTrust trust, HeaderChain chain, PartyHistory parties, Optional<Upstream> upstream) {
     /** A caller may know so many blocks before the parties do. */
     private static final int MAX_AHEAD = 64;
 

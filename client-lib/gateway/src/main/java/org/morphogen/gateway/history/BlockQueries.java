@@ -17,7 +17,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** The blocks and logs that callers name, up to the latest block. Thread-safe. */
 public record BlockQueries(
- NamedBlocks names, ChainBlocks store, SentStore sent, HistoryLimits limits, Optional<PublicLogs> publicLogs) {
+        NamedBlocks names, ChainBlocks store, SentStore sent, HistoryLimits limits, Optional<PublicLogs> publicLogs) {
     private static final int MAX_LOGS = 10_000;
 
     /** A block of the chain. It has a header if it may be fetched without its range. */
@@ -88,7 +88,11 @@ public record BlockQueries(
 
     /** Returns the number of the block with a hash; empty if the whole chain lacks it. The upstream never gets the hash. */
     private Optional<Long> search(BlockInfo latest, Bytes32 hash) throws InterruptedException {
-        if (store.areFromParties() && names.chain().numberOf(hash).filter(one -> store.isFollowed(latest, one)).isEmpty()) {
+        if (store.areFromParties()
+                && names.chain()
+                        .numberOf(hash)
+                        .filter(one -> store.isFollowed(latest, one))
+                        .isEmpty()) {
             // How long a suffix is fetched must not tell where the block is.
             var _ = store.suffix(latest);
             if (store.upstream().isEmpty()) {

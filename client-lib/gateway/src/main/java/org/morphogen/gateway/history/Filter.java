@@ -51,7 +51,12 @@ public final class Filter {
     private record Told(BlockInfo block, Items items) {}
 
     /** @param reaches whether a block can be had at a latest block */
-    Filter(HeaderChain chain, BlockInfo start, Optional<LogFilter> logs, BiPredicate<BlockInfo, Long> reaches, Content content) {
+    Filter(
+            HeaderChain chain,
+            BlockInfo start,
+            Optional<LogFilter> logs,
+            BiPredicate<BlockInfo, Long> reaches,
+            Content content) {
         this.reaches = reaches;
         this.logs = logs;
         this.chain = chain;
@@ -65,8 +70,7 @@ public final class Filter {
     }
 
     /** Opens a filter with one item for each block after the latest. */
-    public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item)
-            throws InterruptedException {
+    public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item) throws InterruptedException {
         Content content = (_, headers) -> headers.stream()
                 .<Items>map(header -> () -> List.of(item.apply(header)))
                 .toList();
@@ -105,7 +109,8 @@ public final class Filter {
             BlockInfo latest = head.latest();
             if (!reaches.test(latest, told.getLast().block().number())) {
                 told = List.of(new Told(latest, List::of));
-                throw RpcError.failed("filter not found: it has missed more blocks than can be had without --upstream.");
+                throw RpcError.failed(
+                        "filter not found: it has missed more blocks than can be had without --upstream.");
             }
             return changes(latest);
         } finally {

@@ -25,15 +25,14 @@ public final class History {
     public History(
             NamedBlocks names, SentStore sent, HistoryLimits limits, long chainId, Usage usage, MonotonicClock clock) {
         HeaderChain chain = names.chain();
-        BlobPrices blobPrices =
-                new BlobPrices(chainId, () -> names.parties().chain().blobs(), !names.trust().hasSources());
+        BlobPrices blobPrices = new BlobPrices(
+                chainId, () -> names.parties().chain().blobs(), !names.trust().hasSources());
         Optional<BlockStore> older = names.upstream().map(node -> new BlockStore(chain, node, limits.searchBlocks()));
         ChainBlocks store = new ChainBlocks(
-                chain,
-                new PartyBlocks(names.parties(), chain, blobPrices, older, limits.searchBlocks(), clock),
-                older);
+                chain, new PartyBlocks(names.parties(), chain, blobPrices, older, limits.searchBlocks(), clock), older);
         this.usage = usage;
-        this.blocks = new BlockQueries(names, store, sent, limits, names.upstream().map(node -> new PublicLogs(node, chain, limits)));
+        this.blocks = new BlockQueries(
+                names, store, sent, limits, names.upstream().map(node -> new PublicLogs(node, chain, limits)));
         this.upstreamFollower = store.upstream().map(BlockFollower::new);
         this.transactions = new TransactionQueries(blocks, this::keepGoing, sent);
         this.fees = new Fees(chain, store, blobPrices, names.upstream());

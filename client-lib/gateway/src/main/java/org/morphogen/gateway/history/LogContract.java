@@ -17,9 +17,11 @@ public record LogContract(String address, long firstBlock) {
 
     /** Reads the values of --public-logs; fails with SETTINGS_INVALID. */
     public static List<LogContract> parseAll(List<String> texts) {
-        List<LogContract> all = texts.stream().map(LogContract::parse).distinct().toList();
+        List<LogContract> all =
+                texts.stream().map(LogContract::parse).distinct().toList();
         if (all.stream().map(LogContract::address).distinct().count() < all.size()) {
-            throw FailureReason.SETTINGS_INVALID.because("--public-logs: an address is named with two different blocks.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--public-logs: an address is named with two different blocks.");
         }
         return all;
     }
@@ -27,16 +29,18 @@ public record LogContract(String address, long firstBlock) {
     /** Returns a sentence for each named contract, on whose word its logs rest. */
     public static List<String> caveats(HistoryLimits limits) {
         return limits.publicLogs().stream()
-                .map(one -> "Requests for the logs of " + one.address() + " that reach more than " + limits.searchBlocks()
-                        + " blocks back are answered on the upstream's word, unverified (--public-logs).")
+                .map(one ->
+                        "Requests for the logs of " + one.address() + " that reach more than " + limits.searchBlocks()
+                                + " blocks back are answered on the upstream's word, unverified (--public-logs).")
                 .toList();
     }
 
     private static LogContract parse(String text) {
         Matcher parts = FORM.matcher(text.toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
-            throw FailureReason.SETTINGS_INVALID.because("--public-logs: must be ADDRESS or ADDRESS@BLOCK: 0x and 40 hex"
-                    + " digits, then the decimal number of the block in which the contract was deployed.");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--public-logs: must be ADDRESS or ADDRESS@BLOCK: 0x and 40 hex"
+                            + " digits, then the decimal number of the block in which the contract was deployed.");
         }
         return new LogContract(parts.group(1), parts.group(2) == null ? 0 : Long.parseLong(parts.group(2)));
     }

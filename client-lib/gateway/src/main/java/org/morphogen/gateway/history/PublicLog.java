@@ -36,14 +36,19 @@ record PublicLog(long number, long index, Bytes32 blockHash, String json) {
             }
             return logs;
         } catch (IllegalArgumentException e) {
-            throw RpcError.failed("--upstream sent logs that cannot be used: " + e.getMessage() + ". Name another one.");
+            throw RpcError.failed(
+                    "--upstream sent logs that cannot be used: " + e.getMessage() + ". Name another one.");
         }
     }
 
     private static PublicLog of(JsonNode sent, String address) {
         JsonNode topics = sent.path("topics");
         require(sent.path("address").asText().equalsIgnoreCase(address), "one is of another contract");
-        require(topics.isArray() && topics.size() <= MAX_TOPICS && !sent.path("removed").asBoolean(), "one is malformed");
+        require(
+                topics.isArray()
+                        && topics.size() <= MAX_TOPICS
+                        && !sent.path("removed").asBoolean(),
+                "one is malformed");
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("address", address);
         ArrayNode listed = json.putArray("topics");
         topics.forEach(topic -> listed.add(hash(topic).toString()));

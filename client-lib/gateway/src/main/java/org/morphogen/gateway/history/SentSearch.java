@@ -112,7 +112,8 @@ final class SentSearch {
             return store.headerSinceSent(latest, block.number()).block().equals(block);
         }
         // No reorg is that deep, but a test chain may have begun anew.
-        return store.chain().knownFrom(latest.hash())
+        return store.chain()
+                .knownFrom(latest.hash())
                 .filter(header -> header.block().number() == block.number())
                 .limit(1)
                 .allMatch(header -> header.block().equals(block));
@@ -134,14 +135,15 @@ final class SentSearch {
         return one;
     }
 
-    private Optional<SentTransaction.Outcome> outcomeIn(VerifiedBlock block, Transaction wanted, BlockInfo latest, BlockRange piece)
-            throws InterruptedException {
+    private Optional<SentTransaction.Outcome> outcomeIn(
+            VerifiedBlock block, Transaction wanted, BlockInfo latest, BlockRange piece) throws InterruptedException {
         int index = Iterables.indexOf(block.transactions(), one -> one.conflictsWith(wanted));
         if (index < 0) {
             return Optional.empty();
         }
-        return Optional.of(block.transactions().get(index).hash().equals(wanted.hash())
-                ? SentTransaction.Outcome.of(store.receiptsSinceSent(latest, piece, block.number()), index)
-                : SentTransaction.Outcome.NONE);
+        return Optional.of(
+                block.transactions().get(index).hash().equals(wanted.hash())
+                        ? SentTransaction.Outcome.of(store.receiptsSinceSent(latest, piece, block.number()), index)
+                        : SentTransaction.Outcome.NONE);
     }
 }

@@ -76,8 +76,14 @@ public final class TransactionQueries {
         Optional<SentTransaction.Outcome> outcome = own.flatMap(SentTransaction::outcome);
         if (outcome.isEmpty() && own.isPresent() && blocks.store().areFromParties()) {
             // A relay may take one that was mined before. A suffix would tell the parties that the wallet waits.
-            outcome = outcomeIn(blocks.store().atHand().stream().filter(one -> blocks.names().chain().links(latest, one.block().header().block())), hash);
-        } else if (outcome.isEmpty() && own.filter(one -> isExpected(one, latest)).isEmpty()) {
+            outcome = outcomeIn(
+                    blocks.store().atHand().stream()
+                            .filter(one -> blocks.names()
+                                    .chain()
+                                    .links(latest, one.block().header().block())),
+                    hash);
+        } else if (outcome.isEmpty()
+                && own.filter(one -> isExpected(one, latest)).isEmpty()) {
             outcome = ofOthers(hash, latest);
         }
         if (outcome.isPresent()) {
@@ -87,9 +93,8 @@ public final class TransactionQueries {
             return Optional.of(
                     new SentTransaction.Outcome(own.get().transaction().json(), NullNode.getInstance()));
         }
-        boolean isAbsent = own.isPresent()
-                || searchedFrom(latest) == 0
-                || blocks.limits().nullReceipts();
+        boolean isAbsent =
+                own.isPresent() || searchedFrom(latest) == 0 || blocks.limits().nullReceipts();
         return isAbsent ? Optional.of(SentTransaction.Outcome.NONE) : Optional.empty();
     }
 
@@ -151,11 +156,13 @@ public final class TransactionQueries {
 
     private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest)
             throws InterruptedException {
-        return outcomeIn(Stream.of(blocks.store().one(latest, block.number())), hash).orElseThrow();
+        return outcomeIn(Stream.of(blocks.store().one(latest, block.number())), hash)
+                .orElseThrow();
     }
 
     private static Optional<SentTransaction.Outcome> outcomeIn(Stream<BlockReceipts> searched, Bytes32 hash) {
-        return searched.flatMap(block -> IntStream.of(Iterables.indexOf(block.block().transactions(), one -> one.hash().equals(hash)))
+        return searched.flatMap(block -> IntStream.of(Iterables.indexOf(
+                                block.block().transactions(), one -> one.hash().equals(hash)))
                         .filter(index -> index >= 0)
                         .mapToObj(index -> SentTransaction.Outcome.of(block, index)))
                 .findFirst();
@@ -174,9 +181,8 @@ public final class TransactionQueries {
     private RpcError notFound() {
         int wanted = blocks.limits().searchBlocks();
         int count = blocks.store().upstream().isPresent() ? wanted : PartyBlocks.reach(wanted);
-        return RpcError.failed(
-                "The transaction is not in the last " + count
-                        + " blocks (--search-blocks, with --upstream), and was not sent through this gateway. It may be pending, or older."
-                        + " To get null instead, start the gateway with --null-receipts.");
+        return RpcError.failed("The transaction is not in the last " + count
+                + " blocks (--search-blocks, with --upstream), and was not sent through this gateway. It may be pending, or older."
+                + " To get null instead, start the gateway with --null-receipts.");
     }
 }

@@ -49,7 +49,8 @@ public final class ChainMethods implements RpcMethods {
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
         return switch (method) {
             case "eth_gasPrice" -> number(history.require(method).fees().gasPrice(latestHeader()));
-            case "eth_maxPriorityFeePerGas" -> number(history.require(method).fees().tip(latestHeader()));
+            case "eth_maxPriorityFeePerGas" ->
+                number(history.require(method).fees().tip(latestHeader()));
             case "eth_blobBaseFee" ->
                 history.require(method)
                         .fees()

@@ -47,7 +47,8 @@ public final class FilterMethods implements RpcMethods {
         JsonNode first = parameters.at(0);
         return switch (method) {
             case "eth_newBlockFilter" ->
-                install(Filter.ofHeaders(history, header -> JSON.textNode(header.block().hash().toString())));
+                install(Filter.ofHeaders(
+                        history, header -> JSON.textNode(header.block().hash().toString())));
             case "eth_newFilter" -> install(Filter.ofLogs(history.require(method), LogFilter.of(first)));
             case "eth_getFilterChanges" -> JSON.arrayNode().addAll(find(first).changes(names.head()));
             case "eth_getFilterLogs" ->

@@ -62,7 +62,9 @@ sealed interface BlockWrites {
 
         ChangeList.Key of(Leaf leaf) {
             return known.find(leaf).orElseGet(() -> {
-                Bytes32 path = leaf.kind() == Leaf.Kind.SLOT ? TrieKind.ofEthereum().slotKey(leaf.slot()) : Bytes32.of(leaf.account().secretBytes());
+                Bytes32 path = leaf.kind() == Leaf.Kind.SLOT
+                        ? TrieKind.ofEthereum().slotKey(leaf.slot())
+                        : Bytes32.of(leaf.account().secretBytes());
                 return known.add(leaf, ChangeList.Key.of(path));
             });
         }

@@ -50,7 +50,12 @@ public final class ListFollower {
     private record Miss(ListOutcome outcome, long block) {}
 
     ListFollower(
-            Parties parties, HeaderChain chain, StateCache cache, CodeStore codes, Usage usage, boolean trustsChangeLists) {
+            Parties parties,
+            HeaderChain chain,
+            StateCache cache,
+            CodeStore codes,
+            Usage usage,
+            boolean trustsChangeLists) {
         this.parties = parties;
         this.chain = chain;
         this.cache = cache;
@@ -79,10 +84,7 @@ public final class ListFollower {
 
     /** Fetches lists side by side, and applies them in their order. Returns whether all were there. */
     private boolean applyAll(List<BlockHeader> headers) {
-        return headers.stream()
-                .gather(Gatherers.mapConcurrent(AT_ONCE, this::fetch))
-                .toList()
-                .stream()
+        return headers.stream().gather(Gatherers.mapConcurrent(AT_ONCE, this::fetch)).toList().stream()
                 .allMatch(this::apply);
     }
 
@@ -95,7 +97,8 @@ public final class ListFollower {
             List<Optional<Bytes32>> digests = parties.changeListDigests(block);
             return ListOutcome.ofDigests(digests.getFirst(), digests.getLast())
                     .map(obstacle -> new Fetched(header, obstacle, Optional.empty()))
-                    .orElseGet(() -> Fetched.of(header, parties.changeList(block).map(rlp -> BlockWrites.ofChangeList(rlp, block, keys))));
+                    .orElseGet(() -> Fetched.of(
+                            header, parties.changeList(block).map(rlp -> BlockWrites.ofChangeList(rlp, block, keys))));
         } catch (RlpException e) {
             return new Fetched(header, ListOutcome.UNREADABLE, Optional.empty());
         } catch (MorphogenException e) {
@@ -132,9 +135,10 @@ public final class ListFollower {
 
     /** Returns what the user must know of a wrong change list. */
     Optional<String> problem() {
-        return Optional.of("A proof contradicts a change list that both parties have stated, so earlier answers may have been"
-                        + " wrong. Values are proven at every block until the next start. Inform both operators, without saying"
-                        + " what you read.")
+        return Optional.of(
+                        "A proof contradicts a change list that both parties have stated, so earlier answers may have been"
+                                + " wrong. Values are proven at every block until the next start. Inform both operators, without saying"
+                                + " what you read.")
                 .filter(_ -> hasSeenForgery);
     }
 

@@ -25,12 +25,15 @@ public enum ListOutcome {
         if (zero.isEmpty()) {
             return Optional.of(one.isEmpty() ? UNSTATED : UNSTATED_BY_PARTY_0);
         }
-        return one.isEmpty() ? Optional.of(UNSTATED_BY_PARTY_1) : Optional.of(DIGESTS_DIFFER).filter(_ -> !zero.equals(one));
+        return one.isEmpty()
+                ? Optional.of(UNSTATED_BY_PARTY_1)
+                : Optional.of(DIGESTS_DIFFER).filter(_ -> !zero.equals(one));
     }
 
     /** Returns what the user is told of a block whose list was not followed. */
     String sentence(long block) {
-        return cause + " of block " + block + ", so values are looked up anew, which costs time and traffic. If that lasts,"
+        return cause + " of block " + block
+                + ", so values are looked up anew, which costs time and traffic. If that lasts,"
                 + " inform both operators" + (this == UNREADABLE ? ", or upgrade Morphogen." : ".");
     }
 }

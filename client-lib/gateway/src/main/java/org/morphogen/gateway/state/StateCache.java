@@ -99,7 +99,8 @@ final class StateCache {
 
     private long entries() {
         return blocks.values().stream()
-                .mapToLong(block -> block.values.size() + block.link.map(link -> link.writes().weight()).orElse(0))
+                .mapToLong(block -> block.values.size()
+                        + block.link.map(link -> link.writes().weight()).orElse(0))
                 .sum();
     }
 
@@ -108,7 +109,10 @@ final class StateCache {
         for (Block child : blocks.values()) {
             child.link.filter(link -> link.parent().equals(old)).ifPresent(link -> {
                 Map<Leaf, Value> own = child.values.entries();
-                old.values.entries().forEach((leaf, value) -> child.values.add(leaf, link.writes().after(leaf, value)));
+                old.values
+                        .entries()
+                        .forEach((leaf, value) ->
+                                child.values.add(leaf, link.writes().after(leaf, value)));
                 own.forEach(child.values::add);
                 child.link = Optional.empty();
             });
@@ -132,7 +136,8 @@ final class StateCache {
                 Stream.concat(
                                 Stream.of(Leaf.account(one.account())),
                                 one.slots().stream().map(slot -> Leaf.slot(one.account(), slot)))
-                        .filter(leaf -> !spotChecked.contains(leaf) && proof(info, leaf).isEmpty())
+                        .filter(leaf ->
+                                !spotChecked.contains(leaf) && proof(info, leaf).isEmpty())
                         .forEach(leaf -> failures.add(new Place(info, leaf), failure));
                 if (asked.codes().contains(one.account())
                         && find(info, Leaf.code(one.account())).isEmpty()) {
@@ -165,7 +170,8 @@ final class StateCache {
     private static Optional<Value> find(Block block, Leaf leaf) {
         return block.values
                 .find(leaf)
-                .or(() -> block.link.flatMap(link -> find(link.parent(), leaf).map(before -> link.writes().after(leaf, before))));
+                .or(() -> block.link.flatMap(link ->
+                        find(link.parent(), leaf).map(before -> link.writes().after(leaf, before))));
     }
 
     boolean hasCode(Bytes32 hash) {

@@ -29,7 +29,8 @@ public final class Value {
         wave.accounts().forEach((address, account) -> {
             proven.put(
                     Leaf.account(address),
-                    new Value(new ProvenAccount(account.asOf(), account.root(), account.leaf(), account.proof(), List.of())));
+                    new Value(new ProvenAccount(
+                            account.asOf(), account.root(), account.leaf(), account.proof(), List.of())));
             account.slots().forEach(slot -> proven.put(Leaf.slot(address, slot.slot()), new Value(slot)));
         });
         return proven;
@@ -47,7 +48,8 @@ public final class Value {
         }
         AccountLeaf carried = account();
         AccountLeaf real = proof.account();
-        Bytes32 root = carried.storageRoot().equals(BlockWrites.UNKNOWN_ROOT) ? real.storageRoot() : carried.storageRoot();
+        Bytes32 root =
+                carried.storageRoot().equals(BlockWrites.UNKNOWN_ROOT) ? real.storageRoot() : carried.storageRoot();
         return !real.equals(new AccountLeaf(carried.nonce(), carried.balance(), root, carried.codeHash()));
     }
 

@@ -104,13 +104,19 @@ class BlockVectorsTest {
         ObjectNode recording = recording(fork);
         BlockHeader header = HeaderJson.parse(recording.path("block")).orElseThrow();
         JsonNode blobs = sent.path("blobSchedule");
-        StatedChain.Blobs stated = new StatedChain.Blobs(0, new BlobSchedule(blobs.path(0).asInt(), blobs.path(1).asInt(), blobs.path(2).asLong()));
+        StatedChain.Blobs stated = new StatedChain.Blobs(
+                0,
+                new BlobSchedule(
+                        blobs.path(0).asInt(),
+                        blobs.path(1).asInt(),
+                        blobs.path(2).asLong()));
         BlobPrices prices = new BlobPrices(1, () -> Optional.of(stated), true);
 
         BlockReceipts block = BlockReceipts.ofRlp(header, Hex.bytes(sent.at("/blocks/1")), prices);
 
         ObjectNode given = recording.objectNode().set("block", block.block().json(true));
-        IntStream.range(0, block.block().transactions().size()).forEach(i -> given.withArrayProperty("receipts").add(block.receipt(i)));
+        IntStream.range(0, block.block().transactions().size())
+                .forEach(i -> given.withArrayProperty("receipts").add(block.receipt(i)));
         Fees fees = fees(recording, new FakeParties(sent.path("blocks")), prices, Optional.empty());
         assertSame(withFees(given, header, fees), recording);
     }
@@ -127,7 +133,8 @@ class BlockVectorsTest {
             byte[] changed = right.clone();
             changed[at] ^= 1;
             try {
-                assertThat(answers(BlockReceipts.ofRlp(header, changed, new BlobPrices(1)))).isEqualTo(expected);
+                assertThat(answers(BlockReceipts.ofRlp(header, changed, new BlobPrices(1))))
+                        .isEqualTo(expected);
             } catch (IllegalArgumentException | RlpException e) {
                 refused++;
             }
@@ -137,7 +144,11 @@ class BlockVectorsTest {
     }
 
     private static JsonNode answers(BlockReceipts block) {
-        return block.block().json(true).set("logs", JsonNodeFactory.instance.arrayNode().addAll(block.logs().toList()));
+        return block.block()
+                .json(true)
+                .set(
+                        "logs",
+                        JsonNodeFactory.instance.arrayNode().addAll(block.logs().toList()));
     }
 
     /** Parties that send these blocks, by their numbers; without any, they serve none. */
@@ -154,14 +165,17 @@ class BlockVectorsTest {
 
         @Override
         public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
-            headers.forEach(one -> assertThat(accepts.test(one, Hex.bytes(blocks.path((int) one.block().number())))).isTrue());
+            headers.forEach(one -> assertThat(accepts.test(
+                            one, Hex.bytes(blocks.path((int) one.block().number()))))
+                    .isTrue());
         }
     }
 
     private static ObjectNode given(RecordedUpstream node) throws InterruptedException {
         ObjectNode given = node.verified();
         BlockHeader header = node.header();
-        return withFees(given, header, fees(node.recording(), NO_PARTIES, new BlobPrices(1), Optional.of(node.upstream())));
+        return withFees(
+                given, header, fees(node.recording(), NO_PARTIES, new BlobPrices(1), Optional.of(node.upstream())));
     }
 
     private static Fees fees(JsonNode recording, PartyHistory parties, BlobPrices prices, Optional<Upstream> upstream) {

@@ -48,7 +48,8 @@ class PacerTest {
             return IntNode.valueOf(polls.incrementAndGet());
         };
         Upstream upstream = new Upstream(node, Duration.ZERO, 1, clock);
-        RpcMethods methods = DeadlineMethods.around((_, _) -> upstream.logs(sent -> sent, Map.of()), Optional.of(upstream));
+        RpcMethods methods =
+                DeadlineMethods.around((_, _) -> upstream.logs(sent -> sent, Map.of()), Optional.of(upstream));
         Parameters filter = new Parameters(JsonNodeFactory.instance.arrayNode().add("0x7"));
 
         assertThatThrownBy(() -> methods.answer("eth_getFilterChanges", filter)).isInstanceOf(RpcError.class);

@@ -94,7 +94,8 @@ class EthereumNodeClientTest {
         replies.add(new Reply(401, "", "{'error':{'code':-32000,'message':'no /v2/secretpath, secretquery, hush'}}"));
 
         assertThatThrownBy(() -> upstream.call("eth_gasPrice"))
-                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text())
-                        .contains("no /v2/***, ***, ***", "refuses the authorization"));
+                .isInstanceOfSatisfying(
+                        RpcError.class,
+                        e -> assertThat(e.text()).contains("no /v2/***, ***, ***", "refuses the authorization"));
     }
 }

@@ -105,7 +105,8 @@ class PublicLogsTest {
         }
 
         assertThat(found).isEqualTo(11_001);
-        assertThat(pages.stream().mapToLong(BlockRange::size).sum()).isBetween(LATEST - DEPLOYED - 999, LATEST - DEPLOYED);
+        assertThat(pages.stream().mapToLong(BlockRange::size).sum())
+                .isBetween(LATEST - DEPLOYED - 999, LATEST - DEPLOYED);
         assertThat(calls).isLessThan(1360);
     }
 
@@ -114,7 +115,8 @@ class PublicLogsTest {
         maxBlocks = 10;
 
         assertThatThrownBy(() -> count(named(POOL), 0, LATEST))
-                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).contains("ADDRESS@BLOCK"));
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).contains("ADDRESS@BLOCK"));
         assertThat(calls).isLessThan(20);
     }
 
@@ -126,11 +128,14 @@ class PublicLogsTest {
         PublicLogs logs = named(POOL);
 
         assertThatThrownBy(() -> count(logs, DEPLOYED, LATEST))
-                .isInstanceOfSatisfying(RpcError.class, e -> assertThat(e.text()).contains("several ranges"));
+                .isInstanceOfSatisfying(
+                        RpcError.class, e -> assertThat(e.text()).contains("several ranges"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0xa1", "POOL@", "POOL@-1", "POOL@0x10", "POOL@1234567890123456", "POOL,POOL", "POOL POOL@5"})
+    @ValueSource(
+            strings = {"", "0xa1", "POOL@", "POOL@-1", "POOL@0x10", "POOL@1234567890123456", "POOL,POOL", "POOL POOL@5"
+            })
     void badValuesOfTheFlagAreRefused(String values) {
         assertThatThrownBy(() -> LogContract.parseAll(
                         List.of(values.replace("POOL", POOL).split(" ", -1))))

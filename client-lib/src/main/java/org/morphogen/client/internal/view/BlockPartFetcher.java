@@ -107,11 +107,15 @@ public final class BlockPartFetcher {
         List<BlockHeader> found = new ArrayList<>();
         BlockHeader oldest = child;
         long first = Math.max(0, child.block().number() - count);
-        for (int failures = 0, source = preferred; failures < sources.size() && oldest.block().number() > first; ) {
+        for (int failures = 0, source = preferred;
+                failures < sources.size() && oldest.block().number() > first; ) {
             long end = oldest.block().number();
-            List<Long> numbers = LongStream.range(Math.max(first, end - MAX_AT_ONCE), end).boxed().toList();
+            List<Long> numbers = LongStream.range(Math.max(first, end - MAX_AT_ONCE), end)
+                    .boxed()
+                    .toList();
             Map<Bytes32, BlockHeader> sent = new HashMap<>();
-            askForHeaders(sources.get(source), numbers).forEach(one -> sent.put(one.block().hash(), one));
+            askForHeaders(sources.get(source), numbers)
+                    .forEach(one -> sent.put(one.block().hash(), one));
             while (oldest.block().number() > first && sent.containsKey(oldest.parentHash())) {
                 oldest = Objects.requireNonNull(sent.remove(oldest.parentHash()));
                 found.add(oldest);
@@ -246,7 +250,12 @@ public final class BlockPartFetcher {
     private static List<BlockHeader> askForHeaders(Source source, List<Long> numbers) {
         GetHeadersRequest request =
                 GetHeadersRequest.newBuilder().addAllBlockNumbers(numbers).build();
-        return ask(source, channel -> stub(channel, DEADLINE_MILLIS).getHeaders(request).getHeadersList()).stream()
+        return ask(
+                        source,
+                        channel -> stub(channel, DEADLINE_MILLIS)
+                                .getHeaders(request)
+                                .getHeadersList())
+                .stream()
                 .flatMap(List::stream)
                 .flatMap(rlp -> BlockHeader.parse(rlp.toByteArray()).stream())
                 .toList();

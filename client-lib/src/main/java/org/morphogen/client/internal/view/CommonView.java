@@ -67,7 +67,8 @@ public record CommonView(List<PartyView> parties, AgreedGenerations agreement, P
     /** Returns the digest that party 0 states for a block's change list, and the one that party 1 does. */
     public List<Optional<Bytes32>> changeListDigests(BlockInfo block) {
         return IntStream.range(0, parties.size())
-                .mapToObj(party -> Optional.ofNullable(served(party).changeLists().get(block.hash())))
+                .mapToObj(
+                        party -> Optional.ofNullable(served(party).changeLists().get(block.hash())))
                 .toList();
     }
 

@@ -51,7 +51,7 @@ final class ViewDecoder {
                     view.hasServing() ? Optional.of(served(view.getServing())) : Optional.empty(),
                     view.getEarlierList().stream().map(ViewDecoder::served).toList(),
                     view.getMaxCodeBytes(),
- chain(view));
+                    chain(view));
         } catch (IllegalArgumentException | MorphogenException e) {
             throw misbehaves(party, "its cluster view is invalid: " + e.getMessage(), Map.of());
         }
@@ -96,7 +96,7 @@ final class ViewDecoder {
                 window,
                 Instant.ofEpochSecond(Math.clamp(served.getHeadSince(), 0, LATEST_SECOND)),
                 shown(served.getStalled()),
- changeLists(served, window),
+                changeLists(served, window),
                 served.getShardsList().stream().map(ViewDecoder::shard).toList());
     }
 

@@ -65,7 +65,8 @@ public final class EthereumNodeHttp implements AutoCloseable {
                 return retryAfterText
                         .map(text -> text.matches("[0-9]{1,12}")
                                 ? Duration.ofSeconds(Long.parseLong(text))
-                                : Duration.between(now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from)))
+                                : Duration.between(
+                                        now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from)))
                         .map(pause -> pause.isNegative() ? Duration.ZERO : pause);
             } catch (DateTimeParseException e) {
                 return Optional.empty();
