@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.protocol.v1.ChangeListId;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.FetchRequest;
@@ -73,6 +74,7 @@ class EarlierReleaseTest {
     private static List<FileDescriptorProto> files() {
         return Stream.of(
                         QueryRequest.getDescriptor(),
+                        ChangeListId.getDescriptor(),
                         ClusterView.getDescriptor(),
                         PartyStatus.getDescriptor(),
                         HoldRequest.getDescriptor(),

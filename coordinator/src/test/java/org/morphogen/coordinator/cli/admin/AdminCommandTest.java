@@ -109,6 +109,7 @@ class AdminCommandTest {
                         "party",
                         "state",
                         "problems",
+                        "warnings",
                         "coordinator",
                         "leader",
                         "leaderEndpoint",
