@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.AccountChange;
 import org.morphogen.coordinator.feed.account.AccountValue;
+import org.morphogen.coordinator.feed.account.ContractCode;
 import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.tries.BlockApplier;

@@ -28,7 +28,7 @@ public record StatedChain(
         return new StatedChain(
                 older(safeBlock, other.safeBlock),
                 older(finalizedBlock, other.finalizedBlock),
-                blobs.filter(_ -> blobs.equals(other.blobs)),
+                blobs.filter(own -> other.blobs.equals(Optional.of(own))),
                 servesBlocks || other.servesBlocks);
     }
 

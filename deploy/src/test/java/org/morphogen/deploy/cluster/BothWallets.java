@@ -1,5 +1,19 @@
 package org.morphogen.deploy.cluster;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.ethereum.Geth;
+import org.morphogen.transport.Endpoint;
+
 /** A gateway and a provider that have two parties and no upstream. */
 final class BothWallets implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();

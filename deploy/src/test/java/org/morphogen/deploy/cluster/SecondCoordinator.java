@@ -1,5 +1,12 @@
 package org.morphogen.deploy.cluster;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import org.morphogen.coordinator.Coordinator;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.transport.Endpoint;
+
 /** A further coordinator of a party, in this JVM, with the first one's settings. */
 final class SecondCoordinator implements AutoCloseable {
     private final Endpoint endpoint;

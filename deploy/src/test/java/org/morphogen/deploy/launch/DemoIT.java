@@ -109,6 +109,7 @@ class DemoIT {
 
     /** It need not have told its whole story: all of its processes run before the first question. */
     @Test
+    @Tag("long")
     void evenAKilledDemoLeavesNoProcess() throws Exception {
         endsCleanly("-KILL", 8, QUESTIONS, "--chain=recorded");
     }

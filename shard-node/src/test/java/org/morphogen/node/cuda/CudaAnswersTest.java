@@ -66,6 +66,14 @@ class CudaAnswersTest {
 
     @Test
     @Tag("slow")
+    void batchesAroundPowersOfTwo() {
+        for (int keys : new int[] {1, 8, 9, 16, 17, 33, 65}) {
+            check(48, 1024 + 256, 0, keys, 0);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void everyBatchSize() {
         for (int keys = 1; keys <= 67; keys++) {
             check(48, 1024 + 256, 0, keys, 0);

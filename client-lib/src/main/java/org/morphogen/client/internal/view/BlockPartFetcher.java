@@ -182,7 +182,7 @@ public final class BlockPartFetcher {
         for (int i = 0; i < sources.size() && !lacking.isEmpty(); i++) {
             int source = (first + i) % sources.size();
             Queue<BlockHeader> unasked = new ConcurrentLinkedQueue<>(lacking);
-            var _ = ask(sources.get(source), channel -> {
+            ask(sources.get(source), channel -> {
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
                         Optional<byte[]> rlp = block(channel, header);

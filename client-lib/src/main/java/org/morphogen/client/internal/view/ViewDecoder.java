@@ -65,7 +65,7 @@ final class ViewDecoder {
                 Optional.of(new StatedChain.Blobs(
                                 blobs.getSince(),
                                 new BlobSchedule(blobs.getTarget(), blobs.getMax(), blobs.getBaseFeeUpdateFraction())))
-                        .filter(_ -> view.hasBlobSchedule()),
+                        .filter(stated -> view.hasBlobSchedule()),
                 view.getServesBlocks());
     }
 
