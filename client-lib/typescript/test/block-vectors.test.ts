@@ -56,8 +56,7 @@ async function feesOf(recording: Json, blocks: Hex[], prices: BlobPrices, upstre
   const parties: PartyHistory = {
     chain: () => ({ servesBlocks: blocks.length > 0 }),
     ancestors: async () => [],
-    fetchBlocks: async (headers, accepts) =>
-      headers.forEach((one) => accepts(one, hexToBytes(blocks[one.number]))),
+    fetchBlocks: async (headers, accepts) => headers.forEach((one) => accepts(one, hexToBytes(blocks[one.number]))),
   };
   const store = new ChainBlocks(
     chain,
@@ -97,7 +96,12 @@ for (const [fork, { blocks, blobSchedule }] of Object.entries<any>(VECTORS.fromP
 
   test(`${fork}: takes nothing from a party that changes a byte`, () => {
     const verified = (rlp: Uint8Array) => {
- try { return BlockReceipts.ofRlp(header, rlp, prices); } catch { return undefined; } };
+      try {
+        return BlockReceipts.ofRlp(header, rlp, prices);
+      } catch {
+        return undefined;
+      }
+    };
     const expected = answersOf(BlockReceipts.ofRlp(header, right, prices));
     let taken = 0;
 

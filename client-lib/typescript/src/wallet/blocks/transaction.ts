@@ -52,7 +52,9 @@ export class Transaction {
     private readonly rlp: Uint8Array,
   ) {
     this.hash = hashOfBytes(this.raw);
-    this.nonce = quantity(bytesToBigInt(rlpItems(rlpItems(rlp)[0].content)[shapeOf(type).names.indexOf('nonce')].content));
+    this.nonce = quantity(
+      bytesToBigInt(rlpItems(rlpItems(rlp)[0].content)[shapeOf(type).names.indexOf('nonce')].content),
+    );
   }
 
   /** Encodes a transaction that a node has sent. Its hash and sender are computed, whatever the node says. */

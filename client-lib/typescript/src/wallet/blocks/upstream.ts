@@ -148,7 +148,9 @@ export class Upstream {
     if (areMissing && block.transactions.length > 0) {
       throw upstreamError(isNearHead ? 'behind' : 'pruned', `does not have the receipts of block ${number}`);
     }
-    return verified(`the receipts of block ${number}`, () => BlockReceipts.of(block, sent ?? [], new BlobPrices(this.chainId)));
+    return verified(`the receipts of block ${number}`, () =>
+      BlockReceipts.of(block, sent ?? [], new BlobPrices(this.chainId)),
+    );
   }
 
   /** Gives up the calls that wait, and all later ones. */

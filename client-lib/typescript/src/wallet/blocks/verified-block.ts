@@ -45,8 +45,10 @@ export class VerifiedBlock {
     const raw = rlpItems(transactions.content).map((one) => (one.isList ? one.encoded : one.content));
     // First, since reading a transaction decodes all that is in it.
     VerifiedBlock.requireRoot(header, 'transactions', raw);
-    return VerifiedBlock.withWithdrawals(header, raw.map(Transaction.ofRaw), () =>
-      rlpItems(withdrawals.content).map(({ encoded }) => encoded),
+    return VerifiedBlock.withWithdrawals(
+      header,
+      raw.map((one) => Transaction.ofRaw(one)),
+      () => rlpItems(withdrawals.content).map(({ encoded }) => encoded),
     );
   }
 

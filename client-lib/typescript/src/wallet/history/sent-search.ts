@@ -11,6 +11,8 @@ import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-tran
 
 /** The relay may lag, and take a transaction that is in a block already. */
 const EARLIER = 2;
+/** No reorg since the Merge was nearly so deep, and a wallet stays in use for longer after it has seen a receipt. */
+const SETTLED_DEPTH = 32;
 const MAX_WAIT_MILLIS = 25_000;
 
 /** Looks for what became of sent transactions, from the block at which each was sent, however long ago. */
@@ -38,7 +40,15 @@ export class SentSearch {
 
   /** Returns whether the search for a transaction can go on in blocks that are fetched anyway. */
   needsNoFetch({ searched, sentAt }: SentTransaction, latest: Block): boolean {
-    return this.blocks.store.isFollowed(latest, searched?.number ?? (sentAt ?? latest.number - ALIGNED) - EARLIER);
+    const { store } = this.blocks;
+    const since = (sentAt ?? latest.number - ALIGNED) - EARLIER;
+    if (searched === undefined) {
+      return store.isFollowed(latest, since);
+    }
+    // After a reorg the search begins further back.
+    const isOnChain =
+      store.chain.knownFrom(latest.hash, latest.number - searched.number + 1).at(-1)?.hash === searched.hash;
+    return store.isFollowed(latest, isOnChain ? searched.number : Math.max(since, searched.number - ALIGNED));
   }
 
   /** Searches for a transaction when the search for it that runs has ended. */
@@ -71,7 +81,7 @@ export class SentSearch {
       one = { ...one, searched: undefined, outcome: undefined, isSettled: false };
     }
     one = one.outcome === undefined ? await this.search(one, first, latest) : one;
-    if (one.outcome !== undefined && !one.isSettled && latest.number - one.searched!.number >= ALIGNED) {
+    if (one.outcome !== undefined && !one.isSettled && latest.number - one.searched!.number >= SETTLED_DEPTH) {
       one = { ...one, isSettled: true };
       this.sent.update(one);
     }

@@ -14,7 +14,7 @@ const options = { chainId: stack.chainId, flags: ['--no-evm'] };
 const endpoints = await Promise.all(Object.values(ENDPOINTS).map((start) => start(stack, options)));
 console.log(endpoints.map(({ url }) => url).join(' '));
 for await (const _ of createInterface({ input: process.stdin })) {
-  console.log((await Promise.all(endpoints.map(({ waves }) => waves()))).join(' '));
+  console.log((await Promise.all(endpoints.map((endpoint) => endpoint.waves()))).join(' '));
 }
 await Promise.all(endpoints.map(({ stop }) => stop()));
 process.exit(0);

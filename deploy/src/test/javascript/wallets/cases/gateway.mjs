@@ -175,7 +175,11 @@ export const alone = {
       response.writeHead(200, { 'content-encoding': 'gzip' }).end(reply);
     });
     const { url } = c.stopAtEnd(await listen(server));
-    const gateway = await c.withReleasedParties({ upstream: url, relay: url, env: { MORPHOGEN_JAVA_OPTS: '-Xmx256m' } });
+    const gateway = await c.withReleasedParties({
+      upstream: url,
+      relay: url,
+      env: { MORPHOGEN_JAVA_OPTS: '-Xmx256m' },
+    });
     for (reply of replies) {
       const calls = [...Array(8).fill(['eth_gasPrice']), ...Array(8).fill(['eth_sendRawTransaction', '0x00'])];
       for (const answer of await Promise.all(calls.map((call) => ask(gateway.url, ...call)))) {

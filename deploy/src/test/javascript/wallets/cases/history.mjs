@@ -86,7 +86,8 @@ export const alone = {
     await c.settled();
     const { url } = c.stack.isShort ? c : await c.another();
     for (const method of ['eth_gasPrice', 'eth_maxPriorityFeePerGas', 'eth_blobBaseFee']) await c.sameAt(url, method);
-    for (const percentiles of [[], [0, 12.5, 50, 99, 100]]) await c.sameAt(url, 'eth_feeHistory', count, 'latest', percentiles);
+    for (const percentiles of [[], [0, 12.5, 50, 99, 100]])
+      await c.sameAt(url, 'eth_feeHistory', count, 'latest', percentiles);
   },
 
   /** More than 128, so that the tries' keys have two lengths. */

@@ -89,7 +89,11 @@ export const alone = {
     const endpoint = await c.another({ ...options, headers: c.node, trustChangeLists: true });
     const trusting = await watching(c, endpoint);
     await trusting.pay();
-    expect('the forged nonce', await rpc(endpoint.url, 'eth_getTransactionCount', trusting.user.address, 'latest'), '0x0');
+    expect(
+      'the forged nonce',
+      await rpc(endpoint.url, 'eth_getTransactionCount', trusting.user.address, 'latest'),
+      '0x0',
+    );
     await c.sameAt(endpoint.url, 'eth_getBalance', PAYEE, 'latest');
     expect('the user is told', /A proof contradicts a change list/.test(await endpoint.told()), true);
     await trusting.compare();
@@ -115,15 +119,24 @@ export const alone = {
     await c.chain.mine(1, { transactions: [await payment(c, user)] });
     await c.mine(MAINNET_LAG - 1);
     // This geth finalizes nothing by itself. One party's word for a newer block must not count.
-    const { options, lies } = await c.parties({ view: (view, party) => (view.finalizedBlock = BigInt(finalized + 5 * party)) });
+    const { options, lies } = await c.parties({
+      view: (view, party) => (view.finalizedBlock = BigInt(finalized + 5 * party)),
+    });
     const { url } = await c.another(options);
-    for (const call of [['eth_getBalance', user.address], ['eth_call', c.tokenCall('balanceOf', user.address)]]) {
+    for (const call of [
+      ['eth_getBalance', user.address],
+      ['eth_call', c.tokenCall('balanceOf', user.address)],
+    ]) {
       expect(call[0], await rpc(url, ...call, 'finalized'), await rpc(c.node, ...call, hex(finalized)));
     }
     expect('its number', (await rpc(url, 'eth_getBlockByNumber', 'finalized', false)).number, hex(finalized));
     lies.view = (view) => (view.finalizedBlock = BigInt(finalized));
     await c.mine(128 - MAINNET_LAG, url);
-    expectError('beyond the window', await ask(url, 'eth_getBalance', user.address, 'finalized'), /outside the parties' window/);
+    expectError(
+      'beyond the window',
+      await ask(url, 'eth_getBalance', user.address, 'finalized'),
+      /outside the parties' window/,
+    );
   },
 
   /** Two wallets are in use. One does nothing more; the other sends, waits, and polls a filter. */
@@ -171,10 +184,16 @@ export const alone = {
     expect('logs', logs, (await rpc(c.node, 'eth_getTransactionReceipt', hash)).logs);
     // Which party is asked for headers and lists is chosen at random.
     const [idle, busy] = wallets.map(({ asked }) =>
-      asked.map((call) => show(call.method === 'GetBlock' ? call : { ...call, party: 'either' })).toSorted((one, other) => one.localeCompare(other)),
+      asked
+        .map((call) => show(call.method === 'GetBlock' ? call : { ...call, party: 'either' }))
+        .toSorted((one, other) => one.localeCompare(other)),
     );
     expect('requests to the parties', busy, idle);
     expect('requests for blocks', idle.filter((call) => call.includes('GetBlock')).length, 2 * blocks);
-    expect('requests to the upstream', wallets.flatMap(({ upstream }) => upstream.asked), []);
+    expect(
+      'requests to the upstream',
+      wallets.flatMap(({ upstream }) => upstream.asked),
+      [],
+    );
   },
 };

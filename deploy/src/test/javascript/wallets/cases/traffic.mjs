@@ -61,7 +61,8 @@ export const alone = {
       until('the block', async () => (await rpc(endpoint.url, 'eth_getBlockByNumber', 'latest', false)).hash === hash);
     await c.settled(endpoint.url);
     await compare('latest');
-    const before = await endpoint.waves();
+    let waves = await endpoint.waves();
+    const withLookups = [];
     const blocks = c.stack.isShort ? 8 : 100;
     for (let round = 0; round < blocks; round++) {
       if (round === blocks / 4 + 1 || round === (3 * blocks) / 4) await c.chain.rewind((await c.chain.head()) - 2);
@@ -69,8 +70,12 @@ export const alone = {
       await reached(await c.chain.mine(1, { transactions: [await change(c, user, delegator, round)] }));
       await compare('latest');
       await compare(hex((await c.chain.head()) - 1));
+      const before = waves;
+      waves = await endpoint.waves();
+      if (waves > before) withLookups.push(round);
     }
-    expect('waves since the first block', (await endpoint.waves()) - before, 0);
+    // A change list has only the hash of new code, so the first delegation is looked up.
+    expect('rounds with lookups', withLookups, c.stack.fork === 'osaka' ? [2] : []);
     // geth's values are those of fresh proofs, and the holding has changed.
     const { result } = await c.sameAt(endpoint.url, 'eth_getProof', TOKENS[0], [balanceSlot(user.address)], 'latest');
     expect('a change', BigInt(result.storageProof[0].value) < HOLDING, true);

@@ -40,7 +40,9 @@ function embellish(value) {
 async function limited(c, callsPerSecond) {
   const seen = { passed: [], refused: 0 };
   let times = [];
-  const pass = jsonRpc((method, params) => (seen.passed.push(show([method, ...params])), ask(c.node, method, ...params)));
+  const pass = jsonRpc(
+    (method, params) => (seen.passed.push(show([method, ...params])), ask(c.node, method, ...params)),
+  );
   const server = createServer((request, response) => {
     times = times.filter((time) => time > performance.now() - 1000);
     if (times.length < callsPerSecond) {
@@ -62,13 +64,20 @@ export const alone = {
     const { url } = await c.another({ upstream: upstream.url, searchBlocks });
     await c.settled(url);
     const range = { fromBlock: hex(head - back - span + 1), toBlock: hex(head - back) };
-    for (const call of [['eth_getBlockByNumber', range.toBlock, true], ['eth_getLogs', range]]) {
+    for (const call of [
+      ['eth_getBlockByNumber', range.toBlock, true],
+      ['eth_getLogs', range],
+    ]) {
       await until('an answer', async () => !/rate limit/.test((await ask(url, ...call)).error?.message));
       await c.sameAt(url, ...call);
     }
     const { passed, refused } = upstream.seen;
     expect('the limit was met', refused > 0, true);
-    expect('what was fetched twice', passed.filter((call, i) => passed.indexOf(call) < i), []);
+    expect(
+      'what was fetched twice',
+      passed.filter((call, i) => passed.indexOf(call) < i),
+      [],
+    );
   },
 
   async 'upstream-gives-public-logs'(c) {
@@ -81,8 +90,17 @@ export const alone = {
       const { result } = await c.sameAt(url, 'eth_getLogs', { ...filter, address: TOKENS[0], fromBlock: 'earliest' });
       expect('there are logs', result.length > 0, true);
     }
-    expect('topics that were told', upstream.asked.filter((call) => /topics/.test(call) || topics.some((one) => call.includes(one))), []);
-    expectError('another contract', await ask(url, 'eth_getLogs', { address: TOKENS[1], fromBlock: '0x0' }), /public-?logs/i, -32602);
+    expect(
+      'topics that were told',
+      upstream.asked.filter((call) => /topics/.test(call) || topics.some((one) => call.includes(one))),
+      [],
+    );
+    expectError(
+      'another contract',
+      await ask(url, 'eth_getLogs', { address: TOKENS[1], fromBlock: '0x0' }),
+      /public-?logs/i,
+      -32602,
+    );
   },
 
   async 'upstream-forges'(c) {

@@ -95,13 +95,7 @@ function onlySending(relay) {
 }
 
 async function provider(stack, options, kept = new Map(), port = 0) {
-  const {
-    upstream,
-    relay = stack.node,
-    maxAgeSeconds = MONTH_SECONDS,
-    searchBlocks,
-    historyBlocks,
-  } = options;
+  const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, searchBlocks, historyBlocks } = options;
   const { connectProvider } = await bundle(stack, 'provider', "export * from './wallet/index.js';");
   const request = async ({ method, params }) => {
     const body = show({ jsonrpc: '2.0', id: 1, method, params });

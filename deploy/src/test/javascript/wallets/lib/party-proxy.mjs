@@ -19,7 +19,12 @@ const WIRE = `export * from './generated/morphogen/v1/cluster_view_pb.js';
 
 /** A party of release 0.4.0 states none of this, and so is never asked for it. */
 export function asReleased(view) {
-  Object.assign(view, { safeBlock: undefined, finalizedBlock: undefined, blobSchedule: undefined, servesBlocks: false });
+  Object.assign(view, {
+    safeBlock: undefined,
+    finalizedBlock: undefined,
+    blobSchedule: undefined,
+    servesBlocks: false,
+  });
   if (view.serving) view.serving.changeLists = [];
 }
 
@@ -59,7 +64,10 @@ function framed(message) {
 
 async function passGrpc(target, stream, headers, treat) {
   const pieces = [];
-  await once(stream.on('data', (data) => pieces.push(data)), 'end');
+  await once(
+    stream.on('data', (data) => pieces.push(data)),
+    'end',
+  );
   const request = Buffer.concat(pieces);
   const { message, end } = treat(headers[':path'].split('/').at(-1), request.subarray(FRAME_HEAD));
   const session = http2.connect(`http://${target}`).on('error', () => stream.destroy());
@@ -91,7 +99,12 @@ async function grpcProxy(target, treat) {
     sessions.add(session.on('error', () => {}).on('close', () => sessions.delete(session)));
   });
   server.on('stream', (stream, headers) => {
-    passGrpc(target, stream.on('error', () => {}), headers, treat).catch(() => stream.destroy());
+    passGrpc(
+      target,
+      stream.on('error', () => {}),
+      headers,
+      treat,
+    ).catch(() => stream.destroy());
   });
   server.closeAllConnections = () => sessions.forEach((session) => session.destroy());
   return listen(server);
@@ -109,7 +122,7 @@ async function webProxy(target, treat) {
     });
     party.on('message', (data, isBinary) => {
       if (isBinary) treated.message(data).forEach((one) => client.send(one));
-      else client.send(data.toString());
+      else client.send(data, { binary: false });
     });
     const end = async () => {
       (await treated.end()).forEach((one) => client.send(one));

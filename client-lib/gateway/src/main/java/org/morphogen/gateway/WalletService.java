@@ -109,7 +109,11 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         repeat("waves", Duration.ZERO, node.state()::sendNextWave);
         followHead("list-follower", ChainHead::last, node.state().lists()::follow);
-        repeat("party-blocks", HEAD_POLL, () -> {
+        // It wakes with each new block, as searches and subscriptions do: else its delay would show whether one is
+        // open.
+        HeadChanges newBlocks = new HeadChanges(node.head(), ChainHead::unheld);
+        repeat("party-blocks", Duration.ZERO, () -> {
+            var _ = newBlocks.await(HEAD_POLL);
             var _ = node.followParties();
         });
         // The lists of a pause come when use begins, and not only with the next block.

@@ -54,7 +54,7 @@ final class Story implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Lists are fetched side by side. */
-    private static final Comparator<String> BY_LABEL = Comparator.comparing(
+    private static final Comparator<String> BY_LABEL = Comparator.comparingInt(
                     (String label) -> Integer.parseInt(label.replaceAll("\\D", "")))
             .thenComparing(label -> label);
 

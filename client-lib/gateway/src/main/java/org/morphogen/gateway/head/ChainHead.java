@@ -24,7 +24,6 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
-    private static final Duration MAX_CHANGE_WAIT = Duration.ofSeconds(4);
     /** A light client needs time to install and sync. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(50);
     /** A light client is a block or two behind the parties. */
@@ -203,10 +202,11 @@ public final class ChainHead {
         }
     }
 
-    /** Waits until a view of the latest block gives another one than this, but only for some seconds. */
-    synchronized Optional<BlockInfo> awaitOther(Supplier<Optional<BlockInfo>> view, Optional<BlockInfo> known)
+    /** Waits until a view of the latest block gives another one than this, but only so long. */
+    synchronized Optional<BlockInfo> awaitOther(
+            Supplier<Optional<BlockInfo>> view, Optional<BlockInfo> known, Duration maxWait)
             throws InterruptedException {
-        long end = System.nanoTime() + MAX_CHANGE_WAIT.toNanos();
+        long end = System.nanoTime() + maxWait.toNanos();
         while (view.get().equals(known) && System.nanoTime() < end) {
             TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
         }

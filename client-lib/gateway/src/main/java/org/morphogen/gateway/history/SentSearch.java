@@ -25,6 +25,9 @@ final class SentSearch {
     /** The relay may lag, and take a transaction that is in a block already. */
     private static final int EARLIER = 2;
 
+    /** No reorg since the Merge was nearly so deep, and a wallet stays in use for longer after it has seen a receipt. */
+    private static final int SETTLED_DEPTH = 32;
+
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);
 
     private final SentStore sent;
@@ -55,7 +58,13 @@ final class SentSearch {
     /** Returns whether the search for a transaction can go on in blocks that are fetched anyway. */
     boolean needsNoFetch(SentTransaction one, BlockInfo latest) {
         long sentAt = one.sentAt().orElse(latest.number() - BlockRange.ALIGNED);
-        return store.isFollowed(latest, one.searched().map(BlockInfo::number).orElse(sentAt - EARLIER));
+        // After a reorg the search begins further back.
+        long first = one.searched()
+                .map(last -> store.chain().links(latest, last)
+                        ? last.number()
+                        : Math.max(sentAt - EARLIER, last.number() - BlockRange.ALIGNED))
+                .orElse(sentAt - EARLIER);
+        return store.isFollowed(latest, first);
     }
 
     private static RpcError stillSearching() {
@@ -97,7 +106,7 @@ final class SentSearch {
         }
         if (one.outcome().isPresent()
                 && !one.isSettled()
-                && latest.number() - one.searched().orElseThrow().number() >= BlockRange.ALIGNED) {
+                && latest.number() - one.searched().orElseThrow().number() >= SETTLED_DEPTH) {
             one = one.settled();
             sent.update(one, true);
         }
