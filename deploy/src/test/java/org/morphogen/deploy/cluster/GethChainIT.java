@@ -23,7 +23,12 @@ import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.Problem;
 
-/** Two parties follow a real geth, one by access lists where there are any, and one by traces. */
+/**
+ * Two parties follow a real geth, one by access lists where there are any, and one by traces. It runs alone: beside other
+ * clusters, geth cannot trace the block that overloads its tracers within their time limits.
+ */
+@Tag("slow")
+@Tag("alone")
 class GethChainIT {
     private static final int FORK_BLOCK = 30;
     private static final int SHORT_RUN = 15;
