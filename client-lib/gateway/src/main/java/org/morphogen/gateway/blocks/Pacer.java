@@ -155,8 +155,8 @@ final class Pacer {
             long count =
                     taken.stream().filter(at -> at > refusedAt - SECOND_MILLIS).count();
             double measured = MIN_SLOWING * SECOND_MILLIS / Math.max(1, count);
-            double most = Math.max(MAX_SLOWING * gap(), MAX_FIRST_GAP_MILLIS);
-            gapMillis = Math.min(Math.clamp(measured, MIN_SLOWING * gap(), most), MAX_GAP_MILLIS);
+            double maxGap = Math.max(MAX_SLOWING * gap(), MAX_FIRST_GAP_MILLIS);
+            gapMillis = Math.min(Math.clamp(measured, MIN_SLOWING * gap(), maxGap), MAX_GAP_MILLIS);
             gapSetAt = now();
             mustSlow = false;
         }

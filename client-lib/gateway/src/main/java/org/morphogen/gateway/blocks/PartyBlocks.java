@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.morphogen.client.proof.BlockHeader;
@@ -142,7 +141,7 @@ public final class PartyBlocks {
         var _ = start(chain.headers(latest, new BlockRange(widenTo(latest, wanted.first()), latest.number())), false);
         List<BlockReceipts> found = new ArrayList<>();
         for (BlockHeader header : headers) {
-            await(endOfAttempt(header));
+            SharedFetches.await(endOfAttempt(header));
             found.add(atHand(header).orElseThrow(() -> notSent(header, "They are asked again in the background.")));
         }
         return found;
@@ -257,13 +256,5 @@ public final class PartyBlocks {
                 "Neither party has sent block " + header.block().number() + " with receipts that fit its header"
                         + (upstream.isPresent() ? ", nor has --upstream. " : ". ") + advice
                         + " If it lasts, inform both operators; if the chain has had a fork, upgrade Morphogen.");
-    }
-
-    private static void await(CompletableFuture<Void> end) throws InterruptedException {
-        try {
-            end.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }
