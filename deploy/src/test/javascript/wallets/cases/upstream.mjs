@@ -36,7 +36,10 @@ function embellish(value) {
   [...(value.transactions ?? []), ...(value.logs ?? [])].filter((one) => typeof one === 'object').forEach(embellish);
 }
 
-/** Passes on so many calls a second, and answers further ones with 429. */
+/**
+ * Passes on so many calls a second, and answers further ones with 429. Its first second lasts until it has refused a
+ * call, so that a slow machine meets the limit too.
+ */
 async function limited(c, callsPerSecond) {
   const seen = { passed: [], refused: 0 };
   let times = [];
@@ -44,7 +47,7 @@ async function limited(c, callsPerSecond) {
     (method, params) => (seen.passed.push(show([method, ...params])), ask(c.node, method, ...params)),
   );
   const server = createServer((request, response) => {
-    times = times.filter((time) => time > performance.now() - 1000);
+    if (seen.refused > 0) times = times.filter((time) => time > performance.now() - 1000);
     if (times.length < callsPerSecond) {
       times.push(performance.now());
       return pass(request, response);
