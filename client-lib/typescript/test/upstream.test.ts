@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { HeaderChain } from '../src/wallet/blocks/header-chain.js';
 import { HeaderJson } from '../src/wallet/blocks/header-json.js';
 import { Upstream } from '../src/wallet/blocks/upstream.js';
+import { MAX_WAIT_MILLIS } from '../src/wallet/blocks/waiting-requests.js';
 import type { Clock } from '../src/wallet/clock.js';
 import { logContractsOf } from '../src/wallet/history/log-contract.js';
 import { LogFilter } from '../src/wallet/history/log-filter.js';
@@ -111,12 +112,32 @@ test("what a late poll finds goes to the filter's next poll", async () => {
   assert.deepEqual([await poll(['0x7']), await poll(['0x7'])], [2, 3]);
 });
 
+test("polls that overlap get a filter's changes in order", async () => {
+  let millis = 0;
+  const upstream = new Upstream({ request: async () => 0 }, 1, { ...hastyClock(), now: () => millis });
+  let polls = 0;
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const changes = async (): Promise<number> => (++polls === 1 ? released.then(() => 1) : polls);
+  const { eth_getFilterChanges: poll } = deadlineMethods({ eth_getFilterChanges: changes }, upstream);
+
+  const late = poll(['0x7']);
+  millis = 4000;
+  const overlapping = poll(['0x7']);
+  millis = MAX_WAIT_MILLIS;
+  upstream.requests.expire();
+  release();
+
+  await assert.rejects(late, /rate limit/);
+  assert.deepEqual([await overlapping, await poll(['0x7'])], [1, 2]);
+});
+
 const POOL = `0x${'a1'.repeat(20)}`;
 const DEPLOYED = 14_000_000;
 const LATEST = 25_000_000;
 
 /** The contract has a log in every thousandth block since its deployment. */
-function longChain(named: string, { maxBlocks = Infinity, cutsAt = Infinity, data = '0x' } = {}) {
+function longChain(named: string, { maxBlocks = Infinity, cutsAt = Infinity, data = '0x', timeouts = 0 } = {}) {
   const header = { ...new StoryChain({}, 23).tip.header.fields, number: quantity(LATEST) };
   const log = { address: POOL, topics: [], data, transactionIndex: '0x0', logIndex: '0x0' };
   const seen = { calls: 0, blocks: 0 };
@@ -124,7 +145,7 @@ function longChain(named: string, { maxBlocks = Infinity, cutsAt = Infinity, dat
     if (method !== 'eth_getLogs') {
       return header;
     }
-    seen.calls++;
+    assert.ok(++seen.calls > timeouts, 'timed out');
     assert.ok(toBlock - fromBlock < maxBlocks, 'block range is too wide');
     seen.blocks += toBlock - fromBlock + 1;
     const logs = [];
@@ -165,6 +186,14 @@ test('a provider of tiny pages is refused soon', async () => {
 
   await assert.rejects(count(0, LATEST), /ADDRESS@BLOCK/);
   assert.ok(seen.calls < 20);
+});
+
+test('an upstream that hangs soon fails all searches that wait', async () => {
+  const { seen, count } = longChain(POOL, { timeouts: 3 });
+
+  await Promise.all([count(0, LATEST), count(0, LATEST)].map((search) => assert.rejects(search, /too slow/)));
+  assert.equal(seen.calls, 3);
+  assert.equal(await count(0, LATEST), 11_001);
 });
 
 test('too many logs must be asked for in ranges', async () => {

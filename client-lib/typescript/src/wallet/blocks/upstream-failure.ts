@@ -1,6 +1,7 @@
 // Why the upstream has given no result, and what the user can do. Providers agree on few codes, so their words count too.
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 
+/** An error is recognized by its advice, so none may end with another. */
 const ADVICE = {
   rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
   pruned: 'It has pruned that part of the history. Name one that keeps it.',
@@ -9,7 +10,7 @@ const ADVICE = {
   tooLarge: 'The reply is too large.',
   tooManyBlocks: 'It searches too few blocks at a time. Name another one.',
   behind: 'Check that it is in sync, and on the same chain.',
-  timeout: 'It is too slow, or cannot be reached. Ask again, or name another one.',
+  timeout: 'It is too slow, or cannot be reached. Ask later, or name another one.',
   unreachable: 'Check that it runs and can be reached.',
   other: 'Ask again, or name another one.',
 } as const;

@@ -12,6 +12,8 @@ const MAX_BLOCKS = 1 << 20;
 export const MAX_PAGES = 1 << 15;
 /** A failure that names no limit is taken for one only down to this length. */
 const MIN_GUESSED_BLOCKS = 1024;
+/** A timeout takes half a minute, so the next page is shorter than a half by this factor. */
+const TIMEOUT_DIVISOR = 16;
 /** A quarter of the results that most providers allow. */
 const FEW_LOGS = 2500;
 /** Some providers cut a result off at a multiple of this, without a word. */
@@ -40,7 +42,7 @@ export class LogPages {
     for (;;) {
       this.requireFewPages(needed);
       const page = { first: range.first, last: Math.min(endOf(range.first, this.blocks), range.last) };
-      const shorter = 2 ** (31 - Math.clz32(sizeOf(page) - 1));
+      let shorter = 2 ** (31 - Math.clz32(sizeOf(page) - 1));
       try {
         const filter = { address, fromBlock: quantity(page.first), toBlock: quantity(page.last) };
         const logs = publicLogsOf(await this.upstream.logs(filter), address, page);
@@ -60,6 +62,8 @@ export class LogPages {
         }
         if (isCausedBy(error, 'tooManyBlocks')) {
           this.allowedBlocks = shorter;
+        } else if (isCausedBy(error, 'timeout')) {
+          shorter = Math.max(shorter / TIMEOUT_DIVISOR, MIN_GUESSED_BLOCKS);
         }
       }
       this.blocks = shorter;

@@ -4,7 +4,7 @@ import { ALIGNED, type Range, sizeOf } from '../blocks/block-range.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import type { Upstream } from '../blocks/upstream.js';
-import { upstreamError } from '../blocks/upstream-failure.js';
+import { isCausedBy, upstreamError } from '../blocks/upstream-failure.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import type { HistoryLimits } from './block-queries.js';
 import { between, endOf, LogCache, MAX_CACHE_BYTES, type Page, SECTION_BLOCKS, startOf } from './log-cache.js';
@@ -23,6 +23,7 @@ interface Search {
   readonly latest: Block;
   readonly lastDeep: number;
   readonly found: PublicLog[][];
+  readonly timeoutBefore: Error | undefined;
   finalized?: number;
   bytes: number;
   fetched: number;
@@ -37,6 +38,8 @@ export class PublicLogs {
   /** One page is fetched at a time, so that a request that is repeated meanwhile finds it in the cache. */
   private readonly fetching = new Turns(1);
   private readonly pages: ReadonlyMap<LogContract, LogPages>;
+  /** It also fails the searches that have waited meanwhile, or a wallet's retries would pile up. */
+  private lastTimeout: Error | undefined;
 
   constructor(
     private readonly upstream: Upstream,
@@ -57,7 +60,7 @@ export class PublicLogs {
   async logs(filter: LogFilter, range: Range, latest: Block): Promise<Json[]> {
     this.cache.forgetIfBeyond(latest.number);
     const lastDeep = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
-    const search: Search = { latest, lastDeep, found: [], bytes: 0, fetched: 0 };
+    const search: Search = { latest, lastDeep, found: [], timeoutBefore: this.lastTimeout, bytes: 0, fetched: 0 };
     for (const contract of this.contractsOf(filter)) {
       await this.collect(search, contract, range);
     }
@@ -80,7 +83,9 @@ export class PublicLogs {
       const page =
         this.cache.from(contract, at) ??
         (await this.fetching.run(
-          async () => this.cache.from(contract, rest.first) ?? this.fetch(search, contract, rest, end),
+          async () =>
+            this.cache.from(contract, rest.first) ??
+            this.sharingTimeouts(search, () => this.fetch(search, contract, rest, end)),
         ));
       // More than the cache holds could never be completed by asking again.
       search.bytes += bytesOfLogs(between(page, at, end));
@@ -89,6 +94,20 @@ export class PublicLogs {
       }
       search.found.push(between(page, range.first, range.last));
       at = page.last + 1;
+    }
+  }
+
+  private async sharingTimeouts(search: Search, fetch: () => Promise<Page>): Promise<Page> {
+    if (this.lastTimeout && this.lastTimeout !== search.timeoutBefore) {
+      throw this.lastTimeout;
+    }
+    try {
+      return await fetch();
+    } catch (error) {
+      if (isCausedBy(error, 'timeout')) {
+        this.lastTimeout = error as Error;
+      }
+      throw error;
     }
   }
 

@@ -3,28 +3,41 @@ import { late } from '../blocks/upstream-failure.js';
 import type { Method } from '../rpc/parameters.js';
 
 const OF_HISTORY = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter)|feeHistory)/;
-const MAX_LATE_POLLS = 256;
+const MAX_OPEN_POLLS = 256;
+
+/** A filter moves on by what this work finds. So all its polls wait for it, and exactly one takes the result. */
+interface Poll {
+  readonly work: Promise<unknown>;
+  isTaken: boolean;
+}
 
 /** Fails a request for history that the upstream's rate limit holds up for too long, while its work goes on. */
 export function deadlineMethods(
   methods: Readonly<Record<string, Method>>,
   upstream: Upstream | undefined,
 ): Record<string, Method> {
-  // A filter has moved on by what such a poll will find, so its next poll must take that.
-  const latePolls: { readonly filter: unknown; readonly work: Promise<unknown> }[] = [];
+  const openPolls = new Map<unknown, Poll>();
   const limited =
     (name: string, { requests }: Upstream): Method =>
     async (parameters) => {
-      const isPoll = name === 'eth_getFilterChanges';
-      const index = latePolls.findIndex(({ filter }) => isPoll && filter === parameters[0]);
-      const work = index < 0 ? methods[name](parameters) : latePolls.splice(index, 1)[0].work;
-      if (await requests.isInTime(work)) {
-        return work;
+      const polls = name === 'eth_getFilterChanges' ? openPolls : new Map<unknown, Poll>();
+      const [filter] = parameters;
+      for (;;) {
+        const poll = polls.get(filter) ?? { work: methods[name](parameters), isTaken: false };
+        if (polls.set(filter, poll).size > MAX_OPEN_POLLS) {
+          polls.delete(polls.keys().next().value);
+        }
+        if (!(await requests.isInTime(poll.work))) {
+          throw late();
+        }
+        if (!poll.isTaken) {
+          poll.isTaken = true;
+          if (polls.get(filter) === poll) {
+            polls.delete(filter);
+          }
+          return poll.work;
+        }
       }
-      if (isPoll && latePolls.push({ filter: parameters[0], work }) > MAX_LATE_POLLS) {
-        latePolls.shift();
-      }
-      throw late();
     };
   return Object.fromEntries(
     Object.keys(methods).map((name) => [

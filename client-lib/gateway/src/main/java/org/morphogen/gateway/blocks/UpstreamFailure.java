@@ -14,7 +14,7 @@ public enum UpstreamFailure {
     TOO_LARGE("The reply is too large. If memory is the limit, raise -Xmx in MORPHOGEN_JAVA_OPTS."),
     TOO_MANY_BLOCKS("It searches too few blocks at a time. Name another one."),
     BEHIND("Check that it is in sync, and on the same chain."),
-    TIMEOUT("It is too slow, or cannot be reached. Ask again, or name another one."),
+    TIMEOUT("It is too slow, or cannot be reached. Ask later, or name another one."),
     UNREACHABLE("Check that it runs and can be reached."),
     OTHER("Ask again, or name another one.");
 
@@ -95,7 +95,7 @@ public enum UpstreamFailure {
         return RpcError.failed("--upstream: " + what + " " + advice);
     }
 
-    /** Returns whether {@link #error} has made this one. */
+    /** Returns whether {@link #error} has made this one. So no advice may end with another. */
     public boolean caused(RpcError error) {
         return error.text().endsWith(advice);
     }

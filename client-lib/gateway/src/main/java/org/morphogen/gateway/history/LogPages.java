@@ -19,6 +19,8 @@ final class LogPages {
     static final int MAX_PAGES = 1 << 15;
     /** A failure that names no limit is taken for one only down to this length. */
     private static final long MIN_GUESSED_BLOCKS = 1024;
+    /** A timeout takes half a minute, so the next page is shorter than a half by this factor. */
+    private static final long TIMEOUT_DIVISOR = 16;
     /** A quarter of the results that most providers allow. */
     private static final int FEW_LOGS = 2500;
     /** Some providers cut a result off at a multiple of this, without a word. */
@@ -43,6 +45,7 @@ final class LogPages {
         while (true) {
             requireFewPages(needed);
             BlockRange page = new BlockRange(range.first(), Math.min(range.first() | (blocks - 1), range.last()));
+            long shorter = Long.highestOneBit(page.size() - 1);
             try {
                 List<PublicLog> logs = upstream.logs(
                         sent -> PublicLog.allOf(sent, address, page),
@@ -64,10 +67,12 @@ final class LogPages {
                             : e;
                 }
                 if (UpstreamFailure.TOO_MANY_BLOCKS.caused(e)) {
-                    allowedBlocks = Long.highestOneBit(page.size() - 1);
+                    allowedBlocks = shorter;
+                } else if (UpstreamFailure.TIMEOUT.caused(e)) {
+                    shorter = Math.max(shorter / TIMEOUT_DIVISOR, MIN_GUESSED_BLOCKS);
                 }
             }
-            blocks = Long.highestOneBit(page.size() - 1);
+            blocks = shorter;
         }
     }
 

@@ -40,6 +40,8 @@ public final class PublicLogs {
     private final ReentrantLock fetching = new ReentrantLock(true);
 
     private final Map<LogContract, LogPages> pages = new HashMap<>();
+    /** It also fails the searches that have waited meanwhile, or a wallet's retries would pile up. */
+    private volatile Optional<RpcError> lastTimeout = Optional.empty();
 
     public PublicLogs(Upstream upstream, HeaderChain chain, HistoryLimits limits) {
         this.upstream = upstream;
@@ -98,6 +100,7 @@ public final class PublicLogs {
         private final BlockInfo latest;
         private final long lastDeep;
         private final List<PublicLog> found = new ArrayList<>();
+        private final Optional<RpcError> timeoutBefore = lastTimeout;
         private Optional<Long> finalized = Optional.empty();
         private long bytes;
         private int fetched;
@@ -130,6 +133,9 @@ public final class PublicLogs {
                 if (kept.isPresent()) {
                     return kept.get();
                 }
+                if (!lastTimeout.equals(timeoutBefore)) {
+                    throw lastTimeout.orElseThrow();
+                }
                 if (++fetched > LogPages.MAX_PAGES) {
                     throw UpstreamFailure.OTHER.error("These logs take more than " + LogPages.MAX_PAGES + " pages.");
                 }
@@ -144,6 +150,11 @@ public final class PublicLogs {
                 long last = Math.min(page.last(), Math.min(lastDeep, finalized.orElseThrow()));
                 cache.add(contract, new BlockRange(range.first(), last), page);
                 return page;
+            } catch (RpcError e) {
+                if (UpstreamFailure.TIMEOUT.caused(e)) {
+                    lastTimeout = Optional.of(e);
+                }
+                throw e;
             } finally {
                 fetching.unlock();
             }

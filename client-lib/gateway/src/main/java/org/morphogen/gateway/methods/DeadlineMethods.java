@@ -1,10 +1,13 @@
 package org.morphogen.gateway.methods;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
-import java.util.List;
+import com.google.common.base.Suppliers;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.morphogen.gateway.blocks.SharedFetches;
 import org.morphogen.gateway.blocks.Upstream;
@@ -16,14 +19,14 @@ import org.morphogen.gateway.rpc.RpcMethods;
 public final class DeadlineMethods implements RpcMethods {
     private static final Pattern OF_HISTORY =
             Pattern.compile("eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter).*|feeHistory)");
-    private static final int MAX_LATE_POLLS = 256;
+    private static final int MAX_OPEN_POLLS = 256;
 
-    /** A filter has moved on by what this poll will find, so its next poll must take that. */
-    private record LatePoll(String filter, CompletableFuture<JsonNode> work) {}
+    /** A filter moves on by what this work finds. So all its polls wait for it, and exactly one takes the result. */
+    private record Poll(Supplier<CompletableFuture<JsonNode>> work, AtomicBoolean isTaken) {}
 
     private final Upstream upstream;
     private final RpcMethods others;
-    private final List<LatePoll> latePolls = new ArrayList<>();
+    private final SequencedMap<String, Poll> openPolls = new LinkedHashMap<>();
 
     private DeadlineMethods(Upstream upstream, RpcMethods others) {
         this.upstream = upstream;
@@ -40,30 +43,32 @@ public final class DeadlineMethods implements RpcMethods {
         if (!OF_HISTORY.matcher(method).matches()) {
             return others.answer(method, parameters);
         }
-        Optional<String> filter = method.equals("eth_getFilterChanges")
-                ? Optional.of(parameters.at(0).asText())
-                : Optional.empty();
-        Optional<LatePoll> before = filter.flatMap(this::takeLatePoll);
-        WaitingRequests.Outcome<JsonNode> outcome = upstream.requests()
-                .await(() -> before.map(LatePoll::work)
-                        .orElseGet(() -> SharedFetches.begin(() -> others.answer(method, parameters))));
-        if (!outcome.isInTime()) {
-            filter.ifPresent(id -> keep(new LatePoll(id, outcome.work())));
+        Supplier<CompletableFuture<JsonNode>> begin =
+                () -> SharedFetches.begin(() -> others.answer(method, parameters));
+        if (!method.equals("eth_getFilterChanges")) {
+            return upstream.requests().await(begin).get();
         }
-        return outcome.get();
+        String filter = parameters.at(0).asText();
+        while (true) {
+            Poll poll = openPoll(filter, begin);
+            WaitingRequests.Outcome<JsonNode> outcome = upstream.requests().await(poll.work());
+            if (!outcome.isInTime() || take(filter, poll)) {
+                return outcome.get();
+            }
+        }
     }
 
-    private synchronized Optional<LatePoll> takeLatePoll(String filter) {
-        Optional<LatePoll> poll =
-                latePolls.stream().filter(one -> one.filter().equals(filter)).findFirst();
-        poll.ifPresent(latePolls::remove);
+    private synchronized Poll openPoll(String filter, Supplier<CompletableFuture<JsonNode>> begin) {
+        Poll poll =
+                openPolls.computeIfAbsent(filter, _ -> new Poll(Suppliers.memoize(begin::get), new AtomicBoolean()));
+        if (openPolls.size() > MAX_OPEN_POLLS) {
+            openPolls.pollFirstEntry();
+        }
         return poll;
     }
 
-    private synchronized void keep(LatePoll poll) {
-        latePolls.add(poll);
-        if (latePolls.size() > MAX_LATE_POLLS) {
-            latePolls.removeFirst();
-        }
+    private synchronized boolean take(String filter, Poll poll) {
+        openPolls.remove(filter, poll);
+        return !poll.isTaken().getAndSet(true);
     }
 }

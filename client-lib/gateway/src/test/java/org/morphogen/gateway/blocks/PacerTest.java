@@ -2,12 +2,17 @@ package org.morphogen.gateway.blocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.morphogen.failure.FailureReason;
@@ -55,5 +60,35 @@ class PacerTest {
         assertThatThrownBy(() -> methods.answer("eth_getFilterChanges", filter)).isInstanceOf(RpcError.class);
         assertThat(methods.answer("eth_getFilterChanges", filter).asInt()).isEqualTo(1);
         assertThat(methods.answer("eth_getFilterChanges", filter).asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void pollsThatOverlapGetAFiltersChangesInOrder() throws Exception {
+        AtomicInteger polls = new AtomicInteger();
+        CountDownLatch release = new CountDownLatch(1);
+        Upstream upstream = new Upstream((_, _) -> IntNode.valueOf(0), Duration.ZERO, 1, clock);
+        RpcMethods methods = DeadlineMethods.around(
+                (_, _) -> {
+                    int number = polls.incrementAndGet();
+                    if (number == 1) {
+                        release.await();
+                    }
+                    return IntNode.valueOf(number);
+                },
+                Optional.of(upstream));
+        Parameters filter = new Parameters(JsonNodeFactory.instance.arrayNode().add("0x7"));
+        Callable<Integer> poll =
+                () -> methods.answer("eth_getFilterChanges", filter).asInt();
+
+        Future<Integer> late = Waiting.begin(poll);
+        await().atMost(Duration.ofMinutes(5)).until(() -> polls.get() == 1);
+        clock.sleep(Duration.ofSeconds(4));
+        Future<Integer> overlapping = Waiting.begin(poll);
+        clock.sleep(Duration.ofMillis(WaitingRequests.MAX_WAIT_MILLIS).minusSeconds(4));
+        upstream.requests().expire();
+        release.countDown();
+
+        assertThatThrownBy(late::get).hasCauseInstanceOf(RpcError.class);
+        assertThat(List.of(overlapping.get(), poll.call())).containsExactly(1, 2);
     }
 }

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,7 @@ import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.HeaderJson;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
+import org.morphogen.gateway.blocks.Waiting;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
@@ -39,6 +42,7 @@ class PublicLogsTest {
     private long maxBlocks = Long.MAX_VALUE;
     private int cutsAt = Integer.MAX_VALUE;
     private String data = "0x";
+    private Optional<CompletableFuture<Void>> hangs = Optional.empty();
     private int calls;
 
     private JsonNode answer(String method, Object... parameters) {
@@ -49,6 +53,10 @@ class PublicLogsTest {
         BlockRange page =
                 new BlockRange(Hex.smallNumber(filter.path("fromBlock")), Hex.smallNumber(filter.path("toBlock")));
         calls++;
+        if (hangs.isPresent()) {
+            hangs.get().join();
+            throw FailureReason.UNAVAILABLE.because("No.").with(UpstreamFailure.STATUS, "504");
+        }
         if (page.size() > maxBlocks) {
             throw FailureReason.UNAVAILABLE
                     .because("No.")
@@ -118,6 +126,27 @@ class PublicLogsTest {
                 .isInstanceOfSatisfying(
                         RpcError.class, e -> assertThat(e.text()).contains("ADDRESS@BLOCK"));
         assertThat(calls).isLessThan(20);
+    }
+
+    @Test
+    void anUpstreamThatHangsSoonFailsAllSearchesThatWait() throws InterruptedException {
+        CompletableFuture<Void> timeout = new CompletableFuture<>();
+        hangs = Optional.of(timeout);
+        PublicLogs logs = named(POOL);
+        List<Future<Integer>> searches =
+                List.of(Waiting.begin(() -> count(logs, 0, LATEST)), Waiting.begin(() -> count(logs, 0, LATEST)));
+        timeout.complete(null);
+
+        for (Future<Integer> search : searches) {
+            assertThatThrownBy(search::get)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            RpcError.class, e -> assertThat(e.text()).contains("too slow"));
+        }
+        assertThat(calls).isEqualTo(3);
+
+        hangs = Optional.empty();
+        assertThat(count(logs, 0, LATEST)).isEqualTo(11_001);
     }
 
     @Test
