@@ -104,7 +104,7 @@ public final class ServedBlocks implements AutoCloseable {
         return found;
     }
 
-    /** Returns a block's compressed access list, if the block is in a window; no bytes if it is too long for a message. */
+    /** Returns a block's compressed access list, if the block is in a window; no bytes if it is too long, or there is none. */
     public Optional<ByteString> accessList(Bytes32 hash) throws InterruptedException {
         Windows now = await(some -> some.find(hash).isPresent());
         Optional<Windows.Listed> listed = now.find(hash);

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.NodeFeed;
 import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.coordinator.feed.block.RawBlock;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.lifecycle.MonotonicClock;
@@ -33,10 +36,13 @@ final class WindowParts implements AutoCloseable {
     private final List<BlockSource> kept;
     private final FetchCache<BlockInfo> cache;
 
+    /** A kept block is parsed whole, beside the feed. So callers get one at a time. */
+    private final Semaphore reading = new Semaphore(1, true);
+
     /** What is served of a block. */
     enum Part {
         HEADER(4 << 20),
-        /** Compressed; empty if it does not fit into a message. */
+        /** Compressed; empty if it does not fit into a message, or the block's fork has none. */
         ACCESS_LIST(64 << 20);
 
         private final long maxCachedBytes;
@@ -67,9 +73,12 @@ final class WindowParts implements AutoCloseable {
                 feed.ask(node -> part == Part.HEADER ? node.rawHeaders(numbers) : node.rawAccessLists(numbers));
         Map<BlockInfo, ByteString> found = new HashMap<>();
         for (BlockInfo block : blocks) {
-            Optional.ofNullable(ofNode.get(block.hash()))
-                    .or(() -> windows.find(block.hash()).flatMap(this::fromKept))
-                    .ifPresent(rlp -> found.put(block, part == Part.HEADER ? rlp : packed(rlp)));
+            Optional<ByteString> rlp = Optional.ofNullable(ofNode.get(block.hash()));
+            Optional<Windows.Listed> listed = windows.find(block.hash());
+            if (rlp.isEmpty() && listed.isPresent()) {
+                rlp = fromKept(listed.get());
+            }
+            rlp.ifPresent(bytes -> found.put(block, part == Part.HEADER || bytes.isEmpty() ? bytes : packed(bytes)));
         }
         return found;
     }
@@ -79,18 +88,31 @@ final class WindowParts implements AutoCloseable {
         return packed.size() > Limits.MAX_ANSWER_ROW_BYTES ? ByteString.EMPTY : packed;
     }
 
-    private Optional<ByteString> fromKept(Windows.Listed one) {
+    private Optional<ByteString> fromKept(Windows.Listed one) throws InterruptedException {
+        if (!reading.tryAcquire(FetchCache.MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+            return Optional.empty();
+        }
         try {
             return one.parent().stream()
                     .flatMap(parent -> kept.stream().flatMap(source -> source.after(parent).stream()))
                     .filter(changes -> changes.block().equals(one.block()))
                     .map(BlockChanges::raw)
-                    .flatMap(raw -> (part == Part.HEADER ? raw.header() : raw.accessList()).stream())
+                    .flatMap(raw -> partOf(raw).stream())
                     .findFirst();
         } catch (MorphogenException e) {
             LOG.debug("The kept blocks gave no {}. {}", part, e.explain());
             return Optional.empty();
+        } finally {
+            reading.release();
         }
+    }
+
+    private Optional<ByteString> partOf(RawBlock raw) {
+        if (part == Part.HEADER) {
+            return raw.header();
+        }
+        // The absence is cached too, or every call would have the block read again.
+        return raw.header().isPresent() && !raw.isAmsterdam() ? Optional.of(ByteString.EMPTY) : raw.accessList();
     }
 
     @Override

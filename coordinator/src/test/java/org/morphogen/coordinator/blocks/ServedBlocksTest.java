@@ -19,6 +19,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.feed.FeedLimits;
 import org.morphogen.coordinator.feed.JsonRpcServer;
@@ -204,6 +205,27 @@ class ServedBlocksTest {
             assertThat(fromFile.headers(Set.of(HEAD - 1, HEAD))).containsExactly(header(HEAD));
             assertThat(fromFile.block(HEAD, kept.block().hash())).isEmpty();
         }
+    }
+
+    @Test
+    void aKeptBlockOfAForkWithoutAccessListsIsReadOnce() throws Exception {
+        BlockChanges kept = new BlockChanges(
+                        chain.block(HEAD), chain.block(HEAD - 1).hash(), List.of(), List.of(), List.of())
+                .with(new RawBlock(Optional.of(header(HEAD)), Optional.empty()));
+        AtomicLong reads = new AtomicLong();
+        BlockSource archive = _ -> {
+            reads.incrementAndGet();
+            return Optional.of(kept);
+        };
+        try (ServedBlocks fromFile = new ServedBlocks(views, Optional::empty, List.of(archive), nanos::get)) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(fromFile.accessList(kept.block().hash()).orElse(ByteString.EMPTY))
+                        .isEmpty();
+                nanos.addAndGet(FetchCache.RETRY_PAUSE.toNanos());
+            }
+        }
+
+        assertThat(reads).hasValue(1);
     }
 
     private ClusterView view(long head) {
