@@ -53,6 +53,11 @@ export class BlockQueries {
     );
   }
 
+  /** Returns the block of an own transaction with the hashes of its transactions, if it is kept. Asks nobody. */
+  ownBlock(hash: Hex): Json | undefined {
+    return this.sent.settledBlock(hash);
+  }
+
   async receipts(name: BlockName): Promise<BlockReceipts | undefined> {
     const place = await this.find(name);
     if (place?.alone !== undefined) {

@@ -1,10 +1,15 @@
 import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { Hex } from '../../hex.js';
+import type { Json } from '../blocks/rlp-shape.js';
 import { isRecent, type SentTransaction } from './sent-transaction.js';
 
 /** Fewer than the gateway keeps: a page's storage holds some 5 million characters. */
 const MAX_TRANSACTIONS = 256;
+/** The newest transactions keep their blocks while those have so many transactions together: some 20 of mainnet. */
+const MAX_KEPT_HASHES = 8192;
+/** A block's other fields take the room of so many hashes. */
+const HEADER_HASHES = 64;
 
 /** The transactions that were sent, where they outlive a page. Secret. */
 export class SentStore {
@@ -39,6 +44,11 @@ export class SentStore {
     return this.all().find(({ outcome, searched }) => outcome && searched?.hash === hash)?.searched?.number;
   }
 
+  /** Returns the block with this hash, if it is kept with a transaction that is deep in the chain. */
+  settledBlock(hash: Hex): Json | undefined {
+    return this.all().find(({ isSettled, outcome }) => isSettled && outcome?.block?.hash === hash)?.outcome?.block;
+  }
+
   /** Adds a transaction as the newest, in place of what was known of it. The oldest goes if there are too many. */
   add(sent: Omit<SentTransaction, 'sequence'>): void {
     const sequence = (this.all().at(-1)?.sequence ?? 0) + 1;
@@ -47,7 +57,8 @@ export class SentStore {
 
   /** Notes the progress of a search, unless the transaction was sent again or removed meanwhile. */
   update(sent: SentTransaction): void {
-    this.keep(this.all().map((one) => (one.hash === sent.hash && one.sequence === sent.sequence ? sent : one)));
+    const all = this.all().map((one) => (one.hash === sent.hash && one.sequence === sent.sequence ? sent : one));
+    this.keep(withoutOldBlocks(all));
   }
 
   remove(hash: Hex): void {
@@ -85,4 +96,19 @@ export class SentStore {
       // The storage is full. They are forgotten with the page.
     }
   }
+}
+
+function withoutOldBlocks(all: readonly SentTransaction[]): SentTransaction[] {
+  let hashes = 0;
+  return [...all]
+    .reverse()
+    .map((one) => {
+      const { outcome } = one;
+      if (outcome?.block === undefined) {
+        return one;
+      }
+      hashes += HEADER_HASHES + (outcome.block.transactions as unknown[]).length;
+      return hashes > MAX_KEPT_HASHES ? { ...one, outcome: { ...outcome, block: undefined } } : one;
+    })
+    .reverse();
 }

@@ -7,16 +7,22 @@ import type { Json } from '../blocks/rlp-shape.js';
 /** So many blocks, some three hours, a transaction counts as pending. Nodes drop one after about that time. */
 export const PENDING_BLOCKS = 1024;
 
-/** What wallets get for a hash. Both are null if there is no such transaction, as when another has used its nonce. */
+/** What wallets get for a hash. The first two are null if there is no such transaction, as when another has used its nonce. */
 export interface Outcome {
   readonly transaction: Json | null;
   readonly receipt: Json | null;
+  /** Has the hashes of its transactions. MetaMask asks for it before it believes a receipt. */
+  readonly block?: Json | undefined;
 }
 
 export const NONE: Outcome = { transaction: null, receipt: null };
 
 export function outcomeOf(receipts: BlockReceipts, index: number): Outcome {
-  return { transaction: receipts.block.transaction(index), receipt: receipts.receipt(index) };
+  return {
+    transaction: receipts.block.transaction(index),
+    receipt: receipts.receipt(index),
+    block: receipts.block.json(false),
+  };
 }
 
 /** A transaction that went to the wallet or the relay, and how far it was looked for. Secret. */

@@ -39,16 +39,22 @@ function ofFees(answer: (fees: Fees, latest: BlockHeader) => Promise<bigint | un
   };
 }
 
+const BLOCKS = ofBlock(
+  (by) => `eth_getBlockBy${by}`,
+  async (block, whole) => {
+    if (flagOf(whole)) {
+      await block.recoverSenders();
+    }
+    return block.json(flagOf(whole));
+  },
+);
+
 const METHODS: Readonly<Record<string, HistoryMethod>> = {
-  ...ofBlock(
-    (by) => `eth_getBlockBy${by}`,
-    async (block, whole) => {
-      if (flagOf(whole)) {
-        await block.recoverSenders();
-      }
-      return block.json(flagOf(whole));
-    },
-  ),
+  ...BLOCKS,
+  async eth_getBlockByHash(history, parameters) {
+    const own = history.blocks.ownBlock(hashOf('block', parameters[0]));
+    return own !== undefined && !flagOf(parameters[1]) ? own : BLOCKS.eth_getBlockByHash(history, parameters);
+  },
   ...ofBlock(
     (by) => `eth_getBlockTransactionCountBy${by}`,
     (block) => quantity(block.transactions.length),

@@ -36,6 +36,11 @@ public record BlockQueries(
                         : store.block(place.latest(), place.number()));
     }
 
+    /** Returns the block of an own transaction with the hashes of its transactions, if it is kept. Asks nobody. */
+    public Optional<JsonNode> ownBlock(Bytes32 hash) {
+        return sent.settledBlock(hash);
+    }
+
     /** Returns a block with its receipts; empty if there is none so far. */
     public Optional<BlockReceipts> receipts(BlockName name) throws InterruptedException {
         Optional<Place> found = find(name);

@@ -1,5 +1,6 @@
 package org.morphogen.gateway.history;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -25,6 +26,10 @@ public final class SentStore {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_TRANSACTIONS = 4096;
     private static final long MAX_FILE_BYTES = 64 << 20;
+    /** The newest transactions keep their blocks while those have so many transactions together: some 20 of mainnet. */
+    private static final int MAX_KEPT_HASHES = 8192;
+    /** A block's other fields take the room of so many hashes. */
+    private static final int HEADER_HASHES = 64;
 
     private final Path folder;
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
@@ -84,6 +89,15 @@ public final class SentStore {
                 .findFirst();
     }
 
+    /** Returns the block with this hash, if it is kept with a transaction that is deep in the chain. */
+    synchronized Optional<JsonNode> settledBlock(Bytes32 hash) {
+        return all.values().stream()
+                .filter(one ->
+                        one.isSettled() && one.searched().orElseThrow().hash().equals(hash))
+                .flatMap(one -> one.block().stream())
+                .findFirst();
+    }
+
     /** Adds a transaction that is about to be sent; false if it is there. The oldest goes if there are too many. */
     synchronized boolean add(Transaction transaction, OptionalLong now) {
         if (all.containsKey(transaction.hash())) {
@@ -121,6 +135,23 @@ public final class SentStore {
                 .filter(known -> known.sequence() == sent.sequence())
                 .isPresent()) {
             put(sent, isWorthKeeping);
+            if (sent.block().isPresent()) {
+                forgetOldBlocks();
+            }
+        }
+    }
+
+    private void forgetOldBlocks() {
+        int hashes = 0;
+        for (SentTransaction one : all.values().stream()
+                .filter(some -> some.block().isPresent())
+                .sorted(Comparator.comparingLong(SentTransaction::sequence).reversed())
+                .toList()) {
+            hashes += HEADER_HASHES
+                    + one.block().orElseThrow().path("transactions").size();
+            if (hashes > MAX_KEPT_HASHES) {
+                put(one.withoutBlock(), true);
+            }
         }
     }
 

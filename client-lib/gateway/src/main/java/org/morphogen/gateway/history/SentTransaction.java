@@ -30,12 +30,24 @@ record SentTransaction(
         Optional<BlockInfo> searched,
         Optional<Outcome> outcome,
         boolean isSettled) {
-    /** What wallets get for a hash. Both are JSON's null if there is no such transaction, as when another has used its nonce. */
-    record Outcome(JsonNode transaction, JsonNode receipt) {
+    /**
+     * What wallets get for a hash. Transaction and receipt are JSON's null if there is no such transaction, as when another has used
+     * its nonce.
+     *
+     * @param block has the hashes of its transactions; MetaMask asks for it before it believes a receipt
+     */
+    record Outcome(JsonNode transaction, JsonNode receipt, Optional<JsonNode> block) {
         static final Outcome NONE = new Outcome(NullNode.getInstance(), NullNode.getInstance());
 
+        Outcome(JsonNode transaction, JsonNode receipt) {
+            this(transaction, receipt, Optional.empty());
+        }
+
         static Outcome of(BlockReceipts block, int index) {
-            return new Outcome(block.block().transaction(index), block.receipt(index));
+            return new Outcome(
+                    block.block().transaction(index),
+                    block.receipt(index),
+                    Optional.of(block.block().json(false)));
         }
 
         @Override
@@ -73,6 +85,15 @@ record SentTransaction(
         return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, searched, outcome, true);
     }
 
+    SentTransaction withoutBlock() {
+        Optional<Outcome> rest = outcome.map(found -> new Outcome(found.transaction(), found.receipt()));
+        return new SentTransaction(transaction, sequence, accepted, sentAt, resentAt, searched, rest, isSettled);
+    }
+
+    Optional<JsonNode> block() {
+        return outcome.flatMap(Outcome::block);
+    }
+
     /** Returns how many blocks ago it was last sent. */
     long age(BlockInfo block) {
         return block.number() - Math.max(sentAt.orElse(block.number()), resentAt);
@@ -94,6 +115,7 @@ record SentTransaction(
         outcome.ifPresent(found -> json.putObject("outcome")
                 .<ObjectNode>set("transaction", found.transaction())
                 .set("receipt", found.receipt()));
+        block().ifPresent(block -> json.withObjectProperty("outcome").set("block", block));
         return json;
     }
 
@@ -112,7 +134,10 @@ record SentTransaction(
                 json.path("resentAt").asLong(),
                 searched,
                 searched.map(_ -> json.get("outcome"))
-                        .map(found -> new Outcome(found.required("transaction"), found.required("receipt"))),
+                        .map(found -> new Outcome(
+                                found.required("transaction"),
+                                found.required("receipt"),
+                                Optional.ofNullable(found.get("block")))),
                 searched.isPresent()
                         && json.has("outcome")
                         && json.path("settled").asBoolean());

@@ -58,8 +58,7 @@ public final class ChainMethods implements RpcMethods {
                         .<JsonNode>map(ChainMethods::number)
                         .orElse(NullNode.getInstance());
             case "eth_feeHistory" -> feeHistory(history.require(method), parameters);
-            case "eth_getBlockByNumber", "eth_getBlockByHash" ->
-                ofBlock(method, parameters, block -> block.json(Parameters.flag(parameters.at(1))));
+            case "eth_getBlockByNumber", "eth_getBlockByHash" -> block(method, parameters);
             case "eth_getBlockTransactionCountByNumber", "eth_getBlockTransactionCountByHash" ->
                 ofBlock(
                         method,
@@ -93,6 +92,15 @@ public final class ChainMethods implements RpcMethods {
                         .send(Parameters.bytes("transaction", parameters.at(0)));
             default -> others.answer(method, parameters);
         };
+    }
+
+    private JsonNode block(String method, Parameters parameters) throws InterruptedException {
+        Optional<JsonNode> own = method.contains("Hash")
+                ? history.require(method).blocks().ownBlock(Parameters.hash("block", parameters.at(0)))
+                : Optional.empty();
+        return own.isPresent() && !Parameters.flag(parameters.at(1))
+                ? own.get()
+                : ofBlock(method, parameters, block -> block.json(Parameters.flag(parameters.at(1))));
     }
 
     private JsonNode ofBlock(String method, Parameters parameters, Function<VerifiedBlock, JsonNode> answer)

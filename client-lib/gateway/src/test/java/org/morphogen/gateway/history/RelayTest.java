@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -45,6 +52,33 @@ class RelayTest {
     private Relay relay(String reply) throws IOException {
         JsonNode parsed = new ObjectMapper().readTree(reply);
         return new Relay((_, _) -> parsed, new SentStore(folder), () -> Optional.of(block(100)));
+    }
+
+    @Test
+    void onlyTheNewestTransactionsKeepTheirBlocksAndAllTheirReceipts() {
+        SentStore store = new SentStore(folder);
+        ObjectNode block = new ObjectMapper().createObjectNode();
+        IntStream.range(0, 4000).forEach(block.putArray("transactions")::add);
+        List<Bytes32> hashes = new ArrayList<>();
+        for (byte nonce = 1; nonce <= 3; nonce++) {
+            byte[] raw = RAW.clone();
+            raw[2] = nonce;
+            Transaction transaction = Transaction.parse(raw).orElseThrow();
+            store.add(transaction, OptionalLong.of(0));
+            hashes.add(transaction.hash());
+            var outcome = new SentTransaction.Outcome(IntNode.valueOf(1), IntNode.valueOf(2), Optional.of(block));
+            store.update(
+                    store.find(transaction.hash())
+                            .orElseThrow()
+                            .searched(new BlockInfo(nonce, transaction.hash(), Bytes32.ZERO), Optional.of(outcome))
+                            .settled(),
+                    true);
+        }
+
+        SentStore again = new SentStore(folder);
+        assertThat(hashes).map(hash -> again.settledBlock(hash).isPresent()).containsExactly(false, true, true);
+        assertThat(again.find(hashes.getFirst()).flatMap(SentTransaction::outcome))
+                .hasValue(new SentTransaction.Outcome(IntNode.valueOf(1), IntNode.valueOf(2)));
     }
 
     @Test

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SentStore } from '../src/wallet/history/sent-store.js';
+import { word } from '../src/wallet/rpc/parameters.js';
+
+test('only the newest transactions keep their blocks, and all their receipts', () => {
+  const kept = new Map<string, string>();
+  const notes = { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) };
+  const store = new SentStore(notes, 'sent');
+  const hashes = [1n, 2n, 3n].map(word);
+  for (const hash of hashes) {
+    store.add({ hash, isAccepted: true });
+    const block = { hash, transactions: Array.from({ length: 4000 }, () => '0x') };
+    store.update({ ...store.find(hash)!, outcome: { transaction: {}, receipt: {}, block }, isSettled: true });
+  }
+
+  const again = new SentStore(notes, 'sent');
+  assert.deepEqual(
+    hashes.map((hash) => again.settledBlock(hash)?.hash),
+    [undefined, hashes[1], hashes[2]],
+  );
+  assert.deepEqual(again.find(hashes[0])?.outcome?.receipt, {});
+});
