@@ -28,16 +28,6 @@ export const reads = {
       await c.same('eth_getBalance', alice, block);
     }
   },
-  async 'state-outside-the-window'(c) {
-    for (const block of ['0x1', 'earliest', hex((await c.chain.head()) + 1000)]) {
-      expectError(block, await ask(c.url, 'eth_getBalance', alice, block), /outside the parties' window/);
-      expectError(
-        block,
-        await ask(c.url, 'eth_call', c.probeCall('blockNumber'), block),
-        /outside the parties' window/,
-      );
-    }
-  },
   async 'state-batch-of-100'(c) {
     const params = (id) => [accountOf(id).address, 'latest'];
     const calls = Array.from({ length: 100 }, (_, id) => ({
@@ -82,7 +72,21 @@ export const reads = {
   },
 };
 
+/** More blocks than the parties' window has. */
+const BEYOND_WINDOW = 135;
+
 export const alone = {
+  async 'state-outside-the-window'(c) {
+    await c.mine(Math.max(1, BEYOND_WINDOW - (await c.chain.head())));
+    for (const block of ['0x1', 'earliest', hex((await c.chain.head()) + 1000)]) {
+      expectError(block, await ask(c.url, 'eth_getBalance', alice, block), /outside the parties' window/);
+      expectError(
+        block,
+        await ask(c.url, 'eth_call', c.probeCall('blockNumber'), block),
+        /outside the parties' window/,
+      );
+    }
+  },
   async 'one-latest-block'(c) {
     for (let i = 0; i < 3; i++) {
       const number = await c.mine();
@@ -92,14 +96,14 @@ export const alone = {
       await c.same('eth_call', c.probeCall('blockNumber'), hex(number - 2));
     }
   },
-  /** geth finalizes nothing without a consensus client, so a proxy says which blocks are safe and final. */
+  /** geth finalizes nothing without a consensus client, and released parties name no block. So a proxy does. */
   async 'state-finalized'(c) {
-    const head = await c.chain.head();
-    const tags = { safe: hex(head - 2), finalized: hex(head - 70) };
+    const head = await c.mine(Math.max(1, BEYOND_WINDOW - (await c.chain.head())));
+    const tags = { safe: hex(head - 2), finalized: hex(head - BEYOND_WINDOW + 1) };
     const upstream = await c.proxy((_, [name], result) =>
       name in tags ? rpc(c.node, 'eth_getBlockByNumber', tags[name], false) : result,
     );
-    const { url } = await c.another({ upstream: upstream.url });
+    const { url } = await c.withReleasedParties({ upstream: upstream.url });
     expect('safe', await rpc(url, 'eth_call', c.probeCall('blockNumber'), 'safe'), pad(tags.safe));
     expectError('state', await ask(url, 'eth_getBalance', alice, 'finalized'), /finalized block, \d+, is outside/);
     const right = await rpc(c.node, 'eth_getBlockByNumber', tags.finalized, false);

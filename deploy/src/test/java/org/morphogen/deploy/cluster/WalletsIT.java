@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Asks the gateway, the provider and a real geth the same, with the libraries that wallets use, and compares. */
 class WalletsIT {
@@ -19,13 +19,17 @@ class WalletsIT {
         }
     }
 
+    static String[] forks() {
+        return System.getProperty("forks", "osaka,amsterdam").split(",", -1);
+    }
+
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"osaka", "amsterdam"})
+    @MethodSource("forks")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void allCases(String fork, @TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, fork)) {
-            cases.run();
+            cases.run(System.getProperty("cases", "").split(",", -1));
         }
     }
 
