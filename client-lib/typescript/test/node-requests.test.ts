@@ -40,6 +40,20 @@ test('the reply to a transaction must be small, and its refusal has no code that
   );
 });
 
+test('a read is repeated once if the connection closes without a reply', async (t) => {
+  let hangUps = 1;
+  const server = createServer((_, response) => (hangUps-- > 0 ? response.destroy() : response.end('{"result":"0x1"}')));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  const node = requestsOf<Requests>(`http://127.0.0.1:${(server.address() as AddressInfo).port}`)!;
+  assert.equal(await node.request(RECEIPTS), '0x1');
+
+  hangUps = 3;
+  await assert.rejects(node.request(RECEIPTS));
+  await assert.rejects(node.request({ method: 'eth_sendRawTransaction', params: ['0x'] }));
+  assert.equal(hangUps, 0);
+});
+
 test('as many logs as 60 million gas pay for pass, also several times at once', async (t) => {
   const hash = `0x${'ab'.repeat(32)}`;
   const log = {

@@ -36,11 +36,18 @@ class HttpNode implements Requests {
   constructor(private readonly url: string) {}
 
   async request({ method, params }: Call, expectedBytes = 0): Promise<any> {
-    const response = await fetch(this.url, {
+    const post = {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
       signal: AbortSignal.timeout(DEADLINE_MILLIS),
+    };
+    // A node may close an idle connection just as it is used again. So a read that gets no reply at all is repeated once.
+    const response = await fetch(this.url, post).catch((error: unknown) => {
+      if (SENDING.test(method) || post.signal.aborted) {
+        throw error;
+      }
+      return fetch(this.url, post);
     });
     const { status, headers } = response;
     const maxBytes = Math.min(Math.max(expectedBytes, MAX_BYTES), MAX_EXPECTED_BYTES);

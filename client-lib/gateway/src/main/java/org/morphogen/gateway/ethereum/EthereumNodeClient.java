@@ -13,6 +13,7 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureReason;
@@ -41,6 +42,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final Set<String> DERIVED_FIELDS = Set.of(
             "blockHash", "blockNumber", "blockTimestamp", "transactionHash", "transactionIndex", "logIndex", "removed");
 
+    private static final String SEND = "eth_sendRawTransaction";
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private final EthereumNodeUrl url;
@@ -86,7 +88,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
 
     /** Returns the node's whole reply, with a result or an error; fails with UNAVAILABLE if there is none. */
     public JsonNode reply(String method, Object... params) {
-        long maxBytes = method.equals("eth_sendRawTransaction") ? MAX_RELAY_BYTES : MAX_BYTES;
+        long maxBytes = method.equals(SEND) ? MAX_RELAY_BYTES : MAX_BYTES;
         try (ReplyMemory memory = new ReplyMemory()) {
             return exchange(memory, Set.of(), maxBytes, method, params).json();
         }
@@ -96,9 +98,10 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         ObjectNode request = JSON.createObjectNode();
         request.put("jsonrpc", "2.0").put("id", 1).put("method", method).set("params", JSON.valueToTree(params));
         try {
-            return http.call(
+            return post(
                     request.toString(),
                     maxBytes,
+                    !method.equals(SEND),
                     (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
         } catch (HttpConnectTimeoutException e) {
             throw failed(method, "no connection within " + DEADLINE.toSeconds() + " s", e);
@@ -112,6 +115,23 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failed(method, "interrupted", e);
+        }
+    }
+
+    /** A node may close an idle connection just as it is used again. So a read that gets no reply at all is repeated once. */
+    private Reply post(String json, long maxBytes, boolean mayRepeat, EthereumNodeHttp.StatusReader<Reply> reader)
+            throws IOException, InterruptedException {
+        AtomicBoolean hasReplied = new AtomicBoolean();
+        try {
+            return http.call(json, maxBytes, (status, body) -> {
+                hasReplied.set(true);
+                return reader.read(status, body);
+            });
+        } catch (IOException e) {
+            if (!mayRepeat || hasReplied.get() || e instanceof HttpTimeoutException) {
+                throw e;
+            }
+            return http.call(json, maxBytes, reader);
         }
     }
 

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,6 +29,8 @@ import org.morphogen.server.ethereum.EthereumNodeHttp;
 /** An upstream on loopback refuses calls as providers do. */
 class EthereumNodeClientTest {
     private record Reply(int status, String retryAfter, String body) {}
+
+    private static final Reply HANG_UP = new Reply(0, "", "");
 
     private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
     private final HastyClock clock = new HastyClock();
@@ -55,6 +58,9 @@ class EthereumNodeClientTest {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
             Reply reply = Optional.ofNullable(replies.poll()).orElse(new Reply(200, "", "{'result':'0x1'}"));
+            if (reply.equals(HANG_UP)) {
+                throw new IOException("hung up");
+            }
             if (!reply.retryAfter().isEmpty()) {
                 exchange.getResponseHeaders().set("Retry-After", reply.retryAfter());
             }
@@ -79,6 +85,17 @@ class EthereumNodeClientTest {
 
         assertThat(upstream.call("eth_gasPrice").asText()).isEqualTo("0x1");
         assertThat(Duration.ofNanos(clock.nanos())).hasSeconds(seconds);
+    }
+
+    @Test
+    void aReadIsRepeatedOnceIfTheConnectionClosesWithoutAReply() {
+        replies.add(HANG_UP);
+        assertThat(client.call("eth_gasPrice").asText()).isEqualTo("0x1");
+
+        replies.addAll(List.of(HANG_UP, HANG_UP, HANG_UP));
+        assertThatThrownBy(() -> client.call("eth_gasPrice")).hasMessageContaining("failed at eth_gasPrice");
+        assertThatThrownBy(() -> client.reply("eth_sendRawTransaction", "0x")).hasMessageContaining("failed at");
+        assertThat(replies).isEmpty();
     }
 
     @Test
