@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestLauncher;
@@ -33,6 +34,7 @@ class MissedBlocksIT {
     private final GeneratedChain chain = new GeneratedChain(20261224, 2_000);
 
     @Test
+    @Tag("long")
     void partiesCatchUpWithBlocksThatTheEthereumNodeTracesNoMore() throws Exception {
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 1, 1, new ByteSize(64 << 20));
         try (GeneratedChainServer ethereum = new GeneratedChainServer(chain);

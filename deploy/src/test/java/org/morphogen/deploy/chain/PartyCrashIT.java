@@ -149,6 +149,7 @@ class PartyCrashIT {
     }
 
     @Test
+    @Tag("long")
     void aPartyFindsItsEpochsAgain() throws Exception {
         rounds(Kind.values().length);
     }

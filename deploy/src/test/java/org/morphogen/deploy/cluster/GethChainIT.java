@@ -41,6 +41,7 @@ class GethChainIT {
     private final GethGenesis genesis = programs.prepare(HardTransactions.prepare(new GethGenesis()));
 
     @Test
+    @Tag("long")
     void partiesFollowEveryBlockAcrossTheFork() throws Exception {
         genesis.fork("amsterdam", FORK_BLOCK).fork("bogota", 1_000_000);
         try (GethParties parties = new GethParties(folder, LargeTraceBlock.prepare(genesis)).follow()) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -25,6 +26,7 @@ class HealingIT {
     private Path folder;
 
     @Test
+    @Tag("long")
     void aPartyHealsWithoutAFailedLookup() throws IOException {
         Path blocks = folder.resolve("blocks.jsonl");
         RecordedBlocks.write(blocks);

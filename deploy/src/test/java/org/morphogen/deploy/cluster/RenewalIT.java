@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -51,6 +52,7 @@ class RenewalIT {
     private Path folder;
 
     @Test
+    @Tag("long")
     void bothPartiesRenewByThemselves() throws IOException {
         System.out.println("seed " + SEED);
         ClusterPlan plan = new ClusterPlan(TestLauncher.path(), folder, 2, 2, MEMORY);
