@@ -7,7 +7,7 @@ import org.morphogen.bench.measure.Goal;
 public enum Journey {
     FIRST_TIME("3 x 20 by Multicall3, first time ever", 30, 65),
     AFTER_RESTART("the same after a restart", 12, 16),
-    SEPARATE("60 known balanceOf calls at once, at a new block", 12, 0),
+    SEPARATE("60 known balanceOf calls at once, at a new block", 0, 0),
     BATCH("a batch of 60 eth_getStorageAt", 12, 0),
     PROXY("a token behind a proxy, first time", 14, 0),
     QUOTE("a Uniswap V3 quote, first time", 36, 0),
