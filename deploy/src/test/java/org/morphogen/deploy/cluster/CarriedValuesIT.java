@@ -105,7 +105,7 @@ class CarriedValuesIT {
                 watch.mine(fork - parties.geth().head() + blocksOfAPhase);
 
                 assertThat(wallets.waves()).as("waves since the first block").isEqualTo(waves);
-                assertThat(statesSeen).hasSizeGreaterThan(PHASES * blocksOfAPhase);
+                assertThat(parties.geth().head()).isGreaterThan((long) PHASES * blocksOfAPhase);
                 watch.compareFinalized();
             }
         }
@@ -215,7 +215,7 @@ class CarriedValuesIT {
                     .isEqualTo(parties.status(1).getView().getServing().getChangeListsList());
             BlockInfo head = parties.block(parties.geth().head());
             JsonNode right = results(parties.geth().url(), requests, "latest");
-            statesSeen.add(right);
+            assertThat(statesSeen.add(right)).as("watched values have changed").isTrue();
             for (URI wallet : wallets.urls()) {
                 try (EthereumNodeClient client = new EthereumNodeClient(wallet)) {
                     await("block " + head.number() + " at " + wallet)

@@ -29,11 +29,13 @@ import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.feed.BlockSource;
 import org.morphogen.coordinator.feed.block.BlockChanges;
+import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.ethereum.Anvil;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.deploy.ethereum.GethGenesis;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.transport.Endpoint;
@@ -56,17 +58,33 @@ final class GethParties implements AutoCloseable {
         this(folder, genesis, "", Optional.empty());
     }
 
+    GethParties(Path folder, GethGenesis genesis, String settings, Optional<Long> loadCheckBlocks, String... options)
+            throws IOException, InterruptedException {
+        this(folder, Optional.empty(), genesis, settings, loadCheckBlocks, options);
+    }
+
     /**
+     * @param launcher of another version, whose processes are then party 1
      * @param settings further lines for both coordinators
      * @param options further flags for geth
      */
-    GethParties(Path folder, GethGenesis genesis, String settings, Optional<Long> loadCheckBlocks, String... options)
+    GethParties(
+            Path folder,
+            Optional<Path> launcher,
+            GethGenesis genesis,
+            String settings,
+            Optional<Long> loadCheckBlocks,
+            String... options)
             throws IOException, InterruptedException {
         this.options =
                 Stream.concat(Stream.of("--gcmode=archive"), Stream.of(options)).toList();
         gethFolder = folder.resolve("geth");
         Path state = Geth.init(program(), gethFolder, genesis);
-        cluster = RunningCluster.startInJvmBut(Set.of(), folder, 1, 1, settings, "");
+        cluster = RunningCluster.startInJvmBut(
+                launcher.isPresent() ? Set.of("coordinator-1", "node-1a") : Set.of(),
+                new ClusterPlan(launcher.orElseGet(TestLauncher::path), folder, 1, 1, new ByteSize(64 << 20)),
+                settings,
+                "");
         try {
             listen = cluster.freeEndpoint();
             geth = startGeth();

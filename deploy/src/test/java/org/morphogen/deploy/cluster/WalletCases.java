@@ -23,15 +23,26 @@ import org.morphogen.deploy.ethereum.GethGenesis;
 /** A geth that makes blocks on request, two parties that follow it, and the cases of {@code src/test/javascript/wallets}. */
 final class WalletCases implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Path SCRIPTS = Path.of("src/test/javascript/wallets").toAbsolutePath();
+    private static final Path OWN_CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
+    private final Path scripts;
     private final GethParties parties;
     private final Path stack;
     private final HttpServer control;
 
     /** @param fork "osaka" or "amsterdam" */
     WalletCases(Path folder, String fork) throws IOException, InterruptedException {
+        this(folder, fork, Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * @param wallets another checkout, whose gateway, provider and cases run
+     * @param secondParty another checkout, whose servers are party 1
+     */
+    WalletCases(Path folder, String fork, Optional<Path> wallets, Optional<Path> secondParty)
+            throws IOException, InterruptedException {
         NpmPrograms.require();
+        scripts = wallets.orElse(OWN_CHECKOUT).resolve("deploy/src/test/javascript/wallets");
         // With mainnet's id, libraries and Helios behave as they do there. Cases about age have days to choose from.
         GethGenesis genesis = new GethGenesis(Instant.now().minus(Duration.ofDays(10)))
                 .chainId(1)
@@ -41,6 +52,7 @@ final class WalletCases implements AutoCloseable {
         }
         parties = new GethParties(
                 folder,
+                secondParty.map(WalletCases::launcherOf),
                 genesis,
                 "",
                 Optional.empty(),
@@ -64,7 +76,10 @@ final class WalletCases implements AutoCloseable {
                             "fork", fork,
                             "newLeaders",
                                     "http://127.0.0.1:" + control.getAddress().getPort(),
-                            "launcher", TestLauncher.path().toString(),
+                            "launcher",
+                                    wallets.map(WalletCases::launcherOf)
+                                            .orElseGet(TestLauncher::path)
+                                            .toString(),
                             "node", parties.geth().url().toString(),
                             "clientSettings", cluster.clientSettings().toString(),
                             "parties",
@@ -75,6 +90,10 @@ final class WalletCases implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private static Path launcherOf(Path checkout) {
+        return checkout.resolve("morphogen");
     }
 
     /** Runs cases, and fails with the lines of those that did. {@code run.mjs} tells the arguments. */
@@ -95,11 +114,11 @@ final class WalletCases implements AutoCloseable {
                 file.toAbsolutePath().toString());
     }
 
-    private static String node(Path folder, String... arguments) throws IOException, InterruptedException {
+    private String node(Path folder, String... arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile(Files.createDirectories(folder), "node", ".out");
         Process node = new ProcessBuilder(
                         Stream.concat(Stream.of("node"), Stream.of(arguments)).toList())
-                .directory(SCRIPTS.toFile())
+                .directory(scripts.toFile())
                 .redirectOutput(out.toFile())
                 .redirectErrorStream(true)
                 .start();

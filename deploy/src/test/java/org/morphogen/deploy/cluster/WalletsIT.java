@@ -1,6 +1,7 @@
 package org.morphogen.deploy.cluster;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Asks the gateway, the provider and a real geth the same, with the libraries that wallets use, and compares. */
@@ -30,6 +32,25 @@ class WalletsIT {
     void allCases(String fork, @TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, fork)) {
             cases.run(System.getProperty("cases", "").split(",", -1));
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "released wallets: {0}, a released party: {1}")
+    @CsvSource({"true,false", "true,true", "false,true"})
+    @EnabledIfSystemProperty(named = "released", matches = ".+")
+    void besideARelease(boolean wallets, boolean party, @TempDir Path folder) throws Exception {
+        Optional<Path> checkout = Optional.of(Path.of(System.getProperty("released")));
+        try (WalletCases cases =
+                new WalletCases(folder, "osaka", checkout.filter(_ -> wallets), checkout.filter(_ -> party))) {
+            cases.run(
+                    "state-accounts",
+                    "call-reverts",
+                    "fees-and-blocks",
+                    "logs-in-range",
+                    "viem-send-all-tokens",
+                    "own-pending",
+                    "reorg");
         }
     }
 
