@@ -7,7 +7,7 @@ import type { BlockReceipts } from './block-receipts.js';
 import type { BlockStore } from './block-store.js';
 import type { HeaderChain } from './header-chain.js';
 import type { PartyBlocks } from './party-blocks.js';
-import { MAX_PARTY_BLOCKS } from './party-history.js';
+import { MAX_PARTY_BLOCKS, MAX_SUFFIX } from './party-history.js';
 import type { VerifiedBlock } from './verified-block.js';
 
 /**
@@ -49,9 +49,11 @@ export class ChainBlocks {
 
   /** Returns the error for what is older than the parties are asked for. */
   lacksUpstream(): ProviderError {
+    const { reach } = this.parties;
+    const raise = reach < MAX_SUFFIX ? `'searchBlocks' raises that to ${MAX_SUFFIX}. ` : '';
     return failed(
-      `Only the last ${this.parties.reach} blocks come from the parties. For older history, set 'upstream', which then ` +
-        'learns which ranges of blocks you look at.',
+      `Only the last ${reach} blocks come from the parties. ${raise}For older history, set 'upstream', which then ` +
+        'learns which ranges of blocks you look at. A few of them can identify you.',
     );
   }
 

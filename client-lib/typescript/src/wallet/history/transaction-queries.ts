@@ -128,7 +128,7 @@ export class TransactionQueries {
     const { store, limits } = this.blocks;
     const count = store.upstream ? limits.searchBlocks : store.parties.reach;
     return failed(
-      `The transaction is not in the last ${count} blocks (searchBlocks, with an upstream), and was not sent ` +
+      `The transaction is not in the last ${count} blocks (searchBlocks; more than 256 need an upstream), and was not sent ` +
         'through this provider. It may be pending, or older. To get null instead, set nullReceipts.',
     );
   }

@@ -90,7 +90,7 @@ final class WalletNode implements AutoCloseable {
     /** Returns on whose word values rest that were proven at an earlier block, on a chain without access lists. */
     String carriedValues() {
         if (!trust.hasSources()) {
-            return "Values are carried from block to block by access lists, or by change lists that both parties state.";
+            return "Values are carried from block to block by change lists that both parties state; from Amsterdam on, by access lists.";
         }
         return trustsChangeLists
                 ? "Without access lists, values that are carried from block to block rest on the word of both parties, who could"

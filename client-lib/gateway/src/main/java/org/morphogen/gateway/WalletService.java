@@ -150,7 +150,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         String chain = CHAINS.containsKey(id) ? CHAINS.get(id) + " (id " + id + ")" : "the one with id " + id;
         HeaderTrust trust = node.trust();
         return Stream.of(
-                        List.of("The chain is " + chain + ". Answers rest on the word of " + trust.whose() + "."),
+                        List.of("By --chain-id, the chain is " + chain + ". Answers rest on the word of "
+                                + trust.whose() + "."),
                         trust.caveats(),
                         List.of(node.carriedValues()),
                         node.state().lists().miss().stream().toList(),

@@ -66,6 +66,7 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--headers",
+            converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description =
                     "Execution client of your own. Only blocks that it has count; by default, both parties are trusted.")
@@ -80,6 +81,7 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--upstream",
+            converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description =
                     "Execution client for older blocks, receipts and logs than the parties give, all verified. The ranges of"
@@ -88,12 +90,14 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Option(
             names = "--relay",
+            converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description = "Execution client that gets your transactions. It learns that they come from here.")
     private @Nullable URI relay;
 
     @Option(
             names = "--consensus",
+            converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description =
                     "Consensus client for the light client Helios, on mainnet. Only blocks that Helios has verified count.")

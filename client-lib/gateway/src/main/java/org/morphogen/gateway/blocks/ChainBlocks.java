@@ -41,9 +41,12 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns the error for what is older than the parties are asked for. */
     public RpcError lacksUpstream() {
-        return RpcError.failed(
-                "Only the last " + parties.reach() + " blocks come from the parties. For older history, start"
-                        + " the gateway with --upstream URL, which then learns which ranges of blocks you look at.");
+        String raise = parties.reach() < PartyBlocks.MAX_SUFFIX
+                ? "--search-blocks raises that to " + PartyBlocks.MAX_SUFFIX + ". "
+                : "";
+        return RpcError.failed("Only the last " + parties.reach() + " blocks come from the parties. " + raise
+                + "For older history, start the gateway with --upstream URL, which then learns which ranges of blocks you look at."
+                + " A few of them can identify you.");
     }
 
     private BlockStore store() {

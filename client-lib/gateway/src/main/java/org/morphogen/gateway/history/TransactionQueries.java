@@ -182,7 +182,7 @@ public final class TransactionQueries {
         int wanted = blocks.limits().searchBlocks();
         int count = blocks.store().upstream().isPresent() ? wanted : PartyBlocks.reach(wanted);
         return RpcError.failed("The transaction is not in the last " + count
-                + " blocks (--search-blocks, with --upstream), and was not sent through this gateway. It may be pending, or older."
+                + " blocks (--search-blocks; more than 256 need --upstream), and was not sent through this gateway. It may be pending, or older."
                 + " To get null instead, start the gateway with --null-receipts.");
     }
 }

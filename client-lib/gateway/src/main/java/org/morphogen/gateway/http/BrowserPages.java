@@ -90,8 +90,10 @@ public final class BrowserPages {
                 <h2>Who learns what</h2>
                 <ul>
                 <li>Each party: your IP address, when you read, and roughly how much. Not what.</li>
-                <li>The upstream: which ranges of blocks you look at.</li>
-                <li>The relay: your transactions.</li>
+                <li>An upstream, if you have named one: which ranges of old blocks you look at, and the contracts of --public-logs.
+                Three ranges can identify you.</li>
+                <li>A source of headers, if you have named one: that you follow the chain, and which ranges of old blocks you look at.</li>
+                <li>A relay: your transactions.</li>
                 <li>Your wallet's maker: whatever the wallet sends it, which can be your addresses, your transactions and your IP
                 address.</li>
                 </ul>

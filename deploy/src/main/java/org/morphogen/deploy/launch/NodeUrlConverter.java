@@ -1,0 +1,18 @@
+package org.morphogen.deploy.launch;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads the URL of an Ethereum node. The error does not quote it, since it may contain a key. */
+final class NodeUrlConverter implements ITypeConverter<URI> {
+    @Override
+    public URI convert(String text) {
+        try {
+            return new URI(text);
+        } catch (URISyntaxException _) {
+            throw new TypeConversionException("must be a URL such as http://127.0.0.1:8545");
+        }
+    }
+}
