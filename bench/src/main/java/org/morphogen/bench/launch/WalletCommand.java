@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.scan.CarouselBench;
 import org.morphogen.bench.scan.RandomMatrix;
+import org.morphogen.bench.wallet.Line;
 import org.morphogen.bench.wallet.WalletBench;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.node.EngineChoice;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Option;
             "A wallet's journeys on real contracts, through the gateway and two parties of real processes.",
             "Blocks follow Osaka's rules; the session is then repeated with Amsterdam's access lists.",
             "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
-            "Needs a checkout, Node.js 20 or newer, and some 130 bytes of memory and 300 of disk for each leaf."
+            "Needs a checkout, Node.js 20 or newer with npm, and some 130 bytes of memory and 300 of disk for each leaf."
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {
@@ -50,6 +51,15 @@ final class WalletCommand implements Callable<Integer> {
             defaultValue = "30",
             description = "Minutes of chain in the wallet's session (${DEFAULT-VALUE}).")
     private int minutes;
+
+    @Option(
+            names = "--line",
+            paramLabel = "DOWN,UP,RTT",
+            description = {
+                "Put a line between the gateway and both parties: Mbit/s and milliseconds, such as 50,10,40.",
+                "The goals in passes are those for loopback."
+            })
+    private Optional<String> line = Optional.empty();
 
     @Option(
             names = "--against",
@@ -78,13 +88,14 @@ final class WalletCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--leaves must be at least " + LEAST_LEAVES + ", and --minutes 1 to " + MAX_MINUTES + ".");
         }
+        Optional<Line> shaped = line.map(Line::parse);
         Path folder = Files.createTempDirectory("morphogen-bench-");
         WalletBench.Costs own = new WalletBench.Costs(ClusterPlan.ownLauncher());
         Optional<WalletBench.Costs> other = against.map(launcher -> new WalletBench.Costs(launcher.toAbsolutePath()));
         WalletBench.Costs withAccessLists = new WalletBench.Costs(ClusterPlan.ownLauncher());
         List<Double> passes = new ArrayList<>();
         long passBytes;
-        try (WalletBench bench = new WalletBench(folder, keep.orElse(folder), leaves)) {
+        try (WalletBench bench = new WalletBench(folder, keep.orElse(folder), leaves, shaped)) {
             passBytes = bench.passBytes();
             measure(bench, own, other, passes);
             bench.session(withAccessLists, minutes, 0, true);
@@ -95,9 +106,10 @@ final class WalletCommand implements Callable<Integer> {
         report.show(
                 String.format(
                         Locale.ROOT,
-                        "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms",
+                        "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms%s",
                         passBytes / 1e9,
-                        pass / 1e6),
+                        pass / 1e6,
+                        shaped.map(one -> "; the line has " + one.text()).orElse("")),
                 new WalletResults(own, withAccessLists, other, pass, passBytes).all());
         return 0;
     }

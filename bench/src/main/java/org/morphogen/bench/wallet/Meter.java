@@ -2,6 +2,7 @@ package org.morphogen.bench.wallet;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -9,7 +10,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
@@ -17,7 +20,10 @@ import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.transport.Endpoint;
 
-/** Counts the bytes between a gateway and the parties, by relays on loopback, and the work of the parties' nodes. Thread-safe. */
+/**
+ * Counts the bytes between a gateway and the parties, by relays on loopback that may act as a line, and the work of the parties'
+ * nodes. Thread-safe.
+ */
 final class Meter implements AutoCloseable {
     private static final Pattern WORK = Pattern.compile("(?m)^morphogen_scanned_key_bytes_total(?:\\{.*})? (\\S+)$");
 
@@ -25,6 +31,17 @@ final class Meter implements AutoCloseable {
     private final List<ServerSocket> relays = new CopyOnWriteArrayList<>();
     private final List<Endpoint> coordinators = new CopyOnWriteArrayList<>();
     private final List<URI> metrics = new CopyOnWriteArrayList<>();
+
+    private final Duration roundTrip;
+    private final Optional<ShapedLink> down;
+    private final Optional<ShapedLink> up;
+
+    Meter(Optional<Line> line) {
+        roundTrip = line.map(Line::roundTrip).orElse(Duration.ZERO);
+        down = line.map(
+                one -> new ShapedLink(one.downMegabits(), one.roundTrip().dividedBy(2), System.nanoTime()));
+        up = line.map(one -> new ShapedLink(one.upMegabits(), one.roundTrip().dividedBy(2), System.nanoTime()));
+    }
 
     /** Puts relays before a party's coordinator and its one node. */
     void prepare(LocalCluster cluster, LocalParty party) throws IOException {
@@ -82,26 +99,36 @@ final class Meter implements AutoCloseable {
     private void connect(Socket client, Endpoint to) throws IOException {
         try {
             Socket party = new Socket(to.host(), to.port());
-            Thread.ofPlatform().daemon().start(() -> copy(client, party));
-            Thread.ofPlatform().daemon().start(() -> copy(party, client));
+            Thread.ofPlatform().daemon().start(() -> copy(client, party, up));
+            Thread.ofPlatform().daemon().start(() -> copy(party, client, down));
         } catch (IOException e) {
             client.close();
         }
     }
 
-    private void copy(Socket from, Socket to) {
-        byte[] piece = new byte[1 << 18];
+    private void copy(Socket from, Socket to, Optional<ShapedLink> link) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
-            for (int count = from.getInputStream().read(piece);
-                    count >= 0;
-                    count = from.getInputStream().read(piece)) {
-                bytes.add(count);
-                to.getOutputStream().write(piece, 0, count);
+            // TCP's handshake.
+            Thread.sleep(roundTrip);
+            if (link.isPresent()) {
+                link.get().copy(from.getInputStream(), to.getOutputStream(), bytes::add);
+            } else {
+                copyAtOnce(from.getInputStream(), to.getOutputStream());
             }
         } catch (IOException e) {
             // One side has hung up.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void copyAtOnce(InputStream from, OutputStream to) throws IOException {
+        byte[] piece = new byte[1 << 18];
+        for (int count = from.read(piece); count >= 0; count = from.read(piece)) {
+            bytes.add(count);
+            to.write(piece, 0, count);
         }
     }
 

@@ -39,7 +39,7 @@ final class Portfolio {
         if (Files.notExists(file)) {
             Path scripts = ClusterPlan.ownLauncher().resolveSibling("deploy/src/test/javascript");
             if (!Files.isDirectory(scripts.resolve("node_modules"))) {
-                throw new IllegalStateException("Run this first: npm ci --ignore-scripts --prefix " + scripts);
+                install(scripts);
             }
             Process node = new ProcessBuilder("node", "wallets/portfolio.mjs")
                     .directory(scripts.toFile())
@@ -52,6 +52,18 @@ final class Portfolio {
             Files.write(file, printed);
         }
         world = JSON.readTree(file.toFile());
+    }
+
+    private static void install(Path scripts) throws IOException, InterruptedException {
+        Process npm = new ProcessBuilder("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
+                .directory(scripts.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        if (npm.waitFor() != 0) {
+            throw new IllegalStateException(
+                    "The packages of " + scripts + " could not be installed. What npm said stands above.");
+        }
     }
 
     List<RealAccount> accounts() {

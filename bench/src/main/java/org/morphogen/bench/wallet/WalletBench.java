@@ -32,7 +32,7 @@ public final class WalletBench implements AutoCloseable {
     private final Path folder;
     private final Path settings;
     private final Portfolio portfolio;
-    private final Meter meter = new Meter();
+    private final Meter meter;
     private final FollowChainBench parties;
     private int gateways;
 
@@ -61,9 +61,12 @@ public final class WalletBench implements AutoCloseable {
      *
      * @param folder must be new
      * @param kept where the state is kept for later runs
+     * @param line between the gateway and both parties; empty for loopback's speed
      */
-    public WalletBench(Path folder, Path kept, int leaves) throws IOException, InterruptedException {
+    public WalletBench(Path folder, Path kept, int leaves, Optional<Line> line)
+            throws IOException, InterruptedException {
         this.folder = folder;
+        meter = new Meter(line);
         portfolio = new Portfolio(Files.createDirectories(kept).resolve("contracts.json"));
         int accounts = leaves / LEAVES_PER_ACCOUNT;
         parties = new FollowChainBench(
