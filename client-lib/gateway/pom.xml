@@ -45,4 +45,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The gateway and the provider have one default list. -->
+      <resource>
+        <directory>../typescript/src/wallet/contracts</directory>
+        <includes>
+          <include>mainnet-contracts.ts</include>
+        </includes>
+        <targetPath>org/morphogen/gateway/contracts</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

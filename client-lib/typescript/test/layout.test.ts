@@ -1,18 +1,18 @@
 // The wallet exists twice. Who changes a file of one half must find its twin under the same name.
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods'.split(
+  'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods list-file'.split(
     ' ',
   );
 const ONLY_TYPESCRIPT = ['access-list', 'change-list', 'rlp-items', 'account-methods', 'forwarding', 'node-requests'];
 
-for (const folder of ['blocks', 'head', 'history', 'methods', 'rpc', 'state']) {
+for (const folder of ['blocks', 'contracts', 'head', 'history', 'methods', 'rpc', 'state']) {
   test(`${folder} has the same files in the gateway and the provider`, () => {
     const java = readdirSync(`${GATEWAY}/${folder}`)
       .map((name) =>
@@ -28,3 +28,14 @@ for (const folder of ['blocks', 'head', 'history', 'methods', 'rpc', 'state']) {
     assert.deepEqual(new Set(own), new Set(java));
   });
 }
+
+test('contracts imports nothing of the wallet but rpc', () => {
+  const imports = readdirSync('src/wallet/contracts').flatMap(
+    (name) => readFileSync(`src/wallet/contracts/${name}`, 'utf8').match(/(?<=from ')\.[^']+/g) ?? [],
+  );
+  assert.ok(imports.length > 0);
+  assert.deepEqual(
+    imports.filter((path) => /^\.\.\/(?!\.\.\/|rpc\/)/.test(path)),
+    [],
+  );
+});

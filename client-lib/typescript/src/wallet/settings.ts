@@ -3,6 +3,7 @@ import { MorphogenError } from '../failure.js';
 import type { Events } from '../provider.js';
 import { isExposed } from '../transport/separation.js';
 import type { Requests } from '../view/headers.js';
+import { contractListOf, type PublicContracts } from './contracts/contract-list.js';
 import type { Fork } from './evm/forks.js';
 import { logContractsOf } from './history/log-contract.js';
 
@@ -30,6 +31,12 @@ export interface WalletSettings extends Settings {
    * `ADDRESS@BLOCK` with the block of its deployment. The upstream learns the address, but no topic.
    */
   readonly publicLogs?: readonly string[] | undefined;
+  /**
+   * Contracts whose code is read in the clear, which is much faster: `'none'`, `'default'`, a list's text, a parsed Token
+   * List, or an array of addresses or of those. `'default'`, which has mainnet's alone, unless you say otherwise. The
+   * parties see the list, so give all users the same.
+   */
+  readonly publicContracts?: PublicContracts | undefined;
   /** Whether `notes` keep code, and which leaves were read, so that a page opens fast: yes unless you say otherwise. */
   readonly remember?: boolean | undefined;
   /** Whose rules calls run by; unless you say so, the newest fork that fits a block's header and time. */
@@ -52,4 +59,5 @@ export function requireValid(settings: WalletSettings): void {
       throw new MorphogenError('REQUEST_INVALID', `${name}: must be a whole number above 0.`);
     }
   }
+  contractListOf(settings.publicContracts, chainId);
 }

@@ -1,5 +1,7 @@
 package org.morphogen.deploy;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -63,6 +65,14 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.morphogen.node..", "org.morphogen.coordinator..", "org.morphogen.deploy..");
+
+    @ArchTest
+    static final ArchRule CONTRACT_LISTS_KNOW_ONLY_RPC_OF_THE_GATEWAY = noClasses()
+            .that()
+            .resideInAPackage("org.morphogen.gateway.contracts..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.morphogen.gateway..")
+                    .and(resideOutsideOfPackages("org.morphogen.gateway.contracts..", "org.morphogen.gateway.rpc..")));
 
     @ArchTest
     static final ArchRule NODE_KNOWS_ONLY_PROTO = noClasses()

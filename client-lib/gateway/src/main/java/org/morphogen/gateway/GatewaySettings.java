@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.morphogen.gateway.blocks.PartyBlocks;
+import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
@@ -26,6 +27,7 @@ import org.morphogen.transport.Endpoint;
  * @param folder keeps relayed transactions, the EVM and Helios
  * @param remembers whether the folder also keeps contracts' code, and which leaves were read
  * @param roundPause the client's; the time between two waves is a multiple of it
+ * @param publicContracts what it reads in the clear
  */
 public record GatewaySettings(
         Endpoint listen,
@@ -38,7 +40,8 @@ public record GatewaySettings(
         boolean remembers,
         Duration roundPause,
         HeadSettings head,
-        HistoryLimits limits) {
+        HistoryLimits limits,
+        ContractList publicContracts) {
     private static final Duration USUAL_ROUND_PAUSE = Duration.ofMillis(20);
 
     /**
@@ -69,7 +72,7 @@ public record GatewaySettings(
      */
     public record Evm(Path launcher, Optional<String> fork) {}
 
-    /** Returns the settings of a gateway for a test chain, which may stand still. */
+    /** Returns the settings of a gateway for a test chain, which may stand still, without public contracts. */
     public static GatewaySettings forTestChain(Endpoint listen, long chainId, Peers peers, Path launcher, Path folder) {
         return new GatewaySettings(
                 listen,
@@ -82,7 +85,13 @@ public record GatewaySettings(
                 true,
                 USUAL_ROUND_PAUSE,
                 new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false),
-                HistoryLimits.USUAL);
+                HistoryLimits.USUAL,
+                ContractList.NONE);
+    }
+
+    public GatewaySettings withPublicContracts(ContractList list) {
+        return new GatewaySettings(
+                listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, list);
     }
 
     /** Returns a sentence for each thing that wallets cannot do with these settings, and how to change that. */

@@ -1,13 +1,16 @@
 package org.morphogen.deploy.demo;
 
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
+import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.transport.Endpoint;
 
 /** The gateway that a demo which keeps running leaves for wallets. */
@@ -44,11 +47,17 @@ final class DemoEndpoint implements AutoCloseable {
         return Gateway.start(
                 () -> MorphogenClient.connect(settings),
                 GatewaySettings.forTestChain(
-                        listen,
-                        chain.wallet().map(DemoWallet::chainId).orElse(1L),
-                        new GatewaySettings.Peers(node, node, node, Optional.empty()),
-                        plan.launcher(),
-                        plan.folder().resolve("gateway")));
+                                listen,
+                                chain.wallet().map(DemoWallet::chainId).orElse(1L),
+                                new GatewaySettings.Peers(node, node, node, Optional.empty()),
+                                plan.launcher(),
+                                plan.folder().resolve("gateway"))
+                        .withPublicContracts(contractsOf(chain)));
+    }
+
+    /** The token is the only contract that the demo creates. */
+    private static ContractList contractsOf(DemoChain chain) {
+        return new ContractList(List.of(Address.parse(chain.token().contract())));
     }
 
     /** Returns the address for wallets. */

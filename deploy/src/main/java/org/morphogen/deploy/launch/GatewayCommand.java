@@ -17,6 +17,7 @@ import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
+import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.disk.UrlSecret;
 import org.morphogen.gateway.evm.EvmProcess;
 import org.morphogen.gateway.head.HeadSettings;
@@ -146,6 +147,15 @@ final class GatewayCommand implements Callable<Integer> {
     private int historyBlocks = HistoryLimits.USUAL.historyBlocks();
 
     @Option(
+            names = "--public-contracts",
+            paramLabel = "FILE",
+            description =
+                    "Token List, or addresses one a line, of contracts whose code is read in the clear, which is much"
+                            + " faster. The parties see the list: take one that many use. 'default' is the list for"
+                            + " mainnet that applies without this flag, and 'none' turns it off. Repeatable.")
+    private List<String> publicContracts = new ArrayList<>();
+
+    @Option(
             names = "--public-logs",
             paramLabel = "ADDRESS[@BLOCK]",
             description =
@@ -240,7 +250,8 @@ final class GatewayCommand implements Callable<Integer> {
                         Duration.ofSeconds(maxAge),
                         HeadSettings.USUAL.timeout(),
                         trustsChangeLists),
-                new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)));
+                new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)),
+                ContractList.read(publicContracts, chainId));
     }
 
     private static void require(boolean condition, String otherwise) {

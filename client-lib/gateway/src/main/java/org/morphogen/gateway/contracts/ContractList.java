@@ -1,0 +1,64 @@
+package org.morphogen.gateway.contracts;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.gateway.rpc.Hex;
+
+/**
+ * The contracts that are read in the clear.
+ *
+ * @param addresses distinct and ascending, so that the parties cannot tell from which files the list was made
+ */
+public record ContractList(List<Address> addresses) {
+    public static final int MAX_CONTRACTS = 5000;
+    public static final ContractList NONE = new ContractList(List.of());
+
+    static final String FLAG = "--public-contracts";
+    private static final long MAINNET = 1;
+
+    /** Sorts the addresses and drops repeated ones; fails with SETTINGS_INVALID if too many remain. */
+    public ContractList {
+        addresses = addresses.stream()
+                .distinct()
+                .sorted(Comparator.comparing(Hex::of))
+                .toList();
+        if (addresses.size() > MAX_CONTRACTS) {
+            throw FailureReason.SETTINGS_INVALID.because(FLAG + ": the lists have " + addresses.size()
+                    + " contracts together, and at most " + MAX_CONTRACTS + " are read. Leave a list out.");
+        }
+    }
+
+    /** Reads the values of --public-contracts: files, "default" or "none". Fails with SETTINGS_INVALID. */
+    public static ContractList read(List<String> values, long chainId) {
+        if (values.contains("none")) {
+            if (!values.stream().allMatch("none"::equals)) {
+                throw FailureReason.SETTINGS_INVALID.because(
+                        FLAG + ": 'none' cannot be combined with a list. Leave one of them out.");
+            }
+            return NONE;
+        }
+        List<Address> all = new ArrayList<>();
+        for (String value : values.isEmpty() ? List.of("default") : values) {
+            if (!value.equals("default")) {
+                all.addAll(inFile(value, chainId));
+            } else if (chainId == MAINNET) {
+                all.addAll(MainnetContracts.addresses());
+            }
+        }
+        return new ContractList(all);
+    }
+
+    private static List<Address> inFile(String name, long chainId) {
+        ListEntries entries = new ListEntries(FLAG + " " + name, chainId);
+        String text = ListFile.text(name, entries);
+        if (JsonList.begins(text)) {
+            JsonList.read(text, entries);
+        } else {
+            TextList.read(text, entries);
+        }
+        return entries.addresses();
+    }
+}

@@ -1,0 +1,111 @@
+package org.morphogen.gateway.contracts;
+
+import java.math.BigInteger;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.hash.AddressChecksum;
+
+/**
+ * Collects the contracts that one list has for a chain. A refusal never quotes the list, which may be a wrong file with
+ * secrets. Not thread-safe.
+ */
+final class ListEntries {
+    /** The first that a list has counts: beside "contract", "address" would be a holder. */
+    static final List<String> ADDRESS_FIELDS = List.of("contractaddress", "tokenaddress", "contract", "address");
+
+    static final List<String> CHAIN_FIELDS = List.of("chainid", "networkid", "chain", "network");
+
+    private static final Pattern ADDRESS = Pattern.compile("(?:0[xX])?([0-9a-fA-F]{40})");
+    private static final Pattern CHAIN = Pattern.compile("(?:eip155:)?(\\d{1,20})(?:\\.0+)?|0x([0-9a-fA-F]{1,16})");
+    private static final Pattern NO_LETTER = Pattern.compile("[^a-z0-9]");
+    /** What lists write for ether itself. */
+    private static final Set<Address> PLACEHOLDERS =
+            Set.of(Address.parse("0".repeat(40)), Address.parse("e".repeat(40)));
+
+    private final String source;
+    private final long chainId;
+    private final Set<Address> addresses = new HashSet<>();
+    private boolean hasOtherChains;
+
+    /** @param source what messages call the list */
+    ListEntries(String source, long chainId) {
+        this.source = source;
+        this.chainId = chainId;
+    }
+
+    static boolean isAddress(String text) {
+        return ADDRESS.matcher(text).matches();
+    }
+
+    /** Returns the place of the first of these fields among the names, however they are spelled. */
+    static Optional<Integer> find(List<String> fields, List<String> names) {
+        List<String> plain = names.stream()
+                .map(name -> NO_LETTER.matcher(name.toLowerCase(Locale.ROOT)).replaceAll(""))
+                .toList();
+        return fields.stream().map(plain::indexOf).filter(place -> place >= 0).findFirst();
+    }
+
+    /** Adds an entry, unless it names another chain. Its place is such as "line 3". */
+    void add(String place, String address, Optional<String> chain) {
+        if (chain.isPresent() && !isThisChain(place, address, chain.get())) {
+            hasOtherChains = true;
+            return;
+        }
+        Matcher digits = ADDRESS.matcher(address);
+        if (!digits.matches()) {
+            throw refusal(place, "has no address of 0x and 40 hex digits. Correct or remove it.");
+        }
+        if (!AddressChecksum.fits(digits.group(1))) {
+            throw refusal(place, AddressChecksum.MISFIT + ".");
+        }
+        Address contract = Address.parse(address);
+        if (!PLACEHOLDERS.contains(contract)) {
+            addresses.add(contract);
+        }
+        if (addresses.size() > ContractList.MAX_CONTRACTS) {
+            throw refusal(
+                    place,
+                    "is beyond the " + ContractList.MAX_CONTRACTS + " contracts that are read. Shorten the list.");
+        }
+    }
+
+    private boolean isThisChain(String place, String address, String chain) {
+        Matcher id = CHAIN.matcher(chain);
+        if (id.matches()) {
+            BigInteger number = id.group(1) == null ? new BigInteger(id.group(2), 16) : new BigInteger(id.group(1));
+            return number.equals(BigInteger.valueOf(chainId));
+        }
+        // Chains without an EVM go by names, and their addresses have other forms.
+        if (isAddress(address)) {
+            throw refusal(place, "has no chain id. Give the chain as a number, such as 1 for mainnet.");
+        }
+        return false;
+    }
+
+    /** Returns what was added; fails if that is nothing. */
+    List<Address> addresses() {
+        if (addresses.isEmpty()) {
+            throw refusal(
+                    hasOtherChains
+                            ? "has no contract of chain " + chainId + ". Check the chain id, or take this chain's list."
+                            : "lists no contract. To go without a list, say 'none'.");
+        }
+        return List.copyOf(addresses);
+    }
+
+    MorphogenException refusal(String why) {
+        return FailureReason.SETTINGS_INVALID.because(source + ": " + why);
+    }
+
+    MorphogenException refusal(String place, String why) {
+        return FailureReason.SETTINGS_INVALID.because(source + ", " + place + ": " + why);
+    }
+}

@@ -1,0 +1,51 @@
+package org.morphogen.gateway.contracts;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Reads plain addresses with comments, or hands a text with a header to {@link TableList}. */
+final class TextList {
+    private static final Pattern URL = Pattern.compile("\\s*+[a-zA-Z]++://");
+    private static final Pattern COMMENT = Pattern.compile("(?:#|//).*", Pattern.DOTALL);
+    private static final Pattern WORD = Pattern.compile("[^,;|" + TableList.PADDING + "]+");
+
+    private TextList() {}
+
+    static boolean isUrl(String text) {
+        return URL.matcher(text).lookingAt();
+    }
+
+    static void read(String text, ListEntries entries) {
+        if (text.stripLeading().startsWith("<")) {
+            throw entries.refusal("is a web page, not a list. Download the raw file.");
+        }
+        if (text.indexOf(0) >= 0) {
+            throw entries.refusal("is not text, or is in another encoding. Save it as UTF-8.");
+        }
+        List<String> lines = text.lines().toList();
+        Optional<TableList> table = TableList.find(lines);
+        if (table.isPresent() && table.get().width() > 1) {
+            table.get().read(entries);
+            return;
+        }
+        for (int i = table.map(TableList::firstRow).orElse(0); i < lines.size(); i++) {
+            readLine("line " + (i + 1), lines.get(i), entries);
+        }
+    }
+
+    private static void readLine(String place, String line, ListEntries entries) {
+        if (isUrl(line)) {
+            throw entries.refusal(place, "is a URL. Download the list, and give that.");
+        }
+        WORD.matcher(COMMENT.matcher(line).replaceFirst("")).results().forEach(word -> {
+            if (!ListEntries.isAddress(word.group())) {
+                throw entries.refusal(
+                        place,
+                        "has something that is no address of 0x and 40 hex digits. Put # before a comment; a table"
+                                + " needs a header with the column 'address'.");
+            }
+            entries.add(place, word.group(), Optional.empty());
+        });
+    }
+}

@@ -1,0 +1,90 @@
+import { MorphogenError } from '../../failure.js';
+import type { Hex } from '../../hex.js';
+import { addToken, beginsJson, isToken, parseJson, readJson } from './json-list.js';
+import { ListEntries, MAX_CONTRACTS } from './list-entries.js';
+import { MAINNET_CONTRACTS } from './mainnet-contracts.js';
+import { readText } from './text-list.js';
+
+/** An entry of a Token List. Without `chainId` it counts on every chain. */
+export interface ListedToken {
+  readonly address: string;
+  readonly chainId?: number | bigint | string | undefined;
+}
+
+/** `'default'`, an address, a list's text, or a list's parsed JSON. */
+export type ContractSource =
+  | string
+  | ListedToken
+  | readonly (string | ListedToken)[]
+  | { readonly tokens: readonly ListedToken[] }
+  | { readonly [address: string]: object };
+
+/** `'none'`, one source, or the union of several. */
+export type PublicContracts = ContractSource | readonly ContractSource[];
+
+const SETTING = 'publicContracts';
+const MAINNET = 1;
+const MAX_CHARS = 8 << 20;
+const FILE_NAME = /^[^\n#]{1,200}\.(?:json|txt|csv)$/i;
+
+/**
+ * Reads the setting `publicContracts`. The addresses are in lower case, distinct and ascending, so that the parties
+ * cannot tell from which sources the list was made.
+ */
+export function contractListOf(setting: PublicContracts | undefined, chainId: number): readonly Hex[] {
+  const isArray = Array.isArray(setting);
+  const sources: readonly unknown[] = isArray ? setting : [setting === undefined ? 'default' : setting];
+  if (sources.includes('none')) {
+    if (sources.some((source) => source !== 'none')) {
+      refuse("'none' cannot be combined with a list. Leave one of them out.");
+    }
+    return [];
+  }
+  // Tokens that stand in the setting itself are one list, of which only some need be on this chain.
+  const loose = new ListEntries(SETTING, chainId);
+  const listed = sources.flatMap((source, i) => {
+    if (!isToken(source)) {
+      return inSource(source, isArray ? `${SETTING}[${i}]` : SETTING, chainId);
+    }
+    addToken(source, i, loose);
+    return [];
+  });
+  const all = new Set(sources.some(isToken) ? [...listed, ...loose.addresses()] : listed);
+  if (all.size > MAX_CONTRACTS) {
+    refuse(`the lists have ${all.size} contracts together, and at most ${MAX_CONTRACTS} are read. Leave a list out.`);
+  }
+  return [...all].sort();
+}
+
+function inSource(source: unknown, name: string, chainId: number): Hex[] {
+  if (source === 'default') {
+    return chainId === MAINNET ? MAINNET_CONTRACTS.map((address) => address.toLowerCase() as Hex) : [];
+  }
+  const entries = new ListEntries(name, chainId);
+  if (typeof source === 'string') {
+    readString(source, entries);
+  } else if (Array.isArray(source) || Object.prototype.toString.call(source).match(/Object|Module/)) {
+    readJson(source as object, entries);
+  } else {
+    throw entries.refusal("must be 'none', 'default', a list's text or parsed JSON, or an array of those.");
+  }
+  return entries.addresses();
+}
+
+function readString(source: string, entries: ListEntries): void {
+  if (source.length > MAX_CHARS) {
+    throw entries.refusal('is larger than 8 MiB. Keep only the entries of this chain.');
+  }
+  const text = source.replaceAll('\ufeff', '');
+  if (beginsJson(text)) {
+    readJson(parseJson(text, entries), entries);
+  } else if (FILE_NAME.test(text)) {
+    throw entries.refusal('is the name of a file, or a URL. Load the list, and give its text.');
+  } else {
+    readText(text, entries);
+  }
+}
+
+function refuse(why: string): never {
+  throw new MorphogenError('REQUEST_INVALID', `${SETTING}: ${why}`);
+}

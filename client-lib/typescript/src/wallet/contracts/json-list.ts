@@ -1,0 +1,62 @@
+// Reads a Token List, an array of tokens or addresses, or an object whose keys are addresses.
+import { ADDRESS_FIELDS, CHAIN_FIELDS, findField, isAddress, type ListEntries } from './list-entries.js';
+
+export function beginsJson(text: string): boolean {
+  return /^\s*[[{]/.test(text);
+}
+
+export function parseJson(text: string, entries: ListEntries): object {
+  try {
+    return JSON.parse(text) as object;
+  } catch (error) {
+    // Not every engine says where.
+    const position = /at position (\d+)/.exec(String(error))?.[1];
+    throw entries.refusal(
+      'is not valid JSON. If it is cut off, download it again; comments and last commas must go.',
+      position === undefined ? undefined : `line ${text.slice(0, Number(position)).split(/\r\n?|\n/).length}`,
+    );
+  }
+}
+
+export function readJson(list: object, entries: ListEntries): void {
+  tokensOf(list, entries).forEach((token, i) => addToken(token, i, entries));
+}
+
+/** Whether a value is one entry, and not a list. */
+export function isToken(value: unknown): boolean {
+  return typeof value === 'string' ? isAddress(value) : field(value, ADDRESS_FIELDS) !== undefined;
+}
+
+export function addToken(token: unknown, index: number, entries: ListEntries): void {
+  entries.add(`entry ${index + 1}`, field(token, ADDRESS_FIELDS) ?? textOf(token), field(token, CHAIN_FIELDS));
+}
+
+function tokensOf(list: object, entries: ListEntries): readonly unknown[] {
+  const tokens = 'tokens' in list ? list.tokens : list;
+  if (Array.isArray(tokens)) {
+    return tokens;
+  }
+  const keyed = membersOf(tokens);
+  if (!keyed.some(([key]) => isAddress(key))) {
+    throw entries.refusal(
+      "is no Token List, since it has no array 'tokens'. If it is a server's error, download the list again.",
+    );
+  }
+  return keyed.map(([key, token]) => (field(token, ADDRESS_FIELDS) === undefined ? key : token));
+}
+
+function field(token: unknown, fields: readonly string[]): string | undefined {
+  const members = membersOf(token);
+  const names = members.map(([name]) => name);
+  const place = findField(fields, names);
+  return place === undefined ? undefined : textOf(members[place][1]);
+}
+
+function membersOf(value: unknown): [string, unknown][] {
+  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value);
+  return isObject ? Object.entries(value).filter(([, member]) => member !== undefined) : [];
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint' ? `${value}`.trim() : '';
+}

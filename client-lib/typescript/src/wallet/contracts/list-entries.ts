@@ -1,0 +1,85 @@
+import { MorphogenError } from '../../failure.js';
+import type { Hex } from '../../hex.js';
+import { parseAddress } from '../../read/address.js';
+
+export const MAX_CONTRACTS = 5000;
+/** The first that a list has counts: beside "contract", "address" would be a holder. */
+export const ADDRESS_FIELDS: readonly string[] = ['contractaddress', 'tokenaddress', 'contract', 'address'];
+export const CHAIN_FIELDS: readonly string[] = ['chainid', 'networkid', 'chain', 'network'];
+
+const CHAIN = /^(?:(?:eip155:)?(\d{1,20})(?:\.0+)?|(0x[0-9a-fA-F]{1,16}))$/;
+/** What lists write for ether itself. */
+const PLACEHOLDER = /^0x(?:0+|e+)$/;
+
+export function isAddress(text: string): boolean {
+  return /^(?:0x)?[0-9a-f]{40}$/i.test(text);
+}
+
+/** Returns the place of the first of these fields among the names, however they are spelled. */
+export function findField(fields: readonly string[], names: readonly string[]): number | undefined {
+  const plain = names.map((name) => name.toLowerCase().replace(/[^a-z0-9]/g, ''));
+  return fields.map((field) => plain.indexOf(field)).find((place) => place >= 0);
+}
+
+/** Collects the contracts that one list has for a chain. A refusal never quotes the list, which may be a wrong file with secrets. */
+export class ListEntries {
+  private readonly contracts = new Set<Hex>();
+  private hasOtherChains = false;
+
+  /** @param source what messages call the list */
+  constructor(
+    private readonly source: string,
+    private readonly chainId: number,
+  ) {}
+
+  /** Adds an entry, unless it names another chain. Its place is such as "line 3". */
+  add(place: string, address: string, chain?: string): void {
+    if (chain !== undefined && !this.isThisChain(place, address, chain)) {
+      this.hasOtherChains = true;
+      return;
+    }
+    const contract = this.parse(place, address);
+    if (!PLACEHOLDER.test(contract)) {
+      this.contracts.add(contract);
+    }
+    if (this.contracts.size > MAX_CONTRACTS) {
+      throw this.refusal(`is beyond the ${MAX_CONTRACTS} contracts that are read. Shorten the list.`, place);
+    }
+  }
+
+  private isThisChain(place: string, address: string, chain: string): boolean {
+    const id = CHAIN.exec(chain);
+    // Chains without an EVM go by names, and their addresses have other forms.
+    if (id === null && isAddress(address)) {
+      throw this.refusal('has no chain id. Give the chain as a number, such as 1 for mainnet.', place);
+    }
+    return id !== null && Number(id[1] ?? id[2]) === this.chainId;
+  }
+
+  private parse(place: string, address: string): Hex {
+    if (!isAddress(address)) {
+      throw this.refusal('has no address of 0x and 40 hex digits. Correct or remove it.', place);
+    }
+    try {
+      return parseAddress(address);
+    } catch {
+      throw this.refusal('the checksum in its mixed case (EIP-55) does not fit; look for a typo.', place);
+    }
+  }
+
+  /** Returns what was added; fails if that is nothing. */
+  addresses(): Hex[] {
+    if (this.contracts.size === 0) {
+      throw this.refusal(
+        this.hasOtherChains
+          ? `has no contract of chain ${this.chainId}. Check the chain id, or take this chain's list.`
+          : "lists no contract. To go without a list, say 'none'.",
+      );
+    }
+    return [...this.contracts];
+  }
+
+  refusal(why: string, place?: string): MorphogenError {
+    return new MorphogenError('REQUEST_INVALID', `${this.source}${place === undefined ? '' : `, ${place}`}: ${why}`);
+  }
+}

@@ -1,0 +1,41 @@
+package org.morphogen.deploy.launch;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class GatewayCommandTest {
+    @Test
+    void everyListIsReadForTheChosenChainBeforeAnythingStarts(@TempDir Path folder) throws IOException {
+        Path right = Files.writeString(folder.resolve("right.json"), listOf(10));
+        Path wrong = Files.writeString(folder.resolve("wrong.json"), listOf(1));
+        InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+        try (ServerSocket party0 = new ServerSocket(0, 1, loopback);
+                ServerSocket party1 = new ServerSocket(0, 1, loopback)) {
+            GatewayCommand command = new GatewayCommand();
+            new CommandLine(command)
+                    .parseArgs(
+                            "--party0=127.0.0.1:" + party0.getLocalPort(),
+                            "--party1=127.0.0.1:" + party1.getLocalPort(),
+                            "--folder=" + folder,
+                            "--listen=127.0.0.1:0",
+                            "--no-evm",
+                            "--chain-id=10",
+                            "--public-contracts=" + right,
+                            "--public-contracts=" + wrong);
+
+            assertThatThrownBy(command::call).hasMessageContaining(wrong + ": has no contract of chain 10");
+        }
+    }
+
+    private static String listOf(int chainId) {
+        return "{\"tokens\": [{\"chainId\": " + chainId + ", \"address\": \"0x" + "a1".repeat(20) + "\"}]}";
+    }
+}
