@@ -1,3 +1,4 @@
+import { beginsJson } from './json-list.js';
 import { isAddress, type ListEntries } from './list-entries.js';
 import { PADDING, TableList } from './table-list.js';
 
@@ -25,6 +26,9 @@ export function readText(text: string, entries: ListEntries): void {
 function readLine(place: string, line: string, entries: ListEntries): void {
   if (/^\s*[a-z]+:\/\//i.test(line)) {
     throw entries.refusal('is a URL. Download the list, and give that.', place);
+  }
+  if (beginsJson(line) || line.startsWith('```json')) {
+    throw entries.refusal('belongs to JSON, which must stand alone. Remove comments and code fences around it.', place);
   }
   for (const [word] of line.replace(/(?:#|\/\/).*/s, '').matchAll(WORD)) {
     if (!isAddress(word)) {

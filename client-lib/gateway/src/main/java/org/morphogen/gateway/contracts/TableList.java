@@ -16,7 +16,7 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
     static final String PADDING = " \\t\\x1a\\u00a0\\u200b-\\u200f\\u2018-\\u201e\"'`";
 
     private static final int MAX_HEADER_LINE = 32;
-    private static final String SEPARATORS = ",;\t|";
+    private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
     private static final Pattern PAD = Pattern.compile("[" + PADDING + "]");
     private static final Pattern COMMENT = Pattern.compile("[ \\t\"]*+(?:#(?![,;\\t|\"])|//)");
     private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{40}");
@@ -31,10 +31,10 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
             if (DIGITS.matcher(line).find()) {
                 break;
             }
-            for (char separator : SEPARATORS.toCharArray()) {
+            for (char separator : SEPARATORS) {
                 List<String> header = new Row(separator).append(line).cells();
                 if (ListEntries.find(ListEntries.ADDRESS_FIELDS, header).isPresent()
-                        && (header.size() > 1 || SEPARATORS.chars().noneMatch(other -> line.indexOf(other) >= 0))) {
+                        && (header.size() > 1 || SEPARATORS.stream().noneMatch(other -> line.indexOf(other) >= 0))) {
                     return Optional.of(new TableList(lines, i + 1, separator, header));
                 }
             }

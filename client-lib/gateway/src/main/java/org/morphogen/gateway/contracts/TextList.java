@@ -38,6 +38,10 @@ final class TextList {
         if (isUrl(line)) {
             throw entries.refusal(place, "is a URL. Download the list, and give that.");
         }
+        if (JsonList.begins(line) || line.startsWith("```json")) {
+            throw entries.refusal(
+                    place, "belongs to JSON, which must stand alone. Remove comments and code fences around it.");
+        }
         WORD.matcher(COMMENT.matcher(line).replaceFirst("")).results().forEach(word -> {
             if (!ListEntries.isAddress(word.group())) {
                 throw entries.refusal(
