@@ -13,7 +13,8 @@ trap 'rm -f "$image"' EXIT
 # Only these messages and those within them come into a bundle. Without comments, rewording one changes nothing here.
 set --
 for message in BlockHeaders BlockPart ClusterView FetchRequest FilePiece GetAccessListRequest GetBlockRequest \
-    GetChangeListRequest GetHeadersRequest OverflowRequest OverflowResponse PackedAccessList QueryAnswer QueryRequest; do
+    GetChangeListRequest GetHeadersRequest OverflowRequest OverflowResponse PackedAccessList PlainRequest PlainResponse \
+    QueryAnswer QueryRequest; do
     set -- "$@" --type "morphogen.v1.$message"
 done
 buf build ../../proto/src/main/protobuf --exclude-source-info "$@" --output "$image#format=binpb"

@@ -75,7 +75,8 @@ const MOST_ATTEMPTS = 3;
  */
 export class Client implements Reader {
   private readonly parties: readonly [Party, Party];
-  private readonly nodes: readonly [Nodes, Nodes];
+  /** @internal */
+  readonly nodes: readonly [Nodes, Nodes];
   /** @internal */
   readonly views: CommonViews;
   private readonly lookups: Lookups;
@@ -84,7 +85,8 @@ export class Client implements Reader {
   /** @internal */
   readonly blockParts: BlockPartFetcher;
   private readonly corruption: CorruptionLimit;
-  private readonly maxCodeBytes: number;
+  /** @internal */
+  readonly maxCodeBytes: number;
   private readonly latest = this.atBlock('latest');
   /** Spreads clients over replicas. */
   private readonly anyNumber = Math.floor(Math.random() * 2 ** 30);
@@ -327,7 +329,8 @@ function choiceOf(block: number | Hex | 'latest'): BlockChoice {
   return typeof block === 'number' || block === 'latest' ? block : digitsOf('block', block, 32);
 }
 
-function wantedOf({ address, slots = [] }: AccountSlots): Wanted {
+/** @internal */
+export function wantedOf({ address, slots = [] }: AccountSlots): Wanted {
   return {
     address: digitsOf('address', address, 20),
     slots: slots.map((slot) =>

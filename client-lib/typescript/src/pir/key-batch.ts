@@ -1,9 +1,10 @@
 import { randomBytes } from '@noble/hashes/utils.js';
 import type { Target } from './addressing.js';
 import { keyPair } from './dpf.js';
-import { keysOf, type Lanes, match, MISFIT } from './lanes.js';
+import { keysByStripe, type Lanes, match, MISFIT } from './lanes.js';
 import type { Table } from '../view/manifest.js';
 import { contentsIn, isSealed } from './rows.js';
+import { mapYielding } from '../yielding.js';
 
 /** What the rows of one key hold. */
 export interface Found {
@@ -15,54 +16,75 @@ export interface Found {
   readonly contents: readonly Uint8Array[];
 }
 
+/** The keys for one way. */
+interface WayBatch {
+  /** The key of each lookup. */
+  readonly keyOf: readonly number[];
+  /** The row that each key selects, if any. */
+  readonly rowOf: readonly (number | undefined)[];
+  readonly pairs: readonly (readonly [Uint8Array, Uint8Array])[];
+}
+
 /** The DPF keys of the lookups in one message: one pair for each lookup and way, or those of some lanes. Secret. */
 export class KeyBatch {
-  /** 0 without. */
-  readonly lanes: number;
-  /** By way and key. */
-  readonly pairs: readonly (readonly [Uint8Array, Uint8Array])[][];
-  /** By way, the key of each lookup. */
-  private readonly keyOf: readonly number[][];
-  /** By way, the row that each key selects, if any. */
-  private readonly rowOf: readonly (number | undefined)[][];
-
-  constructor(
+  /** @param lanes 0 without */
+  private constructor(
     private readonly table: Table,
     readonly targets: readonly Target[],
-    lanes?: Lanes,
-  ) {
-    const { seeds, schema, rowsPerWay } = table;
-    this.lanes = lanes?.lanes ?? 0;
-    this.keyOf = seeds.ways.map((seed, way) => {
-      const rows = targets.map((target) => target.rows[way]);
-      return lanes ? match(rows, (row) => keysOf(lanes, seed, schema.rowBytes, row)) : [...rows.keys()];
-    });
-    this.rowOf = this.keyOf.map((keys, way) =>
-      Array.from(
-        { length: lanes ? lanes.lanes * lanes.keysPerLane : keys.length },
-        (_, key) => targets[keys.indexOf(key)]?.rows[way],
-      ),
+    private readonly ways: readonly WayBatch[],
+    readonly lanes: number,
+  ) {}
+
+  /** Makes keys without lanes, at once. */
+  static of(table: Table, targets: readonly Target[]): KeyBatch {
+    return new KeyBatch(
+      table,
+      targets,
+      table.seeds.ways.map((_, way) => wayBatch(table, targets, way)),
+      0,
     );
-    this.pairs = this.rowOf.map((rows) => {
-      const random = randomBytes(32 * rows.length);
-      return rows.map((row, key) => keyPair(rowsPerWay, row, random.subarray(32 * key, 32 * key + 32)));
-    });
+  }
+
+  /** Makes keys, and lets the event loop run between the ways. */
+  static async yielding(table: Table, targets: readonly Target[], lanes: Lanes | undefined): Promise<KeyBatch> {
+    const ways = await mapYielding(table.seeds.ways, (_, way) => wayBatch(table, targets, way, lanes));
+    return new KeyBatch(table, targets, ways, lanes?.lanes ?? 0);
+  }
+
+  /** By way and key. */
+  get pairs(): WayBatch['pairs'][] {
+    return this.ways.map(({ pairs }) => pairs);
   }
 
   /** Reads the sum of all answers, by way. Treats all keys alike, whatever their rows hold. */
-  read(sums: readonly Uint8Array[]): Found[] {
+  async read(sums: readonly Uint8Array[]): Promise<Found[]> {
     const { schema } = this.table;
     const rowAt = (way: number, key: number) => sums[way].subarray(key * schema.rowBytes, (key + 1) * schema.rowBytes);
-    const seals = this.rowOf.flatMap((rows, way) =>
-      rows.map((row, key) =>
+    const seals = await mapYielding(this.ways, ({ rowOf }, way) =>
+      rowOf.map((row, key) =>
         row === undefined ? !rowAt(way, key).some(Boolean) : isSealed(way, row, rowAt(way, key)),
       ),
     );
-    const isIntact = !seals.includes(false);
-    return this.targets.map(({ tag }, lookup) => {
-      const keys = this.keyOf.map((ofWay) => ofWay[lookup]);
+    const isIntact = !seals.flat().includes(false);
+    return mapYielding(this.targets, ({ tag }, lookup) => {
+      const keys = this.ways.map(({ keyOf }) => keyOf[lookup]);
       const contents = keys.flatMap((key, way) => (key === MISFIT ? [] : contentsIn(schema, rowAt(way, key), tag)));
       return { isIntact, isMisfit: keys.includes(MISFIT), contents };
     });
   }
+}
+
+function wayBatch(
+  { seeds, schema, rowsPerWay }: Table,
+  targets: readonly Target[],
+  way: number,
+  lanes?: Lanes,
+): WayBatch {
+  const rows = targets.map((target) => target.rows[way]);
+  const keyOf = lanes ? match(rows, keysByStripe(lanes, seeds.ways[way], schema.rowBytes)) : [...rows.keys()];
+  const length = lanes ? lanes.lanes * lanes.keysPerLane : rows.length;
+  const rowOf = Array.from({ length }, (_, key) => targets[keyOf.indexOf(key)]?.rows[way]);
+  const random = randomBytes(32 * length);
+  const pairs = rowOf.map((row, key) => keyPair(rowsPerWay, row, random.subarray(32 * key, 32 * key + 32)));
+  return { keyOf, rowOf, pairs };
 }

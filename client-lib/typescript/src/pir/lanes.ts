@@ -37,6 +37,9 @@ export const LANE_TABLE: readonly (readonly number[])[] = [
   [264, 53, 28, 10],
 ];
 
+/** The most lookups that a line has. */
+export const MAX_LOOKUPS_IN_LANES = 264;
+
 function stripeRows(rowBytes: number): number {
   return Math.max(1024, 2 ** (31 - Math.clz32((8 << 20) / rowBytes)));
 }
@@ -57,6 +60,17 @@ export function keysOf({ lanes, keysPerLane }: Lanes, seed: Seed, rowBytes: numb
     fields.setUint32(8, lane, true);
     return lane * keysPerLane + Number((sipHash(seed, place) * BigInt(keysPerLane)) >> 64n);
   });
+}
+
+/** Returns `keysOf` for the rows of one way. It hashes once for a stripe: with 60 lanes, a wave would take 370,000 hashes. */
+export function keysByStripe(lanes: Lanes, seed: Seed, rowBytes: number): (row: number) => readonly number[] {
+  const known = new Map<number, number[]>();
+  return (row) => {
+    const stripe = Math.floor(row / stripeRows(rowBytes));
+    const keys = known.get(stripe) ?? keysOf(lanes, seed, rowBytes, row);
+    known.set(stripe, keys);
+    return keys;
+  };
 }
 
 /**

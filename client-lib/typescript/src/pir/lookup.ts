@@ -1,10 +1,10 @@
 import { type Target, targetOf } from './addressing.js';
 import { type BlockChoice, epochOf } from '../view/agreement.js';
-import { shuffled } from '../read/batch.js';
-import type { CommonView, CommonViews } from '../view/common.js';
+import { dividedBy, shuffled } from '../read/batch.js';
+import { type CommonView, type CommonViews, statedCodeBytes } from '../view/common.js';
 import { misbehaves, MorphogenError } from '../failure.js';
 import { type Found, KeyBatch } from './key-batch.js';
-import { type Lanes, lanesFor } from './lanes.js';
+import { type Lanes, lanesFor, MAX_LOOKUPS_IN_LANES } from './lanes.js';
 import type { Manifest } from '../view/manifest.js';
 import type { WayRows } from '../transport/messages.js';
 import type { Nodes } from '../transport/nodes.js';
@@ -13,12 +13,13 @@ import type { Overflows } from './overflows.js';
 import { DEADLINE_MILLIS, planOf, queryTo, type ShardPlan, type TablePlan } from './plan.js';
 import { Turns } from '../turns.js';
 import type { Epoch } from '../view/view.js';
+import { mapYielding } from '../yielding.js';
 
 /** Messages of lookups that are on their way at once. Nodes refuse more than 64 on a connection. */
 const MOST_MESSAGES = 32;
 const MOST_MESSAGES_OF_ONE_CALL = 4;
-/** The most that parties can make a client fetch for one code (EIP-7954). */
-const MOST_STATED_CODE_BYTES = 65_536;
+/** 8 Mbit/s. */
+const SLOW_LINE_BYTES_PER_MILLI = 1000;
 
 /** Keys to look up in one table. Secret. */
 export interface TableKeys {
@@ -67,20 +68,18 @@ export class Lookups {
   }
 
   /** Prepares lookups in several tables at once. Their answers are read when all of them are there. */
-  prepare(view: CommonView, epoch: Epoch, tables: readonly TableKeys[], waveReplica?: number): Prepared {
+  async prepare(view: CommonView, epoch: Epoch, tables: readonly TableKeys[], waveReplica?: number): Promise<Prepared> {
     const isWave = waveReplica !== undefined;
-    const asked = tables.map(({ table, keys }) => {
+    const asked = await mapYielding(tables, async ({ table, keys }) => {
       const plan = planOf(view, epoch, table);
       const { seeds, rowsPerWay } = plan.table;
       // Keys are in random order: a party that lies about one row would have to guess its place in the message too.
       const order = shuffled([...keys.keys()]);
-      const targets = order.map((place) => targetOf(seeds, rowsPerWay, keys[place]));
+      const targets = await mapYielding(order, (place) => targetOf(seeds, rowsPerWay, keys[place]));
       // Only a wave can leave a misfit for the next one.
-      const lanes = isWave ? this.lanesOf(plan, keys.length) : undefined;
-      const messages = (lanes ? [targets] : dividedBy(plan.keysPerMessage, targets)).map((some) => {
-        const made = isWave ? new KeyBatch(plan.table, some, lanes) : undefined;
-        return () => made ?? new KeyBatch(plan.table, some);
-      });
+      const messages = isWave
+        ? (await this.batchesOfWave(plan, targets)).map((made) => () => made)
+        : dividedBy(plan.keysPerMessage, targets).map((some) => () => KeyBatch.of(plan.table, some));
       return { plan, order, messages };
     });
     return async () => {
@@ -94,12 +93,23 @@ export class Lookups {
       try {
         const [overflow, ...sums] = await Promise.all([unplaced, ...sent]);
         const answeredAt = performance.now();
-        return asked.map(({ plan, order }, i) => ({ answeredAt, ...answersOf(plan, order, sums[i], overflow) }));
+        return await mapYielding(asked, async ({ plan, order }, i) => ({
+          answeredAt,
+          ...(await answersOf(plan, order, sums[i], overflow)),
+        }));
       } catch (error) {
         turns.dropWaiting();
         throw error;
       }
     };
+  }
+
+  /** Lookups that are too many for any lanes are divided into messages, each with lanes of its own. */
+  private batchesOfWave(plan: TablePlan, targets: readonly Target[]): Promise<KeyBatch[]> {
+    const isOneMessage = targets.length <= MAX_LOOKUPS_IN_LANES && this.lanesOf(plan, targets.length) !== undefined;
+    return mapYielding(isOneMessage ? [targets] : dividedBy(plan.keysPerMessage, targets), (some) =>
+      KeyBatch.yielding(plan.table, some, this.lanesOf(plan, some.length)),
+    );
   }
 
   /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
@@ -115,6 +125,8 @@ export class Lookups {
   private async send({ table, shards }: TablePlan, batch: KeyBatch, waveReplica?: number): Promise<Sum> {
     const { pairs, lanes } = batch;
     const sums = pairs.map((keys) => new Uint32Array((keys.length * table.schema.rowBytes) / 4));
+    // Both parties' answers in lanes have up to 7 MB, which on a slow line would use up a replica's part of the deadline.
+    const transferMillis = lanes === 0 ? 0 : (2 * sums.length * sums[0].byteLength) / SLOW_LINE_BYTES_PER_MILLI;
     await Promise.all(
       shards.map(async (shard) => {
         const nodes = this.nodes[shard.party];
@@ -123,7 +135,7 @@ export class Lookups {
           throw new MorphogenError('UNAVAILABLE', `Party ${shard.party} has a shard without a node for browsers.`);
         }
         const query = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), lanes);
-        const answer = await nodes.ask(attempts, query, DEADLINE_MILLIS, lanes);
+        const answer = await nodes.ask(attempts, query, DEADLINE_MILLIS + attempts.length * transferMillis, lanes);
         requireAsked(shard, sums[0].byteLength, answer);
         answer.forEach(({ way, rows }) => add(rows, sums[way]));
       }),
@@ -159,18 +171,13 @@ export class EpochLookups {
 
   /** The length of the longest code if both parties state the same, else 0. */
   get maxCodeBytes(): number {
-    const [zero, one] = this.view.views.map(({ maxCodeBytes }) => maxCodeBytes);
-    return zero === one && zero <= MOST_STATED_CODE_BYTES ? zero : 0;
+    return statedCodeBytes(this.view);
   }
 
   /** A wave's rows are matched to lanes now, which takes a time that depends on them: pause before sending. */
-  prepare(tables: readonly TableKeys[]): Prepared {
+  prepare(tables: readonly TableKeys[]): Promise<Prepared> {
     return this.lookups.prepare(this.view, this.epoch, tables, this.waveReplica);
   }
-}
-
-function dividedBy<T>(size: number, items: readonly T[]): T[][] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 }
 
 function requireAsked({ party, ways }: ShardPlan, rowBytes: number, answer: readonly WayRows[]): void {
@@ -190,19 +197,18 @@ interface Sum {
 }
 
 /** @param order for each key in the order of the messages, its place in the caller's list */
-function answersOf(
+async function answersOf(
   { table }: TablePlan,
   order: readonly number[],
   sums: readonly Sum[],
   overflow: readonly OverflowEntry[],
-): Omit<TableAnswers, 'answeredAt'> {
+): Promise<Omit<TableAnswers, 'answeredAt'>> {
   const { schema, seeds, rowsPerWay, name } = table;
   const unplaced = overflow.filter((entry) => entry.table === name);
   const without = ({ rows, tag }: Target) => contentsWithoutRow(schema, unplaced, rows[0], tag);
   const found: Found[] = [];
   const targets = sums.flatMap(({ batch }) => batch.targets);
-  sums
-    .flatMap(({ batch, rows }) => batch.read(rows))
-    .forEach((one, i) => (found[order[i]] = { ...one, contents: [...one.contents, ...without(targets[i])] }));
+  const read = await mapYielding(sums, ({ batch, rows }) => batch.read(rows));
+  read.flat().forEach((one, i) => (found[order[i]] = { ...one, contents: [...one.contents, ...without(targets[i])] }));
   return { found, withoutRow: (key) => without(targetOf(seeds, rowsPerWay, key)) };
 }

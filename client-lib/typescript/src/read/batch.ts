@@ -35,3 +35,8 @@ export function shuffled<T>(items: readonly T[]): T[] {
   }
   return order;
 }
+
+/** Returns the items in parts of this size; the last has the rest. */
+export function dividedBy<T>(size: number, items: readonly T[]): T[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
+}

@@ -12,6 +12,26 @@ const MAX_TRIES = 256;
 
 const isFull = (page: Uint8Array): boolean => page.length === PAGE_BYTES;
 
+export function pagesFor(codeBytes: number): number {
+  return Math.ceil(codeBytes / PAGE_BYTES);
+}
+
+/** Returns the code with this hash, if its pages' keys have it. Tries every page under a tag, the longest code first. */
+export function joinPages(hash: string, pages: readonly (readonly Uint8Array[])[]): string | undefined {
+  let tries = 0;
+  const joined = (start: string, rest: typeof pages): string | undefined => {
+    for (const page of rest[0] ?? []) {
+      const code = tries < MAX_TRIES ? joined(start + bytesToHex(page), isFull(page) ? rest.slice(1) : []) : undefined;
+      if (code !== undefined) {
+        return code;
+      }
+    }
+    tries++;
+    return keccak(start) === hash ? start : undefined;
+  };
+  return joined('', pages);
+}
+
 /**
  * The round of lookups for some codes. For each it asks for all pages that the longest code has; random keys take the
  * places of codes that are not wanted. Secret.
@@ -22,7 +42,7 @@ export class CodePages {
   /** When the last answer arrived, as `performance.now()` tells it. */
   answeredAt = 0;
   private readonly pages: number;
-  private readonly prepared: Prepared;
+  private readonly prepared: Promise<Prepared>;
   private found: readonly Found[] = [];
 
   /**
@@ -35,7 +55,7 @@ export class CodePages {
     count: number,
     maxCodeBytes: number,
   ) {
-    const pages = (this.pages = Math.ceil(Math.max(maxCodeBytes, at.maxCodeBytes) / PAGE_BYTES));
+    const pages = (this.pages = pagesFor(Math.max(maxCodeBytes, at.maxCodeBytes)));
     const keys = Array.from({ length: count * pages }, (_, i) =>
       i < wanted.length * pages ? Uint8Array.of(...hexToBytes(wanted[Math.floor(i / pages)]), i % pages) : randomKey(),
     );
@@ -46,27 +66,23 @@ export class CodePages {
     );
   }
 
+  /** Waits until the keys are made, which must be over before the pause ends. */
+  async ready(): Promise<void> {
+    await this.prepared;
+  }
+
   /** Sends the lookups, and returns whether all rows had the right seals. */
   async ask(): Promise<boolean> {
-    [{ found: this.found, answeredAt: this.answeredAt }] = await this.prepared();
+    [{ found: this.found, answeredAt: this.answeredAt }] = await (await this.prepared)();
     return this.found.every(({ isIntact }) => isIntact);
   }
 
-  /** Returns a wanted code, if the answers contain it. Tries every page under a tag, the longest code first. */
+  /** Returns a wanted code, if the answers contain it. */
   code(hash: string): string | undefined {
-    let tries = 0;
-    const joined = (start: string, rest: readonly Found[]): string | undefined => {
-      for (const page of rest[0]?.contents ?? []) {
-        const code =
-          tries < MAX_TRIES ? joined(start + bytesToHex(page), isFull(page) ? rest.slice(1) : []) : undefined;
-        if (code !== undefined) {
-          return code;
-        }
-      }
-      tries++;
-      return keccak(start) === hash ? start : undefined;
-    };
-    return joined('', this.pagesOf(hash));
+    return joinPages(
+      hash,
+      this.pagesOf(hash).map(({ contents }) => contents),
+    );
   }
 
   /** Whether all pages of a code that was not found are full: it is longer than what was asked for. */

@@ -16,3 +16,8 @@ export function pauseAfter(answeredAt: number, leaves = 1, roundPause = PAUSE_MI
   const pauses = Math.floor(passed / pause) + 1;
   return new Promise((resolve) => setTimeout(resolve, pauses * pause - passed));
 }
+
+/** Waits until a wave may be sent: one pause for each 32 places for slots, whose branches' keys are about one message. */
+export function pauseBeforeWave(begin: number, slots: number, roundPause?: number): Promise<void> {
+  return pauseAfter(begin, LEAVES_PER_PAUSE * Math.floor(slots / 32), roundPause);
+}

@@ -10,6 +10,7 @@ import { NO_ACCOUNT, NO_CODE, numberOf, readAccount } from '../trie/account.js';
 import { keccak } from '../trie/keccak.js';
 import { proofOf } from '../trie/prover.js';
 import { contentOf, read, require } from '../trie/rlp.js';
+import type { BlockInfo } from '../view/view.js';
 import { verify } from '../trie/verifier.js';
 
 /** An account and some of its slots; all in hex, without 0x. Secret. */
@@ -17,6 +18,8 @@ export interface Wanted {
   readonly address: string;
   readonly slots: readonly string[];
 }
+
+export type Pieces = Pick<FoundPieces, 'branches' | 'groups'>;
 
 const hex = (digits: string): Hex => `0x${digits}`;
 
@@ -45,7 +48,7 @@ export async function askForAccounts(
   const proven = orNothing(() => {
     require(found.isIntact, 'a row has a wrong seal');
     return wanted.map((one) => {
-      const account = proveAccount(at, headers, one.address, found);
+      const account = proveAccount(at.epoch.block, headers.root, one.address, found);
       return { ...account, storageProof: one.slots.map((slot) => proveSlot(account, slot, found)) };
     });
   });
@@ -73,7 +76,7 @@ export async function askForCode(at: EpochLookups, hash: string, maxCodeBytes: n
 }
 
 /** Returns a slot with its proof; throws if the pieces prove nothing. */
-export function proveSlot({ address, storageHash }: Account, slot: string, { branches, groups }: FoundPieces): Slot {
+export function proveSlot({ address, storageHash }: Account, slot: string, { branches, groups }: Pieces): Slot {
   const { trie, key, root } = slotLeaf(address.slice(2), slot, storageHash.slice(2));
   const proof = proofOf(trie, root, key, branches, groups);
   const word = verify(root, key, proof);
@@ -81,8 +84,8 @@ export function proveSlot({ address, storageHash }: Account, slot: string, { bra
 }
 
 /** Returns an account without slots; throws if the pieces prove nothing. */
-export function proveAccount(at: EpochLookups, headers: Vouching, address: string, found: FoundPieces): Account {
-  const { number, hash, stateRoot } = at.epoch.block;
+export function proveAccount(block: BlockInfo, root: Account['root'], address: string, found: Pieces): Account {
+  const { number, hash, stateRoot } = block;
   const account = keccak(address);
   const accountProof = proofOf('', stateRoot, account, found.branches, found.groups);
   const value = verify(stateRoot, account, accountProof);
@@ -96,7 +99,7 @@ export function proveAccount(at: EpochLookups, headers: Vouching, address: strin
     accountProof: accountProof.map(hex),
     storageProof: [],
     block: { number, hash: hex(hash), stateRoot: hex(stateRoot) },
-    root: headers.root,
+    root,
   };
 }
 

@@ -4,6 +4,7 @@ import type { EpochLookups, TableAnswers } from '../pir/lookup.js';
 import { pauseAfter } from './pause.js';
 import { type Items, pieceKey } from '../trie/pieces.js';
 import { groupOf } from '../trie/prover.js';
+import { mapYielding } from '../yielding.js';
 
 /** A leaf by its key in a trie. Secret. */
 export interface LeafKey {
@@ -64,7 +65,7 @@ export async function askForPieces(
   const branchKeys = tries.map(({ tables, leaves }) =>
     leaves.flatMap(({ trie, key }) => Array.from({ length: tables.levels }, (_, i) => pieceKey(trie, key.slice(0, i)))),
   );
-  const sendFirst = at.prepare(
+  const sendFirst = await at.prepare(
     tries.map(({ tables }, i) => ({ table: tables.branches, keys: branchKeys[i].map(hexToBytes) })),
   );
   await beforeSending?.();
@@ -72,9 +73,9 @@ export async function askForPieces(
   const branches = itemsOf(branchKeys, first);
 
   const groupFor = ({ trie, root, key }: LeafKey) => groupOf(trie, root, key, branches);
-  const groupKeys = tries.map(({ leaves }) => leaves.map(groupFor));
+  const groupKeys = await mapYielding(tries, ({ leaves }) => mapYielding(leaves, groupFor));
   const leaves = places.accounts + places.slots;
-  const sendSecond = at.prepare(
+  const sendSecond = await at.prepare(
     tries.map(({ tables }, i) => ({
       table: tables.groups,
       keys: groupKeys[i].map((key) => (key === undefined ? randomKey() : hexToBytes(key))),

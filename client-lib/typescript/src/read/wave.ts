@@ -4,11 +4,12 @@ import { MorphogenError } from '../failure.js';
 import type { Vouching } from '../view/headers.js';
 import type { Hex } from '../hex.js';
 import type { EpochLookups } from '../pir/lookup.js';
-import { pauseAfter } from './pause.js';
+import { pauseAfter, pauseBeforeWave } from './pause.js';
 import { accountLeaf, orNothing, proveAccount, proveSlot, slotLeaf, type Wanted } from './question.js';
 import { askForPieces, type FoundPieces, type LeafKey } from './rounds.js';
 import { NO_CODE } from '../trie/account.js';
 import { invalidProof } from '../trie/verifier.js';
+import { mapYielding } from '../yielding.js';
 
 /** How many places a wave has. It is all that the parties see of it; dummy keys fill the places that are free. */
 export interface WaveShape {
@@ -93,15 +94,16 @@ export class WaveRead {
       one.slots.map((slot) => slotLeaf(one.address, slot, known.get(one.address)?.storageHash.slice(2))),
     );
     const [found] = await Promise.all([
-      askForPieces(at, accounts, slots, shape, () => pauseAfter(begin, 1, at.roundPause)),
+      askForPieces(at, accounts, slots, shape, () => pauseBeforeWave(begin, shape.slots, at.roundPause)),
       this.headers.require(at.epoch.block),
     ]);
-    wanted.forEach((one) => this.prove(one, found));
+    await mapYielding(wanted, (one) => this.prove(one, found));
     if (shape.codes === 0) {
       return this.after(found.answeredAt, found.leaves, found.isIntact);
     }
     const lacking = this.lackingCodes();
     const pages = new CodePages(at, lacking, shape.codes, maxCodeBytes);
+    await pages.ready();
     await pauseAfter(found.answeredAt, found.leaves, at.roundPause);
     const arePagesIntact = await pages.ask();
     lacking.forEach((hash) => this.join(hash, pages));
@@ -119,7 +121,7 @@ export class WaveRead {
     return { block: { number, hash: `0x${hash}`, stateRoot: `0x${stateRoot}` }, isIntact, accounts, codes, failures };
   }
 
-  private prove({ address, slots }: Wanted, found: FoundPieces): void {
+  private async prove({ address, slots }: Wanted, found: FoundPieces): Promise<void> {
     const attempt = <T>(proof: () => T, leaf: () => LeafKey): T | undefined => {
       const proven = orNothing(proof);
       if (proven === undefined && !found.isExcused(leaf())) {
@@ -131,19 +133,20 @@ export class WaveRead {
     const account =
       this.known.get(address) ??
       attempt(
-        () => proveAccount(at, headers, address, found),
+        () => proveAccount(at.epoch.block, headers.root, address, found),
         () => accountLeaf(at, address),
       );
     if (account !== undefined) {
       const root = account.storageHash.slice(2);
-      const storageProof = slots.flatMap(
+      const proven = await mapYielding(
+        slots,
         (slot) =>
           attempt(
             () => proveSlot(account, slot, found),
             () => slotLeaf(address, slot, root),
           ) ?? [],
       );
-      this.accounts.set(account.address, { ...account, storageProof });
+      this.accounts.set(account.address, { ...account, storageProof: proven.flat() });
     }
   }
 

@@ -107,6 +107,6 @@ export function safeNumber(field: bigint): number {
   return Number(field);
 }
 
-function markOf(at: EpochName): Uint8Array {
+export function markOf(at: EpochName): Uint8Array {
   return hexToBytes(at.digest.slice(0, 32));
 }

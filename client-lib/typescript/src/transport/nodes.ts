@@ -73,8 +73,20 @@ export class Nodes {
 
   /** Returns the list of an epoch's keys without a row, which is public, from one node. */
   overflow(node: string, at: EpochName, millis: number): Promise<Uint8Array> {
-    const method = 'morphogen.v1.QueryService/Overflow';
-    return ask(this.door, this.urlOf(node), method, overflowRequest(at), millis, readOverflowEntries);
+    return this.callOnce(node, 'Overflow', overflowRequest(at), millis, readOverflowEntries);
+  }
+
+  /** Calls a method with one answer, over a connection of its own. Its failure leaves the choice of replicas as it is. */
+  callOnce<T>(
+    node: string,
+    method: string,
+    request: Uint8Array,
+    millis: number,
+    read: (answer: Uint8Array) => T,
+  ): Promise<T> {
+    return this.isClosed
+      ? Promise.reject(clientClosed())
+      : ask(this.door, this.urlOf(node), `morphogen.v1.QueryService/${method}`, request, millis, read);
   }
 
   close(): void {

@@ -12,6 +12,15 @@ export interface CommonView {
   readonly manifest: Manifest;
 }
 
+/** The most that parties can make a client fetch for one code (EIP-7954). */
+const MAX_STATED_CODE_BYTES = 65_536;
+
+/** Returns the length of the longest code if both parties state the same, else 0. */
+export function statedCodeBytes({ views }: CommonView): number {
+  const [zero, one] = views.map(({ maxCodeBytes }) => maxCodeBytes);
+  return zero === one && zero <= MAX_STATED_CODE_BYTES ? zero : 0;
+}
+
 /** Follows what both parties agree on. */
 export class CommonViews {
   private last: CommonView | undefined;

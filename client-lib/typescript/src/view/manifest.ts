@@ -10,6 +10,7 @@ export interface Table {
   readonly name: string;
   readonly schema: Schema;
   readonly rowsPerWay: number;
+  readonly chunkRows: number;
   readonly chunksPerWay: number;
   readonly seeds: TableSeeds;
   /** Depth of the DPF keys' tree. */
@@ -68,6 +69,7 @@ function readTable({ name, schema, rowBytes, rowsPerWay, chunkRows, seeds }: Jso
     name,
     schema: { isBins: schema.startsWith('bins-'), rowBytes },
     rowsPerWay,
+    chunkRows,
     chunksPerWay: Math.ceil(rowsPerWay / chunkRows),
     seeds: { ways: seeds.ways.map(seedOf), tag: seedOf(seeds.tag) },
     depth: depthOf(rowsPerWay),

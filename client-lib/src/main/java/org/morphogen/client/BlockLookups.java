@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.morphogen.client.internal.plain.PlainReaders;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.state.StateReader;
 import org.morphogen.client.lookup.AccountSlots;
@@ -13,6 +14,7 @@ import org.morphogen.client.lookup.BlockChoice;
 import org.morphogen.client.lookup.LookupKey;
 import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenCode;
 import org.morphogen.client.proof.ProvenWave;
@@ -30,12 +32,14 @@ import org.morphogen.hash.Bytes32;
 public final class BlockLookups {
     private final Lookups lookups;
     private final StateReader state;
+    private final PlainReaders plain;
     private final BlockChoice block;
     private final CallCounts counts;
 
-    BlockLookups(Lookups lookups, StateReader state, BlockChoice block, CallCounts counts) {
+    BlockLookups(Lookups lookups, StateReader state, PlainReaders plain, BlockChoice block, CallCounts counts) {
         this.lookups = lookups;
         this.state = state;
+        this.plain = plain;
         this.block = block;
         this.counts = counts;
     }
@@ -119,6 +123,16 @@ public final class BlockLookups {
      */
     public ProvenWave wave(Wave wave) {
         return counts.counted(() -> state.wave(wave, block));
+    }
+
+    /**
+     * Returns a new reader of this block's state that is <b>not private</b>: the parties see all that it reads. It stays with
+     * the state that {@link #asOf} returns now.
+     *
+     * @throws MorphogenException EPOCH_OUTSIDE_WINDOW if not both parties can answer for the block
+     */
+    public PlainReader inTheClear() {
+        return plain.at(block);
     }
 
     /**

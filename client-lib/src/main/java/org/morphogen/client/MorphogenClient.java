@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.NodeStreams;
+import org.morphogen.client.internal.plain.PlainReaders;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.query.ReplicaOrder;
 import org.morphogen.client.internal.round.BothParties;
@@ -77,6 +78,7 @@ public final class MorphogenClient implements AutoCloseable {
     private final List<NodeStreams> streams;
     private final Lookups lookups;
     private final StateReader state;
+    private final PlainReaders plain;
     private final BlockLookups latest;
     private final ClientSettings settings;
     private final CallCounts counts = new CallCounts();
@@ -101,6 +103,8 @@ public final class MorphogenClient implements AutoCloseable {
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
         this.lookups = new Lookups(views, streams, generator, order, lanes, settings.lookupLimits(), executor);
         this.state = new StateReader(lookups, headers, settings.stateReaderSettings(), executor);
+        this.plain = new PlainReaders(
+                views, streams, order, settings.lookupLimits(), headers, settings.stateReaderSettings(), executor);
         this.latest = atBlock(BlockChoice.LATEST);
     }
 
@@ -283,7 +287,7 @@ public final class MorphogenClient implements AutoCloseable {
 
     /** Returns an object that looks keys up in the state after the chosen block. */
     public BlockLookups atBlock(BlockChoice block) {
-        return new BlockLookups(lookups, state, block, counts);
+        return new BlockLookups(lookups, state, plain, block, counts);
     }
 
     /** Looks an account up like {@link BlockLookups#account}, in the newest state that both parties serve. */

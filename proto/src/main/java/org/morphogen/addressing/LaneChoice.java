@@ -34,6 +34,9 @@ public record LaneChoice(int lookups, int stripes, int lanes, int keysPerLane) {
             new LaneChoice(264, 750, 10, 27),
             new LaneChoice(264, 53, 28, 10));
 
+    /** The most lookups that a line has. More are divided into messages, each with lanes of its own. */
+    public static final int MAX_LOOKUPS = TABLE.getLast().lookups();
+
     /** Chooses lanes, as {@link #of} does. */
     public interface Chooser {
         Optional<LaneChoice> of(int lookups, long rowsPerWay, int rowBytes);

@@ -16,6 +16,15 @@ public final class Limits {
     /** Maximum length in bytes of a request about rounds, which names up to 256 publishers. */
     public static final int MAX_ROUND_REQUEST_BYTES = 32 << 10;
 
+    /** Maximum length in bytes of a request for a plain read. */
+    public static final int MAX_PLAIN_REQUEST_BYTES = 64 << 10;
+
+    /** Maximum number of keys in a plain read. */
+    public static final int MAX_PLAIN_KEYS = 1024;
+
+    /** Maximum number of bytes of the rows that a plain read looks at, and so of the items that it returns. */
+    public static final int MAX_PLAIN_ROW_BYTES = 3 << 20;
+
     /** Maximum length in bytes of any other request to a public service, except streams such as that of queries. */
     public static final int MAX_SHORT_REQUEST_BYTES = 1 << 10;
 

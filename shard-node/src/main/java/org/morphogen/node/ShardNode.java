@@ -174,24 +174,25 @@ public final class ShardNode implements AutoCloseable {
         MemoryBudget budget = memory.budget();
         engine.warmUp();
         Carousel carousel = parts.add(new Carousel(settings.scanThreadCount(engine), engine, budget.banks()));
-        settings.httpListen().ifPresent(listen -> {
-            ProcessMetrics metrics = new ProcessMetrics(settings.dataDirectory());
-            new NodeMetrics(
-                    metrics.registry(),
-                    engine.name(),
-                    condition,
-                    budget,
-                    carousel,
-                    generations,
-                    () -> connected.getAsBoolean());
-            parts.add(MonitoringServer.open(listen, listen.host(), metrics, health(), Map.of()));
-        });
         QueryEndpoint query = new QueryEndpoint(
                 settings.party(),
                 generations,
                 new RoundScans(rounds, memory.segmentBytes()),
                 carousel,
                 settings.queryLimits());
+        settings.httpListen().ifPresent(listen -> {
+            ProcessMetrics metrics = new ProcessMetrics(settings.dataDirectory());
+            new NodeMetrics(
+                            metrics.registry(),
+                            engine.name(),
+                            condition,
+                            budget,
+                            carousel,
+                            generations,
+                            () -> connected.getAsBoolean())
+                    .add(query.plainReads());
+            parts.add(MonitoringServer.open(listen, listen.host(), metrics, health(), Map.of()));
+        });
         List<BindableService> open =
                 List.of(PartyHeader.withParty(settings.party(), query), new HealthEndpoint(health()));
         Listeners listeners = Listeners.open(

@@ -18,6 +18,7 @@ import org.morphogen.node.epoch.EpochSpan;
 import org.morphogen.node.epoch.EpochStats;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.memory.MemoryBudget;
+import org.morphogen.node.query.PlainReads;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.server.metrics.Latency;
@@ -62,6 +63,16 @@ public final class NodeMetrics {
         carousel(carousel);
         epochs(generations);
         refusals();
+    }
+
+    /** Adds the metrics of plain reads. */
+    public void add(PlainReads reads) {
+        FunctionCounter.builder("morphogen.plain.reads", reads, PlainReads::answered)
+                .description("Plain reads that were answered.")
+                .register(registry);
+        FunctionCounter.builder("morphogen.plain.bytes", reads, PlainReads::bytes)
+                .description("Bytes of their answers.")
+                .register(registry);
     }
 
     private void refusals() {

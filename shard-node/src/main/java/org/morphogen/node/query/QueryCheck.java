@@ -1,5 +1,6 @@
 package org.morphogen.node.query;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,14 +46,12 @@ final class QueryCheck {
         if (!request.getRound().isEmpty()) {
             return roundRequest(request);
         }
-        HeldGeneration generation = generation(request.getGeneration());
-        TableManifest table = generation
-                .manifest()
-                .flatMap(manifest -> manifest.table(request.getTable()))
-                .orElseThrow(() -> FailureReason.TABLE_UNKNOWN.because("table: the generation has no such table."));
+        HeldGeneration generation = generation(generations, request.getGeneration());
+        TableManifest table = table(generation, request.getTable());
         checkWays(request, table);
         checkSizes(request, table.rowBytes());
-        ScanRequestBuilder builder = new ScanRequestBuilder(party, table, generation, epoch(request, generation));
+        ScanRequestBuilder builder = new ScanRequestBuilder(
+                party, table, generation, epoch(generation, request.getEpoch(), request.getEpochMark()));
         try {
             request.getWaysList().forEach(builder::add);
             return builder.build();
@@ -95,7 +94,14 @@ final class QueryCheck {
         return generations.refusal();
     }
 
-    private HeldGeneration generation(long number) {
+    static TableManifest table(HeldGeneration generation, String name) {
+        return generation
+                .manifest()
+                .flatMap(manifest -> manifest.table(name))
+                .orElseThrow(() -> FailureReason.TABLE_UNKNOWN.because("table: the generation has no such table."));
+    }
+
+    static HeldGeneration generation(HeldGenerations generations, long number) {
         return generations
                 .find(number)
                 .filter(held -> held.epochs().isPresent())
@@ -109,15 +115,15 @@ final class QueryCheck {
     }
 
     /** Keeps the queried epoch readable until the returned pin is closed. */
-    private static EpochTimeline.Pin epoch(QueryRequest request, HeldGeneration generation) {
-        if (request.getEpochMark().size() != Epoch.MARK_BYTES) {
+    static EpochTimeline.Pin epoch(HeldGeneration generation, long number, ByteString mark) {
+        if (mark.size() != Epoch.MARK_BYTES) {
             throw invalid("epoch_mark: not " + Epoch.MARK_BYTES + " bytes");
         }
         return generation
                 .epochs()
                 .orElseThrow(() -> FailureReason.NOT_SERVING.because(
                         "generation: this node does not know its epochs, or not yet."))
-                .pin(request.getEpoch(), request.getEpochMark().toByteArray());
+                .pin(number, mark.toByteArray());
     }
 
     private static void checkWays(QueryRequest request, TableManifest table) {
@@ -150,7 +156,7 @@ final class QueryCheck {
         checkSize("row bytes of the answer", answerBytes, Limits.MAX_ANSWER_ROW_BYTES);
     }
 
-    private static void checkSize(String what, long size, long limit) {
+    static void checkSize(String what, long size, long limit) {
         if (size == 0) {
             throw invalid(what + ": there are none");
         }

@@ -10,6 +10,8 @@ import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.round.RoundScans;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
+import org.morphogen.protocol.v1.PlainRequest;
+import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -29,6 +31,8 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
 
     private final QueryRunner runner;
     private final OverflowReader overflows;
+    private final HeldGenerations generations;
+    private final PlainReads plainReads = new PlainReads();
     private final RoundScans rounds;
     private final QueryLimits limits;
     private final Set<QueryStream> streams = ConcurrentHashMap.newKeySet();
@@ -48,6 +52,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
      */
     public QueryEndpoint(
             int party, HeldGenerations generations, RoundScans rounds, Carousel carousel, QueryLimits limits) {
+        this.generations = generations;
         this.rounds = rounds;
         this.runner = new QueryRunner(
                 new QueryCheck(party, generations, rounds),
@@ -71,6 +76,16 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     public void overflow(OverflowRequest request, StreamObserver<OverflowResponse> caller) {
         caller.onNext(overflows.read(request));
         caller.onCompleted();
+    }
+
+    @Override
+    public void readPlain(PlainRequest request, StreamObserver<PlainResponse> caller) {
+        caller.onNext(plainReads.run(() -> PlainReading.answer(generations, request)));
+        caller.onCompleted();
+    }
+
+    public PlainReads plainReads() {
+        return plainReads;
     }
 
     @Override

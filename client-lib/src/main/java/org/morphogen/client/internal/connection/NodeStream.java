@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
@@ -23,6 +24,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
+import org.morphogen.protocol.v1.PlainRequest;
+import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -119,10 +122,19 @@ final class NodeStream {
      * Requests an epoch's list of keys without a row over the same connection. The future completes by the deadline.
      */
     CompletableFuture<OverflowResponse> overflow(OverflowRequest request, Deadline deadline) {
-        CompletableFuture<OverflowResponse> answer = new CompletableFuture<>();
-        node.withDeadline(deadline).overflow(request, new StreamObserver<>() {
+        return oneAnswer(answer -> node.withDeadline(deadline).overflow(request, answer));
+    }
+
+    /** Sends a plain read over the same connection. The future completes by the deadline. */
+    CompletableFuture<PlainResponse> readPlain(PlainRequest request, Deadline deadline) {
+        return oneAnswer(answer -> node.withDeadline(deadline).readPlain(request, answer));
+    }
+
+    private <A> CompletableFuture<A> oneAnswer(Consumer<StreamObserver<A>> call) {
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        call.accept(new StreamObserver<>() {
             @Override
-            public void onNext(OverflowResponse response) {
+            public void onNext(A response) {
                 answer.complete(response);
             }
 

@@ -13,6 +13,8 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
+import org.morphogen.protocol.v1.PlainRequest;
+import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
@@ -68,6 +70,15 @@ public final class NodeStreams implements AutoCloseable {
     public CompletableFuture<OverflowResponse> overflow(Endpoint node, OverflowRequest request, Deadline deadline) {
         try {
             return stream(node).overflow(request, deadline);
+        } catch (MorphogenException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Sends a plain read, whose keys the node sees; never blocks. The future completes by the deadline. */
+    public CompletableFuture<PlainResponse> readPlain(Endpoint node, PlainRequest request, Deadline deadline) {
+        try {
+            return stream(node).readPlain(request, deadline);
         } catch (MorphogenException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -2,6 +2,7 @@ package org.morphogen.client.internal.query;
 
 import io.grpc.Deadline;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,7 +85,7 @@ public final class Lookups {
         this.laneChooser = laneChooser;
         this.limits = limits;
         this.executor = executor;
-        this.overflows = new Overflows(streams, choice, limits, executor);
+        this.overflows = new Overflows(streams, order, limits, executor);
     }
 
     /**
@@ -137,8 +139,8 @@ public final class Lookups {
         for (TableKeys table : tables) {
             TableQueryPlan plan = TableQueryPlan.of(view, block, table.table(), limits.maxKeysPerMessage());
             // Only a wave can leave a misfit for the next one.
-            Optional<LaneChoice> lanes =
-                    plan.lanes(table.keys().size(), laneChooser).filter(line -> isWave);
+            IntFunction<Optional<LaneChoice>> lanes =
+                    count -> isWave ? plan.lanes(count, laneChooser) : Optional.empty();
             TableLookup question = TableLookup.of(plan, table, lanes, generator, random);
             questions.add(isWave ? question.withKeys() : question);
         }
@@ -229,14 +231,16 @@ public final class Lookups {
         try {
             KeyBatch batch = keys.get();
             Deadline deadline = deadline();
+            Duration transfer = plan.transferTime(batch);
             for (ShardPlan shard : plan.shards()) {
                 NodeStreams nodes = streams.get(shard.party());
+                List<ShardReplica> attempts = replicas.attempts(shard.replicas(), nodes);
                 calls.add(ShardCall.send(
                         shard,
                         shard.request(batch, limits.deadline()),
-                        replicas.attempts(shard.replicas(), nodes),
+                        attempts,
                         nodes,
-                        deadline));
+                        deadline.offset(transfer.toNanos() * attempts.size(), TimeUnit.NANOSECONDS)));
             }
             return new SentBatch(plan, batch, calls, executor, batches::release);
         } catch (RuntimeException e) {

@@ -29,7 +29,7 @@ import org.morphogen.protocol.v1.OverflowRequest;
  * is looked up and found, so that nobody sees who needs it. While both parties state that the list is empty, nothing is
  * fetched. One answer of any node of either party is enough, since both parties state the list's digest. Thread-safe.
  */
-final class Overflows {
+public final class Overflows {
     /** Maximum number of epochs whose lists are kept; each takes up to some MiB. */
     private static final int MAX_EPOCHS = 4;
 
@@ -42,9 +42,9 @@ final class Overflows {
     /** A node that may be asked. */
     private record Source(int party, ShardReplica replica, long generation) {}
 
-    Overflows(List<NodeStreams> streams, ReplicaChoice choice, LookupLimits limits, Executor executor) {
+    public Overflows(List<NodeStreams> streams, ReplicaOrder order, LookupLimits limits, Executor executor) {
         this.streams = List.copyOf(streams);
-        this.choice = choice;
+        this.choice = new ReplicaChoice(order, limits.maxAttempts());
         this.limits = limits;
         this.executor = executor;
     }
@@ -53,7 +53,7 @@ final class Overflows {
      * Returns the list of an epoch that both parties serve; does not block. The future fails with the reason why the last
      * node did not return it.
      */
-    synchronized CompletableFuture<Overflow> of(CommonView view, Epoch epoch) {
+    public synchronized CompletableFuture<Overflow> of(CommonView view, Epoch epoch) {
         if (epoch.overflow().equals(Overflow.EMPTY.digest())) {
             return CompletableFuture.completedFuture(Overflow.EMPTY);
         }
@@ -73,7 +73,7 @@ final class Overflows {
      *
      * @param patience longest time to wait; the list is still being fetched then, for later lookups
      */
-    static Overflow await(CompletableFuture<Overflow> list, Duration patience) throws InterruptedException {
+    public static Overflow await(CompletableFuture<Overflow> list, Duration patience) throws InterruptedException {
         try {
             return list.get(patience.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

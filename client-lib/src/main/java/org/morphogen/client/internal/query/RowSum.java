@@ -18,6 +18,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.protocol.v1.WayRows;
+import org.morphogen.row.RowContents;
 import org.morphogen.row.RowTag;
 import org.morphogen.row.RowValue;
 import org.morphogen.row.Seal;
@@ -117,7 +118,7 @@ final class RowSum {
                 misfit = true;
             } else {
                 byte[] row = Arrays.copyOfRange(rows[way], key * rowBytes, (key + 1) * rowBytes);
-                contents.addAll(FoundItems.in(plan.schema(), row, target.tag()));
+                contents.addAll(RowContents.in(plan.schema(), row, target.tag()));
             }
         }
         contents.addAll(FoundItems.in(plan.schema(), overflow, target.row(0), target.tag()));

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.morphogen.addressing.LaneChoice;
@@ -21,11 +22,15 @@ import org.morphogen.dpf.DpfKeyGenerator;
  * @param messages make their DPF keys when they are sent
  */
 record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<Supplier<KeyBatch>> messages) {
-    /** Shuffles the keys and divides them. Fails with REQUEST_INVALID if the table cannot have one of them. */
+    /**
+     * Shuffles the keys and divides them. Fails with REQUEST_INVALID if the table cannot have one of them.
+     *
+     * @param lanes chooses those of a message with so many lookups
+     */
     static TableLookup of(
             TableQueryPlan plan,
             TableKeys asked,
-            Optional<LaneChoice> lanes,
+            IntFunction<Optional<LaneChoice>> lanes,
             DpfKeyGenerator generator,
             SecureRandom random) {
         asked.keys().forEach(key -> plan.schema().checkKey(key.secretBytes()));
@@ -33,12 +38,15 @@ record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<
                 new ArrayList<>(IntStream.range(0, asked.keys().size()).boxed().toList());
         Collections.shuffle(order, random);
         List<LookupKey> keys = order.stream().map(asked.keys()::get).toList();
-        List<Supplier<KeyBatch>> messages = lanes.isPresent()
-                ? List.of(() ->
-                        KeyBatch.inLanes(plan, keys, lanes.get(), generator, new SplittableRandom(random.nextLong())))
-                : Lists.partition(keys, plan.keysPerMessage()).stream()
-                        .<Supplier<KeyBatch>>map(some -> () -> KeyBatch.generate(plan, some, generator))
-                        .toList();
+        boolean isOneMessage = keys.size() <= LaneChoice.MAX_LOOKUPS
+                && lanes.apply(keys.size()).isPresent();
+        List<Supplier<KeyBatch>> messages = new ArrayList<>();
+        for (List<LookupKey> some : isOneMessage ? List.of(keys) : Lists.partition(keys, plan.keysPerMessage())) {
+            messages.add(() -> lanes.apply(some.size())
+                    .map(choice ->
+                            KeyBatch.inLanes(plan, some, choice, generator, new SplittableRandom(random.nextLong())))
+                    .orElseGet(() -> KeyBatch.generate(plan, some, generator)));
+        }
         return new TableLookup(asked.table(), plan, order, messages);
     }
 

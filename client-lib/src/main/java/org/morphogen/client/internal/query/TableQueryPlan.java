@@ -1,5 +1,6 @@
 package org.morphogen.client.internal.query;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,6 +34,8 @@ record TableQueryPlan(
      */
     private static final int FRAMING_BYTES = 64;
 
+    private static final int SLOW_LINE_BYTES_PER_MILLI = 1000;
+
     /**
      * Prepares the requests for lookups in a table. Fails with TABLE_UNKNOWN, with UNAVAILABLE if a shard has no
      * replica, or like {@link CommonView#epoch} if the block cannot be looked up.
@@ -60,6 +63,15 @@ record TableQueryPlan(
                 // With three ways, a message has room for a quarter more keys than it may have without lanes.
                 .filter(line -> addressing.ways() <= 3
                         && line.lanes() * line.keysPerLane() <= keysPerMessage + keysPerMessage / 4);
+    }
+
+    /**
+     * Returns how much longer each replica may take for a message in lanes: the time of both parties' answers on a line of 8
+     * Mbit/s. They have up to 7 MB, which would use up a replica's part of the deadline.
+     */
+    Duration transferTime(KeyBatch batch) {
+        long bytes = 2L * addressing.ways() * batch.size() * schema.rowBytes();
+        return batch.lanes() == 0 ? Duration.ZERO : Duration.ofMillis(bytes / SLOW_LINE_BYTES_PER_MILLI);
     }
 
     DpfDomain domain() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.morphogen.client.internal.query.FoundItems;
 import org.morphogen.trie.PieceItems;
 import org.morphogen.trie.PieceKey;
+import org.morphogen.trie.TrieProver;
 
 /** What the lookups of one question have found under the keys of pieces. Secret; not thread-safe. */
 final class FoundPieces implements PieceItems {
@@ -42,8 +43,12 @@ final class FoundPieces implements PieceItems {
         return intact;
     }
 
-    /** Returns whether a piece may be missing although the parties have answered rightly. */
-    boolean mayLack(Optional<PieceKey> group) {
+    /**
+     * Returns whether a proof may have failed without a lie: a row has found no key in the lanes, or another contract's branch
+     * with the same tag has led to the wrong group while the root was not known.
+     */
+    boolean isExcused(TrieRoundTrips.Leaf leaf) {
+        Optional<PieceKey> group = new TrieProver().group(leaf.trie(), leaf.root(), leaf.key(), this);
         return misfit || !group.map(items::containsKey).orElse(true);
     }
 

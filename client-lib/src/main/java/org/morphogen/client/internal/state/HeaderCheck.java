@@ -20,14 +20,14 @@ import org.morphogen.snapshot.BlockInfo;
  * @param executor where the source is asked, because it may block
  * @param deadline how long to wait for the source's answer
  */
-record HeaderCheck(Optional<HeaderSource> source, Executor executor, Duration deadline) {
+public record HeaderCheck(Optional<HeaderSource> source, Executor executor, Duration deadline) {
     /** Returns where the state root of proofs comes from. */
-    ProofRoot root() {
+    public ProofRoot root() {
         return source.isPresent() ? ProofRoot.HEADER : ProofRoot.BOTH_PARTIES;
     }
 
     /** Begins to ask the source for a block's state root, beside the first round of lookups. */
-    CompletableFuture<Optional<Bytes32>> begin(BlockInfo block) {
+    public CompletableFuture<Optional<Bytes32>> begin(BlockInfo block) {
         return source.map(headers ->
                         CompletableFuture.supplyAsync(() -> headers.stateRoot(block.number(), block.hash()), executor))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(block.stateRoot())));
@@ -38,7 +38,7 @@ record HeaderCheck(Optional<HeaderSource> source, Executor executor, Duration de
      * the block, and with PARTY_MISBEHAVES if its state root is another one. All of this depends on the block alone, not on
      * what was looked up.
      */
-    void finish(CompletableFuture<Optional<Bytes32>> stateRoot, BlockInfo block) throws InterruptedException {
+    public void finish(CompletableFuture<Optional<Bytes32>> stateRoot, BlockInfo block) throws InterruptedException {
         Optional<Bytes32> inHeader = await(stateRoot, block);
         if (inHeader.isEmpty()) {
             throw FailureReason.UNAVAILABLE.because("The source of headers does not have block " + block.number()

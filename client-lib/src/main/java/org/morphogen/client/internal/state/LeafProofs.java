@@ -11,25 +11,26 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
 import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.PieceItems;
 import org.morphogen.trie.TrieId;
 import org.morphogen.trie.TrieProver;
 import org.morphogen.trie.proof.ProofVerifier;
 
 /** Proves leaves from the pieces that were found. Methods fail with PROOF_INVALID or RlpException. Secret; not thread-safe. */
-final class LeafProofs {
+public final class LeafProofs {
     private final StateVersion asOf;
     private final ProofRoot root;
-    private final FoundPieces found;
+    private final PieceItems found;
     private final TrieProver prover = new TrieProver();
 
-    LeafProofs(StateVersion asOf, ProofRoot root, FoundPieces found) {
+    public LeafProofs(StateVersion asOf, ProofRoot root, PieceItems found) {
         this.asOf = asOf;
         this.root = root;
         this.found = found;
     }
 
     /** Returns an account without slots. */
-    ProvenAccount account(Address address) {
+    public ProvenAccount account(Address address) {
         Bytes32 stateRoot = asOf.block().stateRoot();
         Bytes32 key = Bytes32.of(address.secretBytes());
         List<byte[]> proof = prover.proof(TrieId.WORLD, stateRoot, key, found);
@@ -37,7 +38,7 @@ final class LeafProofs {
         return new ProvenAccount(asOf, root, leaf, proof, List.of());
     }
 
-    ProvenSlot slot(Address address, Bytes32 storageRoot, Bytes32 slot) {
+    public ProvenSlot slot(Address address, Bytes32 storageRoot, Bytes32 slot) {
         TrieRoundTrips.Leaf leaf = TrieRoundTrips.Leaf.ofSlot(address, Optional.of(storageRoot), slot);
         List<byte[]> proof = prover.proof(leaf.trie(), storageRoot, leaf.key(), found);
         Bytes32 value = ProofVerifier.verify(storageRoot, leaf.key(), proof)
@@ -46,15 +47,7 @@ final class LeafProofs {
         return new ProvenSlot(slot, value, proof);
     }
 
-    /**
-     * Returns whether a proof may have failed without a lie: a row has found no key in the lanes, or another contract's branch
-     * with the same tag has led to the wrong group while the root was not known.
-     */
-    boolean isExcused(TrieRoundTrips.Leaf leaf) {
-        return found.mayLack(prover.group(leaf.trie(), leaf.root(), leaf.key(), found));
-    }
-
-    static ProvenAccount with(ProvenAccount account, List<ProvenSlot> slots) {
+    public static ProvenAccount with(ProvenAccount account, List<ProvenSlot> slots) {
         return new ProvenAccount(account.asOf(), account.root(), account.leaf(), account.proof(), slots);
     }
 

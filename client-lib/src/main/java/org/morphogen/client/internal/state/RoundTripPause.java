@@ -13,6 +13,9 @@ record RoundTripPause(Duration pause) {
     /** The pause is meant for checking the proofs of so many accounts and slots. */
     private static final int LEAVES_PER_PAUSE = 16;
 
+    /** And for making the keys of so many slots' branches, which are about one message. */
+    private static final int SLOTS_PER_FIRST_PAUSE = 32;
+
     /** Returns the pause for a question of this size. It follows from the sizes of the batches, which the parties see anyway. */
     RoundTripPause forQuestion(int accounts, int slots) {
         return forLeaves(BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots));
@@ -21,6 +24,11 @@ record RoundTripPause(Duration pause) {
     /** Returns the pause for so many accounts and slots, random ones included. */
     RoundTripPause forLeaves(int leaves) {
         return new RoundTripPause(pause.multipliedBy(Math.max(1, Math.ceilDiv(leaves, LEAVES_PER_PAUSE))));
+    }
+
+    /** Returns the pause before the first round trip of a wave with so many places for slots. */
+    RoundTripPause beforeWave(int slots) {
+        return new RoundTripPause(pause.multipliedBy(Math.max(1, slots / SLOTS_PER_FIRST_PAUSE)));
     }
 
     /**

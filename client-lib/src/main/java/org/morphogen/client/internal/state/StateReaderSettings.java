@@ -26,7 +26,7 @@ public record StateReaderSettings(Duration roundPause, int maxCodeBytes, Duratio
     }
 
     /** Returns how many pages the longest code takes, if the parties state this length for it. */
-    int codePages(int statedBytes) {
+    public int codePages(int statedBytes) {
         return Math.ceilDiv(Math.max(maxCodeBytes, statedBytes), PAGE_BYTES);
     }
 }

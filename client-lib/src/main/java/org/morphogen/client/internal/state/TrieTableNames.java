@@ -5,9 +5,9 @@ import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.TrieManifest;
 
 /** The tables with the pieces of the accounts' trie, and those with the pieces of all contracts' storage. */
-record TrieTableNames(TrieManifest accounts, TrieManifest slots) {
+public record TrieTableNames(TrieManifest accounts, TrieManifest slots) {
     /** Returns the tables of a snapshot; fails with TABLE_UNKNOWN if it has no proofs. */
-    static TrieTableNames of(Manifest manifest) {
+    public static TrieTableNames of(Manifest manifest) {
         return new TrieTableNames(trie(manifest, "account"), trie(manifest, "slot"));
     }
 

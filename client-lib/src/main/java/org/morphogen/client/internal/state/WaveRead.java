@@ -54,10 +54,10 @@ final class WaveRead {
         TrieRoundTrips rounds =
                 new TrieRoundTrips(lookups, pause, accountLeaves(), shape.accounts(), slotLeaves(), shape.slots());
         CompletableFuture<Optional<Bytes32>> header = headers.begin(asOf.block());
-        FoundPieces found = rounds.ask(() -> base.await(wave.begin()));
+        FoundPieces found = rounds.ask(() -> base.beforeWave(shape.slots()).await(wave.begin()));
         headers.finish(header, asOf.block());
         LeafProofs proofs = new LeafProofs(asOf, headers.root(), found);
-        wave.leaves().forEach(one -> prove(one, proofs));
+        wave.leaves().forEach(one -> prove(one, proofs, found));
         if (shape.codes() == 0) {
             return after(pause, rounds.answeredAt(), found.areIntact());
         }
@@ -98,22 +98,22 @@ final class WaveRead {
         return Optional.ofNullable(wave.known().get(address));
     }
 
-    private void prove(AccountSlots wanted, LeafProofs proofs) {
+    private void prove(AccountSlots wanted, LeafProofs proofs, FoundPieces found) {
         Address address = wanted.account();
         TrieRoundTrips.Leaf leaf = TrieRoundTrips.Leaf.ofAccount(asOf.block().stateRoot(), address);
         known(address)
-                .or(() -> attempt(address, () -> proofs.account(address), () -> proofs.isExcused(leaf)))
-                .ifPresent(account ->
-                        accounts.put(address, LeafProofs.with(account, slots(wanted, account.storageRoot(), proofs))));
+                .or(() -> attempt(address, () -> proofs.account(address), () -> found.isExcused(leaf)))
+                .ifPresent(account -> accounts.put(
+                        address, LeafProofs.with(account, slots(wanted, account.storageRoot(), proofs, found))));
     }
 
-    private List<ProvenSlot> slots(AccountSlots wanted, Bytes32 root, LeafProofs proofs) {
+    private List<ProvenSlot> slots(AccountSlots wanted, Bytes32 root, LeafProofs proofs, FoundPieces found) {
         Address address = wanted.account();
         return wanted.slots().stream()
                 .flatMap(slot -> attempt(
                         address,
                         () -> proofs.slot(address, root, slot),
-                        () -> proofs.isExcused(TrieRoundTrips.Leaf.ofSlot(address, Optional.of(root), slot)))
+                        () -> found.isExcused(TrieRoundTrips.Leaf.ofSlot(address, Optional.of(root), slot)))
                         .stream())
                 .toList();
     }

@@ -30,6 +30,11 @@ public record HeldWay(String table, int way, List<ChunkSpan> spans) {
         spans = joined(spans);
     }
 
+    /** Returns whether the chunk with this index is among them. */
+    public boolean has(int chunk) {
+        return spans.stream().anyMatch(span -> span.first() <= chunk && chunk < span.end());
+    }
+
     private static List<ChunkSpan> joined(List<ChunkSpan> spans) {
         List<ChunkSpan> joined = new ArrayList<>();
         for (ChunkSpan span : spans) {

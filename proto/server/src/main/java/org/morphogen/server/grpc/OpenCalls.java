@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundServiceGrpc;
 import org.morphogen.transport.Limits;
 
@@ -125,6 +126,9 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
     private static int maxBytes(MethodDescriptor<?, ?> method) {
         if (!method.getType().clientSendsOneMessage()) {
             return Limits.MAX_REQUEST_BYTES;
+        }
+        if (QueryServiceGrpc.getReadPlainMethod().getFullMethodName().equals(method.getFullMethodName())) {
+            return Limits.MAX_PLAIN_REQUEST_BYTES;
         }
         return RoundServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
                 ? Limits.MAX_ROUND_REQUEST_BYTES

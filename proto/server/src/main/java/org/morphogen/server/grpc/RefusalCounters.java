@@ -21,7 +21,7 @@ public final class RefusalCounters {
         TIME,
         /** A message was too long or did not parse. */
         MESSAGE,
-        /** A query was refused, since too many are in progress. */
+        /** A query or a plain read was refused, since too many are in progress. */
         QUERY,
         /** A snapshot file was refused, since too many are being sent. */
         FILE
