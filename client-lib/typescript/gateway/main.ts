@@ -1,8 +1,10 @@
 // The EVM in the gateway's child process. Each line of input and output is a JSON object:
 //   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
-//   in    {"id", "method", "params", "header", "ancestors", "found"}    a request
-//   out   {"id", "lacks"}                                      answered by {"id", "found"}, or {"id"} to give up
-//   out   {"id", "read", "result"} or {"id", "read", "error"}  its end; without "read" if it has not run
+//   in    {"id", "method", "params", "header", "ancestors", "found"}    a request; "warmUp" has addresses as params
+//   out   {"id", "lacks", "needed"}                            answered by {"id", "found"}
+//   in    {"id"}                                               gives a request up, at any time; it ends with an error
+//   out   {"id"}                                               a sign of life, of a request that runs or waits for its turn
+//   out   {"id", "read", "result"} or {"id", "read", "error"}  its end; without "read" if it has not run to its end
 // The process ends with its input.
 import { createInterface } from 'node:readline';
 import { readHeader } from '../src/view/block-header.js';
@@ -13,24 +15,29 @@ import { failed, ProviderError } from '../src/wallet/rpc/rpc-error.js';
 
 interface Request {
   readonly id: number;
-  readonly method: EvmMethod;
+  readonly method: EvmMethod | 'warmUp';
   readonly params: unknown[];
   readonly header: Hex;
   readonly ancestors: Hex[];
   readonly found: Found;
 }
 
+const SIGN_OF_LIFE_MILLIS = 30_000;
+
+const open = new Map<number, AbortController>();
 const reading = new Map<number, (found: Found | undefined) => void>();
 
 function send(message: object): void {
   process.stdout.write(`${JSON.stringify(message)}\n`);
 }
 
-async function ask(id: number, lacks: readonly Leaf[]): Promise<Found> {
-  const found = await new Promise<Found | undefined>((resolve) => {
-    reading.set(id, resolve);
-    send({ id, lacks });
-  });
+async function ask(id: number, lacks: readonly Leaf[], needed: number): Promise<Found> {
+  const found = open.get(id)?.signal.aborted
+    ? undefined
+    : await new Promise<Found | undefined>((resolve) => {
+        reading.set(id, resolve);
+        send({ id, lacks, needed });
+      });
   reading.delete(id);
   if (found === undefined) {
     throw failed('The gateway has given up.');
@@ -40,16 +47,29 @@ async function ask(id: number, lacks: readonly Leaf[]): Promise<Found> {
 
 async function answer(evm: Evm, { id, method, params, header, ancestors, found }: Request): Promise<void> {
   let read: readonly Leaf[] | undefined;
-  const state: CallState = { first: found, read: (lacks) => ask(id, lacks), done: (all) => (read = all) };
+  const controller = new AbortController();
+  const state: CallState = {
+    first: found,
+    signal: controller.signal,
+    read: (lacks, needed) => ask(id, lacks, needed),
+    done: (all) => (read = all),
+  };
+  open.set(id, controller);
   try {
     const block = { header: readHeader(header)!, ancestors };
-    const result = await evm.answer(method, params, block, state);
+    const result = await (method === 'warmUp'
+      ? evm.warmUp(params as Hex[], block, (lacks) => ask(id, lacks, lacks.length))
+      : evm.answer(method, params, block, state));
     send({ id, read, result });
   } catch (error) {
     const { code, message, data } = error instanceof ProviderError ? error : failed('The EVM cannot run this call.');
     send({ id, read, error: { code, message, data } });
+  } finally {
+    open.delete(id);
   }
 }
+
+setInterval(() => [...open.keys()].filter((id) => !reading.has(id)).forEach((id) => send({ id })), SIGN_OF_LIFE_MILLIS);
 
 let evm: Evm | undefined;
 for await (const line of createInterface({ input: process.stdin })) {
@@ -61,6 +81,9 @@ for await (const line of createInterface({ input: process.stdin })) {
     void answer(evm, message as Request);
   } else {
     const { id, found } = message as { id: number; found?: Found };
+    if (found === undefined) {
+      open.get(id)?.abort();
+    }
     reading.get(id)?.(found);
   }
 }

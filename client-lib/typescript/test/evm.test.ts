@@ -32,6 +32,7 @@ class State {
   constructor(
     private readonly code: string,
     public slots: Record<number, bigint> = {},
+    readonly address = CONTRACT,
   ) {}
 
   readonly read = async (lacks: readonly Leaf[]): Promise<Found> => {
@@ -39,7 +40,7 @@ class State {
     const leaf = { nonce: '0x1', balance: '0x0', storageHash: word(2n), codeHash: `0x${keccak(this.code)}` } as const;
     const valueOf = (name: Leaf) =>
       isCode(name) ? (`0x${this.code}` as const) : slotOf(name) ? word(this.slots[Number(slotOf(name))] ?? 0n) : leaf;
-    return Object.fromEntries(lacks.map((name) => [name, accountOf(name) === CONTRACT ? valueOf(name) : null]));
+    return Object.fromEntries(lacks.map((name) => [name, accountOf(name) === this.address ? valueOf(name) : null]));
   };
 
   /** Returns the slots of each read that had any, and forgets them. */
@@ -55,7 +56,7 @@ function evmWith(settings: Partial<EvmSettings> = {}): Evm {
 
 async function call(evm: Evm, state: State, root = 1n, moreFields = 0, number = 5): Promise<bigint> {
   const header = readHeader(`0x${headerOf('00'.repeat(32), word(root).slice(2), number, 1_800_000_000, moreFields)}`)!;
-  return BigInt((await evm.answer('eth_call', [{ to: CONTRACT }], { header, ancestors: [] }, state)) as Hex);
+  return BigInt((await evm.answer('eth_call', [{ to: state.address }], { header, ancestors: [] }, state)) as Hex);
 }
 
 test('a call names all slots at once that do not depend on each other', async () => {
@@ -84,21 +85,21 @@ test('what was read at one block is not proven at another that states the same r
   assert.equal(await call(evm, new State(SUM, { 1: 5n }), 1n, 0, 3), 5n);
 });
 
-test('a run guesses at most 40 slots of a contract', async () => {
-  const state = new State(WALK, { 90: 1n });
+test('a frame guesses at most 40 slots, or as many as it has read', async () => {
+  const state = new State(WALK, { 150: 1n });
 
-  assert.equal(await call(evmWith(), state), 91n);
+  assert.equal(await call(evmWith(), state), 151n);
   assert.deepEqual(
     state.slotsAsked().map((slots) => slots.length),
-    [40, 40, 40],
+    [40, 40, 80],
   );
 });
 
-test('a call that loops holds up no other, and ends when its time is over', async () => {
+test('a call that loops holds up no other, and ends when its gas is used up', async () => {
   let millis = 0;
   const evm = evmWith({ now: () => millis++ });
   const ended: unknown[] = [];
-  const loop = new State(LOOP);
+  const loop = new State(LOOP, {}, `0x${'10'.repeat(20)}`);
   const looping = call(evm, loop, 9n).catch(({ message }) => ended.push(message));
   while (millis < 1000) {
     await new Promise(setImmediate);
@@ -107,7 +108,52 @@ test('a call that loops holds up no other, and ends when its time is over', asyn
   ended.push(await call(evm, new State(SUM, { 1: 5n })));
   await looping;
 
-  assert.deepEqual(ended, [5n, 'execution aborted (timeout = 20s)']);
+  assert.deepEqual(ended, [5n, 'out of gas']);
+});
+
+test('a result does not depend on the clock', async () => {
+  let millis = 0;
+  const countDown = `62010000${'5b6001900380600457'}${RETURN_WORD}`;
+
+  assert.equal(await call(evmWith({ now: () => (millis += 60_000) }), new State(countDown)), 0n);
+  assert.ok(millis > 3_600_000);
+});
+
+test('a call that is given up stops at its next slice, and is not done', async () => {
+  const controller = new AbortController();
+  let millis = 0;
+  const now = (): number => (++millis === 100 ? (controller.abort(), millis) : millis);
+  const state = Object.assign(new State(LOOP), { signal: controller.signal });
+
+  await assert.rejects(call(evmWith({ now }), state), /given up/);
+  assert.ok(millis < 130, `${millis}`);
+  assert.deepEqual(state.lastRead, []);
+});
+
+test('a contract that refuses a zero in one of its first slots has the others guessed', async () => {
+  const state = new State(`5f546008575f5ffd5b600454${RETURN_WORD}`, { 0: 1n, 4: 9n });
+
+  assert.equal(await call(evmWith(), state), 9n);
+  assert.deepEqual(state.slotsAsked(), [[0, 1, 2, 3, 4, 5, 6, 7]]);
+});
+
+test('jumps, pushes and words of memory behave at their edges', async () => {
+  const run = (code: string) =>
+    callOnEmptyChain('osaka', { to: CONTRACT }, { [CONTRACT]: { code: `0x${code}` } }).catch(({ message }) => message);
+  const bytes = Array.from({ length: 32 }, (_, i) => (0xe0 + i).toString(16)).join('');
+
+  for (let size = 1; size <= 32; size++) {
+    const operand = bytes.slice(0, 2 * size);
+    assert.equal(await run(`${(0x5f + size).toString(16)}${operand}${RETURN_WORD}`), word(BigInt(`0x${operand}`)));
+  }
+  assert.equal(await run(`7f${bytes}600352600451${RETURN_WORD}`), `0x${bytes.slice(2)}00`);
+  assert.equal(await run('7f01'), '0x');
+  assert.equal(await run('600456605b00'), 'invalid jump destination');
+  assert.equal(await run('6401000000075600' + '5b'), 'invalid jump destination');
+  assert.equal(await run('5f60ff5700'), '0x');
+  assert.equal(await run('56'), 'stack underflow');
+  assert.equal(await run('5f1951'), 'out of gas');
+  assert.equal(await run('5b5f5f56'), 'stack limit reached 1024 (1023)');
 });
 
 test('calls are refused where the rules are unknown, or not the ones that are set', async () => {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { createEVM } from '@ethereumjs/evm';
 import { bytesToBigInt, createAccount, createAddressFromString, hexToBytes } from '@ethereumjs/util';
 import type { Hex } from '../src/hex.js';
-import { rulesOf } from '../src/wallet/evm/machine.js';
+import { rulesOf } from '../src/wallet/evm/engine.js';
 import { quantity } from '../src/wallet/rpc/parameters.js';
 import { callOnEmptyChain } from './empty-chain.js';
 

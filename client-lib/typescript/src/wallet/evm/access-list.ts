@@ -1,4 +1,3 @@
-import type { InterpreterStep } from '@ethereumjs/evm';
 import {
   bigIntToBytes,
   bytesToHex,
@@ -11,23 +10,26 @@ import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { quantity, word } from '../rpc/parameters.js';
 import { gasOf } from './call.js';
+import type { Frame } from './frame.js';
 import type { Machine } from './machine.js';
 import { EnoughGuesses } from './reads.js';
 import type { AccessList, Authorization, Message } from './request.js';
 import { InvalidMessage } from './validation.js';
 
 /** How far below the top of the stack an instruction has the address that it accesses. */
-const ADDRESS_DEPTHS: Readonly<Record<string, number>> = {
-  BALANCE: 1,
-  EXTCODESIZE: 1,
-  EXTCODECOPY: 1,
-  EXTCODEHASH: 1,
-  SELFDESTRUCT: 1,
-  CALL: 2,
-  CALLCODE: 2,
-  DELEGATECALL: 2,
-  STATICCALL: 2,
+const ADDRESS_DEPTHS: Readonly<Partial<Record<number, number>>> = {
+  0x31: 1, // BALANCE
+  0x3b: 1, // EXTCODESIZE
+  0x3c: 1, // EXTCODECOPY
+  0x3f: 1, // EXTCODEHASH
+  0xff: 1, // SELFDESTRUCT
+  0xf1: 2, // CALL
+  0xf2: 2, // CALLCODE
+  0xf4: 2, // DELEGATECALL
+  0xfa: 2, // STATICCALL
 };
+const SLOAD = 0x54;
+const SSTORE = 0x55;
 
 /** Answers eth_createAccessList. A list changes the gas, and so maybe the path: it runs until the list stays as it is. */
 export async function createAccessList(
@@ -41,12 +43,13 @@ export async function createAccessList(
   for (const { address, storageKeys } of message.accessList.filter((entry) => !warm.has(entry.address))) {
     accessed.set(address, new Set([...slotsOf(address), ...storageKeys]));
   }
-  const step = ({ opcode: { name }, stack, address }: InterpreterStep): void => {
-    const isSlot = name === 'SLOAD' || name === 'SSTORE';
-    const operand = stack.at(-(isSlot ? 1 : (ADDRESS_DEPTHS[name] ?? Infinity)));
-    if (operand === undefined) {
+  const watch = ({ opCode, stack, env: { address } }: Frame): void => {
+    const isSlot = opCode === SLOAD || opCode === SSTORE;
+    const depth = isSlot ? 1 : (ADDRESS_DEPTHS[opCode] ?? Infinity);
+    if (depth > stack.length) {
       return;
     }
+    const operand = stack.peek(depth)[depth - 1];
     const target: Hex = `0x${word(operand).slice(-40)}`;
     if (isSlot) {
       slotsOf(address.toString()).add(word(operand));
@@ -57,10 +60,8 @@ export async function createAccessList(
   for (let accessList = listOf(accessed); ; accessList = listOf(accessed)) {
     const { halt, gasUsed } = await machine
       .run({ ...message, accessList }, gasOf(message), {
-        observe(evm) {
-          evm.precompiles.forEach((_, address) => warm.add(`0x${address}`));
-          evm.events.on('step', step);
-        },
+        observe: (evm) => evm.precompiles.forEach((_, address) => warm.add(`0x${address}`)),
+        watch,
       })
       .catch((error: unknown) => {
         throw error instanceof InvalidMessage ? failed(`failed to apply transaction: ${error.message}`) : error;

@@ -5,8 +5,8 @@ import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { word } from '../rpc/parameters.js';
 import { blobFraction, blobPrice, type Fork, isAtLeast } from './forks.js';
-import type { Reads } from './reads.js';
 import type { BlockOverrides, Message } from './request.js';
+import type { ChainState } from './state.js';
 
 /** The contract that keeps the hashes of so many blocks (EIP-2935). */
 const HISTORY: Hex = '0x0000f90827f1c53a10cb7a02335b175320002935';
@@ -41,7 +41,7 @@ export class Environment {
   }
 
   /** Returns as much of a block as the EVM reads. A call that offers no fee sees no base fee. */
-  blockFor({ feeCap, blobFeeCap }: Message): NonNullable<RunTxOpts['block']> {
+  blockFor({ feeCap, blobFeeCap }: Pick<Message, 'feeCap' | 'blobFeeCap'>): NonNullable<RunTxOpts['block']> {
     const { overrides } = this;
     const { number = 0, timestamp = 0, difficulty = 0, mixHash = 0, slotNumber = 0, miner } = this.block.header.fields;
     const header = {
@@ -60,7 +60,7 @@ export class Environment {
   }
 
   /** Returns a block's hash without asking anybody for that block, which would tell that a call wants it. */
-  hashOf(number: number, reads: Reads): Hex {
+  hashOf(number: number, reads: ChainState): Hex {
     const { header, ancestors } = this.block;
     const age = header.number - number;
     if (age <= 0) {

@@ -1,25 +1,49 @@
-import type { Common } from '@ethereumjs/common';
+import type { Hex } from '../../hex.js';
 import { failed, invalid, ProviderError } from '../rpc/rpc-error.js';
 import { createAccessList } from './access-list.js';
 import { call } from './call.js';
+import { Engine } from './engine.js';
 import { type CallBlock, Environment } from './environment.js';
 import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
 import { type Found, type Leaf, Leaves, RememberedLeaves } from './leaves.js';
-import { Machine, rulesOf } from './machine.js';
+import { type Attempt, Machine } from './machine.js';
+import { Meter } from './meter.js';
 import { MAX_PRECOMPILE_GAS, PrecompileTooLong } from './precompile-bound.js';
-import { EnoughGuesses, Reads } from './reads.js';
-import { readRequest } from './request.js';
-import { Budget, TimeSlices } from './time-slices.js';
+import { Reads } from './reads.js';
+import { RequestText } from './request-text.js';
+import { type Message, NO_BLOCK_OVERRIDES, readRequest } from './request.js';
+import { TimeSlices, Turns } from './time-slices.js';
+import { WarmUps } from './warm-up.js';
 
-const METHODS = { eth_call: call, eth_estimateGas: estimate, eth_createAccessList: createAccessList } as const;
+/** Reads a request, and returns what makes one attempt at it. */
+type Method = (
+  parameters: readonly unknown[],
+  chainId: number,
+) => (attempt: Attempt, fork: Fork, block: CallBlock) => Promise<unknown>;
+
+function ofOneMessage(answer: (machine: Machine, message: Message, chainId: number) => Promise<unknown>): Method {
+  return (parameters, chainId) => {
+    const request = readRequest(parameters, BigInt(chainId));
+    return (attempt, fork, block) => {
+      const machine = new Machine(attempt, new Environment(fork, block, request.block), request.accounts);
+      return answer(machine, request.message, chainId);
+    };
+  };
+}
+
+const METHODS = {
+  eth_call: ofOneMessage(call),
+  eth_estimateGas: ofOneMessage(estimate),
+  eth_createAccessList: ofOneMessage(createAccessList),
+} as const;
 
 export type EvmMethod = keyof typeof METHODS;
 
 export interface EvmSettings {
   readonly chainId: number;
   readonly fork?: Fork | undefined;
-  /** The clock by which processor time is counted, in milliseconds. */
+  /** The clock by which requests take turns, in milliseconds. */
   readonly now?: () => number;
 }
 
@@ -27,25 +51,22 @@ export interface EvmSettings {
 export interface CallState {
   /** The leaves with which the call begins. */
   readonly first: Found;
-  /** Returns the first of these leaves, and any others. */
-  read(lacks: readonly Leaf[]): Promise<Found>;
-  /** Hears what the call has read in the end. */
+  /** When it fires, the call fails at its next slice, and `done` hears nothing. */
+  readonly signal?: AbortSignal | undefined;
+  /** Returns the first `needed` of these leaves, at least one, and any others that are known by then. */
+  read(lacks: readonly Leaf[], needed: number): Promise<Found>;
+  /** Hears what the call has read in the end, without the accounts and slots that a warm-up has served. */
   done(read: readonly Leaf[]): void;
 }
 
-const MAX_MILLIS = 20_000;
-/** For so long an attempt goes on after its first guess. */
-const MAX_GUESSING_MILLIS = 1000;
-const MAX_LEAVES = 8192;
-
 /**
  * Runs calls on proven state. An attempt never waits for a leaf: it runs ahead on guesses and names all that it lacked.
- * Once the first of that is read, the call begins anew. Only an attempt without a guess gives a result or an error.
+ * Once what it needs of that is read, the call begins anew. Only an attempt without a guess gives a result or an error.
  */
 export class Evm {
   private readonly remembered = new RememberedLeaves();
   private readonly slices = new TimeSlices();
-  private readonly rules = new Map<Fork, Common>();
+  private readonly engines = new Map<Fork, Promise<Engine>>();
 
   constructor(private readonly settings: EvmSettings) {
     if (settings.fork !== undefined && !FORKS.includes(settings.fork)) {
@@ -60,50 +81,62 @@ export class Evm {
     block: CallBlock,
     state: CallState,
   ): Promise<unknown> {
-    const { chainId, now = () => performance.now() } = this.settings;
-    const request = readRequest(parameters, BigInt(chainId));
-    const fork = forkOf(block.header, chainId, this.settings.fork);
-    const rules = this.rules.get(fork) ?? rulesOf(fork, chainId);
-    this.rules.set(fork, rules);
-    const environment = new Environment(fork, block, request.block);
+    const attemptAt = METHODS[method](parameters, this.settings.chainId);
+    const fork = forkOf(block.header, this.settings.chainId, this.settings.fork);
+    const engine = await this.engineOf(fork);
+    const text = new RequestText(parameters);
     const leaves = new Leaves(this.remembered, block.header.hash);
-    const budget = new Budget(this.slices, MAX_MILLIS, now);
+    const turns = this.newTurns(state.signal);
     leaves.add(state.first);
     for (;;) {
-      const reads = new Reads(leaves);
-      const machine = new Machine(rules, environment, request.accounts, reads, paceOf(budget, reads));
-      try {
-        const result = await budget.spend<unknown>(() => METHODS[method](machine, request.message, chainId));
-        if (reads.isProven) {
-          return result;
+      const reads = new Reads(leaves, text);
+      const meter = new Meter((instructions) => {
+        reads.requireProgress(instructions);
+        return turns.pace();
+      });
+      const [outcome] = await Promise.allSettled([turns.spend(() => attemptAt({ engine, reads, meter }, fork, block))]);
+      turns.requireWanted();
+      if (reads.isProven) {
+        state.done([...reads.all]);
+        if (outcome.status === 'rejected') {
+          throw explained(outcome.reason);
         }
-      } catch (error) {
-        if (reads.isProven) {
-          throw explained(error);
-        }
-      } finally {
-        if (reads.isProven) {
-          state.done([...reads.all]);
-        }
+        return outcome.value;
       }
-      if (reads.all.size > MAX_LEAVES) {
-        throw failed(`The call reads more than ${MAX_LEAVES} accounts and slots. Split it.`);
-      }
-      leaves.add(await state.read([...reads.lacks]));
+      const { lacks, needed } = reads.lacks.wanted();
+      leaves.add(await state.read(lacks, needed));
     }
   }
-}
 
-function paceOf(budget: Budget, reads: Reads): () => Promise<void> | undefined {
-  let provenUntil = budget.spentMillis;
-  return () => {
-    if (reads.isProven) {
-      provenUntil = budget.spentMillis;
-    } else if (budget.spentMillis - provenUntil > MAX_GUESSING_MILLIS) {
-      throw new EnoughGuesses();
-    }
-    return budget.pace();
-  };
+  /**
+   * Runs `balanceOf` and `decimals` of public contracts, and returns the leaves that each has read, its account first.
+   * Calls have their codes afterwards.
+   *
+   * @param read returns all of these leaves; what it is asked depends on nothing that a call has done
+   */
+  async warmUp(
+    contracts: readonly Hex[],
+    { header }: CallBlock,
+    read: (lacks: readonly Leaf[]) => Promise<Found>,
+  ): Promise<Record<Hex, Leaf[]>> {
+    const fork = forkOf(header, this.settings.chainId, this.settings.fork);
+    // Which ancestors are at hand depends on the wallet's use.
+    const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
+    const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns());
+    const leaves = await warmUps.run(contracts, read);
+    warmUps.codes.forEach((code, hash) => this.remembered.codes.set(hash, code));
+    return leaves;
+  }
+
+  private engineOf(fork: Fork): Promise<Engine> {
+    const engine = this.engines.get(fork) ?? Engine.of(fork, this.settings.chainId);
+    this.engines.set(fork, engine);
+    return engine;
+  }
+
+  private newTurns(signal?: AbortSignal): Turns {
+    return new Turns(this.slices, this.settings.now ?? (() => performance.now()), signal);
+  }
 }
 
 /** The library's own errors may name what the call has read. */

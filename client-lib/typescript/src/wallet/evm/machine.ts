@@ -1,25 +1,24 @@
-import { type Common, createCustomCommon, Mainnet } from '@ethereumjs/common';
-import { createEVM, type EVM, EVMMockBlockchain } from '@ethereumjs/evm';
-import { createBlob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, paramsTx } from '@ethereumjs/tx';
-import type { TypedTransaction } from '@ethereumjs/tx';
-import { createAddressFromString, hexToBytes } from '@ethereumjs/util';
-import { createVM, runTx } from '@ethereumjs/vm';
+import type { EVM } from '@ethereumjs/evm';
+import { createBlob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx';
+import { createAddressFromString } from '@ethereumjs/util';
+import { runTx } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
+import type { Engine } from './engine.js';
 import type { Environment } from './environment.js';
 import { haltOf } from './failures.js';
-import type { Fork } from './forks.js';
-import { POINT_EVALUATION, preparePrecompiles } from './precompiles.js';
+import type { Watch } from './frame.js';
+import type { Meter } from './meter.js';
+import { movePrecompiles } from './precompiles.js';
 import type { Reads } from './reads.js';
 import type { AccountOverride, Message } from './request.js';
-import { mendStateGas } from './state-gas.js';
 import { RunState } from './state.js';
 import { requireEnoughGas, requireValid } from './validation.js';
 
 /** The most gas that a request gets, as at geth. */
 export const GAS_CAP = 50_000_000n;
 
-const JUMPDEST = 0x5b;
-const WITHOUT_GAS_LIMIT = { ...paramsTx, 7825: { maxTransactionGasLimit: Number.MAX_SAFE_INTEGER } };
+/** What setting up a run costs, in plain instructions. */
+const WORK_OF_A_RUN = 20_000;
 
 export interface Outcome {
   /** Why the execution has ended early, in geth's words. */
@@ -35,37 +34,61 @@ export interface RunOptions {
   readonly isCall?: boolean;
   /** Gets the EVM before it runs. */
   readonly observe?: (evm: EVM) => void;
+  readonly watch?: Watch;
 }
 
-export function rulesOf(fork: Fork, chainId: number): Common {
-  return createCustomCommon({ chainId }, Mainnet, { hardfork: fork, customCrypto: { kzg: POINT_EVALUATION } });
+/** What all runs of one attempt share. */
+export interface Attempt {
+  readonly engine: Engine;
+  readonly reads: Reads;
+  readonly meter: Meter;
 }
 
 /** Runs messages as transactions, each on the state after the same block. */
 export class Machine {
+  readonly reads: Reads;
+
   constructor(
-    private readonly rules: Common,
+    private readonly attempt: Attempt,
     readonly environment: Environment,
     private readonly overrides: ReadonlyMap<Hex, AccountOverride>,
-    readonly reads: Reads,
-    private readonly pace: () => Promise<void> | undefined,
-  ) {}
+  ) {
+    this.reads = attempt.reads;
+  }
 
   /** Returns the state before a run. */
   state(): RunState {
-    return new RunState(this.reads, this.overrides, this.pace);
+    const state = new RunState(this.reads);
+    state.override(this.overrides);
+    return state;
   }
 
   /** Fails with InvalidMessage if the message cannot begin. */
-  async run(message: Message, gas: bigint, { isCall = false, observe }: RunOptions = {}): Promise<Outcome> {
+  async run(message: Message, gas: bigint, { isCall = false, observe, watch }: RunOptions = {}): Promise<Outcome> {
+    const { engine, meter, reads } = this.attempt;
     const state = this.state();
+    meter.instructions += WORK_OF_A_RUN + message.data.length;
+    await meter.pace();
     requireValid(message, gas, state.held(message.from)?.balance ?? 0n, this.environment);
     const tx = this.transactionOf(message, gas, isCall || !this.environment.has('amsterdam'));
     const { intrinsic, floor } = requireEnoughGas(tx);
-    const evm = await this.evmOn(state);
+    const evm = engine.newEvm({
+      state,
+      meter,
+      watch,
+      hashOf: (number) => this.environment.hashOf(number, reads),
+      async around(call, run) {
+        const result = await reads.within(call, run);
+        if (call.message === undefined) {
+          state.endExecution();
+        }
+        return result;
+      },
+    });
+    movePrecompiles(evm.precompiles, this.overrides);
     observe?.(evm);
-    const vm = await createVM({ common: evm.common, stateManager: state, evm });
-    const { execResult, totalGasSpent, blockGasSpent } = await runTx(vm, {
+    state.beginTransaction();
+    const { execResult, totalGasSpent, blockGasSpent } = await runTx(engine.newVm(evm), {
       tx,
       block: this.environment.blockFor(message),
       skipNonce: true,
@@ -81,39 +104,11 @@ export class Machine {
     };
   }
 
-  private async evmOn(state: RunState): Promise<EVM> {
-    const blockchain = new EVMMockBlockchain();
-    blockchain.getBlock = async (number = 0) => {
-      const hash = Uint8Array.from(hexToBytes(this.environment.hashOf(number, this.reads)));
-      return { hash: () => hash };
-    };
-    const evm = await createEVM({
-      common: this.rules.copy(),
-      stateManager: state,
-      blockchain,
-      // Every loop passes a jump's destination.
-      customOpcodes: [{ opcode: JUMPDEST, opcodeName: 'JUMPDEST', baseFee: 1, logicFunction: async () => this.pace() }],
-    });
-    preparePrecompiles(evm, this.overrides, this.pace);
-    if (this.environment.has('amsterdam')) {
-      mendStateGas(evm);
-    }
-    const runCall = evm.runCall.bind(evm);
-    evm.runCall = async (options) => {
-      const result = await runCall(options);
-      if (options.message === undefined) {
-        state.endExecution();
-      }
-      return result;
-    };
-    return evm;
-  }
-
   private transactionOf(message: Message, gasLimit: bigint, isUnlimited: boolean): TypedTransaction {
     const { to, value, data, accessList, authorizations, blobHashes, blobFeeCap = 0n } = message;
     const fees = { maxFeePerGas: message.feeCap, maxPriorityFeePerGas: message.tip };
     const fields = { ...(to && { to }), value, data, gasLimit, accessList, ...fees };
-    const options = { common: this.rules, freeze: false, params: isUnlimited ? WITHOUT_GAS_LIMIT : paramsTx };
+    const options = { common: this.attempt.engine.rules[isUnlimited ? 'unlimited' : 'limited'], freeze: false };
     const transaction = authorizations
       ? createEOACode7702Tx({ ...fields, authorizationList: authorizations }, options)
       : blobHashes

@@ -1,11 +1,9 @@
 // Bounds the work of a precompile, and changes the outcome of none that a node would not run to its end.
 import { EVMError, type ExecResult, type PrecompileInput } from '@ethereumjs/evm';
 import { bytesToBigInt, setLengthRight } from '@ethereumjs/util';
+import type { Meter } from './meter.js';
 
 type Precompile = (input: PrecompileInput) => ExecResult | Promise<ExecResult>;
-
-/** Waits while other requests have the processor; fails if this one has had all its time. */
-export type Pace = () => Promise<void> | undefined;
 
 /** A precompile cannot be interrupted. This is some thirty pairings, a second or two. */
 export const MAX_PRECOMPILE_GAS = 1_100_000n;
@@ -13,6 +11,8 @@ export const MAX_PRECOMPILE_GAS = 1_100_000n;
 /** Thrown if a precompile would run with more gas than it gets here. */
 export class PrecompileTooLong extends Error {}
 
+/** What a precompile's gas costs here, in plain instructions. */
+const WORK_OF_GAS = 16;
 const WORD_BYTES = 32;
 const MODEXP = 0x05;
 /** EIP-7823. */
@@ -25,11 +25,12 @@ const INVALID_INPUT = 'invalid input';
 const MODEXP_TOO_LONG = `one or more of base/exponent/modulus length exceeded ${MAX_MODEXP_BYTES} bytes`;
 
 /** Returns the precompile with its bound. One that the call cannot pay for, or that refuses its input, fails alone. */
-export function bounded(address: number, precompile: Precompile, pace: Pace): Precompile {
+export function bounded(address: number, precompile: Precompile, meter: Meter): Precompile {
   return async (input) => {
     const gasLimit = input.gasLimit < MAX_PRECOMPILE_GAS ? input.gasLimit : MAX_PRECOMPILE_GAS;
     const result = await precompile({ ...input, gasLimit });
     const error = result.exceptionError?.error;
+    meter.instructions += error === OUT_OF_GAS ? 0 : WORK_OF_GAS * Number(result.executionGasUsed);
     if (error === undefined) {
       return result;
     }
@@ -44,7 +45,7 @@ export function bounded(address: number, precompile: Precompile, pace: Pace): Pr
     if (address === MODEXP && exceedsModexpLimit(input)) {
       return failure(input, MODEXP_TOO_LONG);
     }
-    if (price <= MAX_PRECOMPILE_GAS || (await refusesAnItem(address, precompile, input, pace))) {
+    if (price <= MAX_PRECOMPILE_GAS || (await refusesAnItem(address, precompile, input, meter))) {
       return failure(input, INVALID_INPUT);
     }
     throw new PrecompileTooLong();
@@ -85,7 +86,7 @@ async function refusesAnItem(
   address: number,
   precompile: Precompile,
   input: PrecompileInput,
-  pace: Pace,
+  meter: Meter,
 ): Promise<boolean> {
   const size = ITEM_BYTES[address];
   if (size === undefined) {
@@ -95,11 +96,12 @@ async function refusesAnItem(
     return true;
   }
   for (let at = 0; at < input.data.length; at += size) {
-    await pace();
-    const { exceptionError } = await precompile({ ...input, data: input.data.subarray(at, at + size) });
-    if (exceptionError !== undefined) {
+    await meter.pace();
+    const item = await precompile({ ...input, data: input.data.subarray(at, at + size) });
+    if (item.exceptionError !== undefined) {
       return true;
     }
+    meter.instructions += Number(item.executionGasUsed);
   }
   return false;
 }

@@ -3,7 +3,8 @@ import type { KZG } from '@ethereumjs/util';
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
-import { bounded, type Pace } from './precompile-bound.js';
+import type { Meter } from './meter.js';
+import { bounded } from './precompile-bound.js';
 import type { AccountOverride } from './request.js';
 
 /** The secret of Ethereum's KZG ceremony times the generator of G2: all of the trusted setup that a verifier needs. */
@@ -30,15 +31,14 @@ function verifyProof(commitment: string, z: string, y: string, proof: string): b
   return fields.Fp12.eql(pairingBatch(pairs.filter(({ g1, g2 }) => !g1.is0() && !g2.is0())), fields.Fp12.ONE);
 }
 
-/** Bounds the EVM's precompiles, and removes or moves those that the caller overrides. */
-export function preparePrecompiles(
-  { precompiles }: EVM,
-  overrides: ReadonlyMap<Hex, AccountOverride>,
-  pace: Pace,
-): void {
-  for (const [address, precompile] of precompiles) {
-    precompiles.set(address, bounded(Number(`0x${address}`), precompile, pace));
-  }
+type Precompiles = EVM['precompiles'];
+
+export function boundedPrecompiles(precompiles: Precompiles, meter: Meter): Precompiles {
+  return new Map([...precompiles].map(([address, run]) => [address, bounded(parseInt(address, 16), run, meter)]));
+}
+
+/** Removes or moves the precompiles that the caller overrides. */
+export function movePrecompiles(precompiles: Precompiles, overrides: ReadonlyMap<Hex, AccountOverride>): void {
   for (const [address, { movePrecompileTo }] of overrides) {
     const precompile = precompiles.get(address.slice(2));
     precompiles.delete(address.slice(2));

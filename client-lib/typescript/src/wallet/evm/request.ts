@@ -59,6 +59,8 @@ const NOBODY: Hex = `0x${'00'.repeat(20)}`;
 /** It must fit a byte. An authorization with another than 0 or 1 is valid, and is skipped (EIP-7702). */
 const MAX_Y_PARITY = 255n;
 
+export const NO_BLOCK_OVERRIDES = blockOverridesOf({});
+
 /** The second parameter, the block, is the caller's to read. */
 export function readRequest([call, , accounts, block]: readonly unknown[], chainId: bigint): CallRequest {
   const overrides = Object.entries(optional('state overrides', accounts, fieldsOf) ?? {});

@@ -1,9 +1,6 @@
 // Two rules of Amsterdam's state gas (EIP-8037) that geth 1.17.11 has and @ethereumjs/evm 10.1.3 lacks. Without the
 // first, the estimate of a swap is 40% too high. test/state-gas.test.ts fails once the library has one of them.
-import type { EVM, EVMOpts } from '@ethereumjs/evm';
-
-type Custom = Extract<NonNullable<EVMOpts['customOpcodes']>[number], { logicFunction: unknown }>;
-type Handlers = { opHandler: Custom['logicFunction']; gasHandler: NonNullable<Custom['gasFunction']> };
+import type { Opcode } from './frame.js';
 
 const CREATES = [0xf0, 0xf5];
 const CALLS = [0xf1, 0xf2, 0xf4, 0xfa];
@@ -12,13 +9,13 @@ const MAX_DEPTH = 1024;
 const MAX_NONCE = (1n << 64n) - 1n;
 const PLENTY = 1n << 32n;
 
-export function mendStateGas(evm: EVM): void {
-  const opcodes = evm['_opcodeMap'] as Handlers[];
+export function mendStateGas(opcodes: Opcode[]): void {
   for (const opcode of [...CALLS, ...CREATES]) {
     const { opHandler } = opcodes[opcode];
     // State gas that a frame has paid from its own gas comes back there when a frame below frees the state.
     opcodes[opcode].opHandler = async (frame, common) => {
       await opHandler(frame, common);
+      const evm = frame.interpreter._evm;
       const repaid = evm.stateGasReservoir < frame.stateGasSpilled ? evm.stateGasReservoir : frame.stateGasSpilled;
       evm.stateGasReservoir -= repaid;
       frame.stateGasSpilled -= repaid;
@@ -34,6 +31,7 @@ export function mendStateGas(evm: EVM): void {
       if (value <= balance && nonce < MAX_NONCE && frame.env.depth < MAX_DEPTH) {
         return gasHandler(frame, gas, common);
       }
+      const evm = frame.interpreter._evm;
       const { stateGasReservoir, executionStateGasUsed } = evm;
       evm.stateGasReservoir += PLENTY;
       try {

@@ -6,76 +6,109 @@ import {
   bytesToBigInt,
   bytesToHex,
   hexToBytes,
+  KECCAK256_NULL,
   KECCAK256_NULL_S,
+  KECCAK256_RLP,
   KECCAK256_RLP_S,
 } from '@ethereumjs/util';
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import type { Hex } from '../../hex.js';
-import type { Reads } from './reads.js';
+import type { AccountLeaf } from './leaves.js';
 import type { AccountOverride } from './request.js';
+
+/** The chain's state at a call's block. */
+export interface ChainState {
+  /** Whether all that was read is proven. */
+  readonly isProven: boolean;
+  account(address: Hex): AccountLeaf | null;
+  slot(address: Hex, slot: Hex): bigint;
+  code(address: Hex, hash: Hex): Uint8Array;
+}
 
 interface Held {
   readonly nonce: bigint;
   readonly balance: bigint;
-  readonly storageRoot: Hex;
+  /** Whether slots that were not written are the chain's, and not zero. */
+  readonly hasStorage: boolean;
   readonly codeHash: Hex;
+  readonly codeHashBytes: Uint8Array;
   /** Code that does not come from the chain. */
   readonly code?: Uint8Array;
-  /** Counts how often the storage was cleared; only that of 0 is the chain's. */
+  /** Changes when the storage is cleared. */
   readonly incarnation: number;
 }
 
 const EMPTY: Held = {
   nonce: 0n,
   balance: 0n,
-  storageRoot: KECCAK256_RLP_S,
+  hasStorage: false,
   codeHash: KECCAK256_NULL_S,
+  codeHashBytes: KECCAK256_NULL,
   incarnation: 0,
 };
 
-/** The state as the EVM sees it in one run: its own writes, over the caller's overrides, over the chain's. Secret. */
+/** The library asks only whether a storage root is the empty one. */
+const SOME_ROOT = new Uint8Array(32);
+const NO_CODE = new Uint8Array(0);
+
+/** The state as the EVM sees it: its own writes, over the caller's overrides, over the chain's. Secret. */
 export class RunState implements StateManagerInterface {
   readonly originalStorageCache = {
-    get: async (address: Address, key: Uint8Array): Promise<Uint8Array> => this.storage(address, key, false),
+    get: async (address: Address, key: Uint8Array): Promise<Uint8Array> => this.storage(address, key, true),
     clear: (): void => {},
   };
   private readonly accounts = new Map<Hex, Held | null>();
-  private readonly overridden = new Map<Hex, Held>();
+  /** They are applied when their account is next read, so that one that is not needs no lookup. */
+  private readonly overrides = new Map<Hex, AccountOverride[]>();
+  /** What stood written when the transaction began. */
+  private readonly slotsBefore = new Map<string, bigint>();
   private readonly slots = new Map<string, bigint>();
   private readonly journal: (() => void)[] = [];
   private readonly checkpoints: number[] = [];
-  private phase: 'sender' | 'execution' | 'fees' = 'sender';
+  private incarnations = 0;
+  private phase: 'sender' | 'execution' | 'fees' = 'execution';
 
-  /** @param pace called at each frame, which may come without a jump */
-  constructor(
-    private readonly reads: Reads,
-    private readonly overrides: ReadonlyMap<Hex, AccountOverride>,
-    private readonly pace: () => Promise<void> | undefined,
-  ) {}
+  constructor(private readonly chain: ChainState) {}
 
-  /** Says that the result is fixed. Paying the fee recipient changes nothing about it, and needs no lookup. */
+  /** Only between transactions. */
+  override(overrides: ReadonlyMap<Hex, AccountOverride>): void {
+    overrides.forEach((one, address) => this.overrides.set(address, [...(this.overrides.get(address) ?? []), one]));
+  }
+
+  beginTransaction(): void {
+    this.phase = 'sender';
+  }
+
+  /** Says that the result is fixed. Paying a fee recipient that was not read changes nothing, and needs no lookup. */
   endExecution(): void {
     this.phase = 'fees';
   }
 
   /** Returns an account as it is now, without the EVM's help. */
   held(address: Hex): Held | null {
-    if (this.accounts.has(address) || this.phase === 'fees') {
+    if (this.phase === 'fees') {
       return this.accounts.get(address) ?? null;
     }
-    return this.overridden.get(address) ?? this.before(address);
+    // Each read goes to the chain's state, where what is proven in one frame may lack in another.
+    const leaf = this.chain.account(address);
+    let held = this.accounts.get(address);
+    if (held === undefined || this.overrides.has(address)) {
+      held = this.overridden(address, held === undefined ? leaf && heldOf(leaf) : held);
+      this.accounts.set(address, held);
+    }
+    return held;
   }
 
   async getAccount(address: Address): Promise<Account | undefined> {
-    const held = this.held(address.toString());
+    const held = this.held(hexOf(address));
     // The first account that is read is the sender's, to refuse one with code (EIP-3607). A call may come from any.
     const hidesCode = this.phase === 'sender';
     this.phase = hidesCode ? 'execution' : this.phase;
     if (held === null) {
       return undefined;
     }
-    const codeHash = hexToBytes(hidesCode ? KECCAK256_NULL_S : held.codeHash);
-    return new Account(held.nonce, held.balance, hexToBytes(held.storageRoot), codeHash);
+    const root = held.hasStorage ? SOME_ROOT : KECCAK256_RLP;
+    return new Account(held.nonce, held.balance, root, hidesCode ? KECCAK256_NULL : held.codeHashBytes);
   }
 
   async putAccount(address: Address, account?: Account): Promise<void> {
@@ -83,20 +116,27 @@ export class RunState implements StateManagerInterface {
   }
 
   async deleteAccount(address: Address): Promise<void> {
-    this.write(this.accounts, address.toString(), null);
+    if (this.held(hexOf(address)) !== null) {
+      this.write(this.accounts, hexOf(address), null);
+    }
   }
 
-  async modifyAccountFields(address: Address, { nonce, balance }: AccountFields): Promise<void> {
-    this.change(address, (held) => ({ nonce: nonce ?? held.nonce, balance: balance ?? held.balance }));
+  async modifyAccountFields(address: Address, fields: AccountFields): Promise<void> {
+    const held = this.held(hexOf(address));
+    const { nonce = held?.nonce ?? 0n, balance = held?.balance ?? 0n } = fields;
+    if (nonce !== held?.nonce || balance !== held.balance) {
+      this.change(address, { nonce, balance });
+    }
   }
 
   async putCode(address: Address, code: Uint8Array): Promise<void> {
-    this.change(address, () => withCode(code));
+    this.change(address, withCode(code));
   }
 
-  async getCode(address: Address): Promise<Uint8Array> {
-    const { code, codeHash } = this.held(address.toString()) ?? EMPTY;
-    return code ?? (codeHash === KECCAK256_NULL_S ? new Uint8Array(0) : this.reads.code(address.toString(), codeHash));
+  async getCode(of: Address): Promise<Uint8Array> {
+    const address = hexOf(of);
+    const { code, codeHash } = this.held(address) ?? EMPTY;
+    return code ?? (codeHash === KECCAK256_NULL_S ? NO_CODE : this.chain.code(address, codeHash));
   }
 
   async getCodeSize(address: Address): Promise<number> {
@@ -104,27 +144,33 @@ export class RunState implements StateManagerInterface {
   }
 
   async getStorage(address: Address, key: Uint8Array): Promise<Uint8Array> {
-    return this.storage(address, key, true);
+    return this.storage(address, key, false);
   }
 
-  async putStorage(address: Address, key: Uint8Array, value: Uint8Array): Promise<void> {
-    const { incarnation } = this.held(address.toString()) ?? EMPTY;
-    this.write(this.slots, `${address.toString()}${bytesToHex(key)}${incarnation}`, bytesToBigInt(value));
+  async putStorage(of: Address, key: Uint8Array, value: Uint8Array): Promise<void> {
+    const address = hexOf(of);
+    const { incarnation } = this.held(address) ?? EMPTY;
+    this.write(this.slots, `${address}${bytesToHex(key)}${incarnation}`, bytesToBigInt(value));
   }
 
   async clearStorage(address: Address): Promise<void> {
-    if (this.held(address.toString()) !== null) {
-      this.change(address, (held) => ({ storageRoot: KECCAK256_RLP_S, incarnation: held.incarnation + 1 }));
+    if (this.held(hexOf(address)) !== null) {
+      this.change(address, this.noStorage());
     }
   }
 
   async checkpoint(): Promise<void> {
     this.checkpoints.push(this.journal.length);
-    await this.pace();
   }
 
   async commit(): Promise<void> {
     this.checkpoints.pop();
+    if (this.checkpoints.length === 0) {
+      this.slots.forEach((value, key) => this.slotsBefore.set(key, value));
+      this.slots.clear();
+      this.journal.length = 0;
+      this.phase = 'execution';
+    }
   }
 
   async revert(): Promise<void> {
@@ -139,44 +185,43 @@ export class RunState implements StateManagerInterface {
   shallowCopy = noTrie;
   clearCaches(): void {}
 
-  private before(address: Hex): Held | null {
-    const leaf = this.reads.account(address);
-    const held = leaf && {
-      ...EMPTY,
-      nonce: BigInt(leaf.nonce),
-      balance: BigInt(leaf.balance),
-      storageRoot: leaf.storageHash,
-      codeHash: leaf.codeHash,
-    };
-    const override = this.overrides.get(address);
-    if (override === undefined) {
-      return held;
+  private overridden(address: Hex, before: Held | null): Held | null {
+    let held = before;
+    for (const { nonce, balance, code, slots, replacesStorage } of this.overrides.get(address) ?? []) {
+      const base = held ?? { ...EMPTY, ...this.noStorage() };
+      held = {
+        ...base,
+        nonce: nonce ?? base.nonce,
+        balance: balance ?? base.balance,
+        ...(code !== undefined && withCode(hexToBytes(code))),
+        ...(replacesStorage && this.noStorage()),
+      };
+      for (const [slot, value] of slots) {
+        this.slotsBefore.set(`${address}${slot}${held.incarnation}`, value);
+      }
     }
-    const base = held ?? EMPTY;
-    const changed: Held = {
-      ...base,
-      nonce: override.nonce ?? base.nonce,
-      balance: override.balance ?? base.balance,
-      ...(override.code !== undefined && withCode(hexToBytes(override.code))),
-      ...(override.replacesStorage && { storageRoot: KECCAK256_RLP_S }),
-    };
-    this.overridden.set(address, changed);
-    return changed;
+    this.overrides.delete(address);
+    return held;
   }
 
-  private storage(of: Address, key: Uint8Array, withWrites: boolean): Uint8Array {
-    const [address, slot] = [of.toString(), bytesToHex(key)];
-    const { incarnation, storageRoot } = this.held(address) ?? EMPTY;
-    const value =
-      (withWrites ? this.slots.get(`${address}${slot}${incarnation}`) : undefined) ??
-      (incarnation === 0 ? this.overrides.get(address)?.slots.get(slot) : undefined) ??
-      (storageRoot === KECCAK256_RLP_S ? 0n : this.reads.slot(address, slot));
-    return bigIntToUnpaddedBytes(value);
+  private storage(of: Address, key: Uint8Array, isOriginal: boolean): Uint8Array {
+    const [address, slot] = [hexOf(of), bytesToHex(key)];
+    const { incarnation, hasStorage } = this.held(address) ?? EMPTY;
+    const name = `${address}${slot}${incarnation}`;
+    const original = this.slotsBefore.get(name) ?? (hasStorage ? this.chain.slot(address, slot) : 0n);
+    return bigIntToUnpaddedBytes(isOriginal ? original : (this.slots.get(name) ?? original));
   }
 
-  private change(address: Address, fields: (held: Held) => Partial<Held>): void {
-    const held = this.held(address.toString()) ?? EMPTY;
-    this.write(this.accounts, address.toString(), { ...held, ...fields(held) });
+  private noStorage(): Pick<Held, 'hasStorage' | 'incarnation'> {
+    return { hasStorage: false, incarnation: ++this.incarnations };
+  }
+
+  private change(of: Address, fields: Partial<Held>): void {
+    const address = hexOf(of);
+    const held = this.held(address) ?? { ...EMPTY, ...this.noStorage() };
+    if (this.accounts.has(address)) {
+      this.write(this.accounts, address, { ...held, ...fields });
+    }
   }
 
   private write<K, V>(map: Map<K, V>, key: K, value: V): void {
@@ -186,8 +231,32 @@ export class RunState implements StateManagerInterface {
   }
 }
 
-function withCode(code: Uint8Array): Pick<Held, 'code' | 'codeHash'> {
-  return { code, codeHash: bytesToHex(keccak_256(code)) };
+const texts = new WeakMap<Address, Hex>();
+
+/** A frame asks for its address a dozen times. */
+export function hexOf(address: Address): Hex {
+  let text = texts.get(address);
+  if (text === undefined) {
+    text = address.toString();
+    texts.set(address, text);
+  }
+  return text;
+}
+
+function heldOf({ nonce, balance, storageHash, codeHash }: AccountLeaf): Held {
+  return {
+    nonce: BigInt(nonce),
+    balance: BigInt(balance),
+    hasStorage: storageHash !== KECCAK256_RLP_S,
+    codeHash,
+    codeHashBytes: hexToBytes(codeHash),
+    incarnation: 0,
+  };
+}
+
+function withCode(code: Uint8Array): Pick<Held, 'code' | 'codeHash' | 'codeHashBytes'> {
+  const codeHashBytes = keccak_256(code);
+  return { code, codeHash: bytesToHex(codeHashBytes), codeHashBytes };
 }
 
 function noTrie(): never {

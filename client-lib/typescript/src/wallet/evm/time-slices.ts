@@ -28,39 +28,41 @@ export class TimeSlices {
   }
 }
 
-/** The processor time of one request. */
-export class Budget {
+/** One request's turns at the processor. The clock decides when it waits, and never what it returns. */
+export class Turns {
   private spent = 0;
   private sliceBegin = 0;
 
   constructor(
     private readonly slices: TimeSlices,
-    private readonly maxMillis: number,
     private readonly now: () => number,
+    private readonly signal?: AbortSignal,
   ) {}
-
-  get spentMillis(): number {
-    return this.spent;
-  }
 
   /** Does work in slices. The work must call `pace` often. */
   async spend<T>(work: () => Promise<T>): Promise<T> {
     await this.begin();
     try {
-      this.requireTime();
+      this.requireWanted();
       return await work();
     } finally {
       this.end();
     }
   }
 
-  /** Waits for another slice if this one is over; fails if the request has had all its time. */
+  /** Waits for another slice if this one is over; fails if the request has been given up. */
   pace(): Promise<void> | undefined {
     if (this.now() - this.sliceBegin < SLICE_MILLIS) {
       return undefined;
     }
     this.end();
-    return this.begin().then(() => this.requireTime());
+    return this.begin().then(() => this.requireWanted());
+  }
+
+  requireWanted(): void {
+    if (this.signal?.aborted) {
+      throw failed('The call was given up.');
+    }
   }
 
   private async begin(): Promise<void> {
@@ -71,11 +73,5 @@ export class Budget {
   private end(): void {
     this.spent += this.now() - this.sliceBegin;
     this.slices.give();
-  }
-
-  private requireTime(): void {
-    if (this.spent > this.maxMillis) {
-      throw failed(`execution aborted (timeout = ${this.maxMillis / 1000}s)`);
-    }
   }
 }

@@ -281,7 +281,8 @@ export const alone = {
   async 'call-that-loops'(c) {
     await c.same('eth_call', { data: returning('602a') });
     let hasEnded = false;
-    const looping = ask(c.url, 'eth_call', { data: '0x5b600056' }).finally(() => (hasEnded = true));
+    // It hashes, which takes seconds; bare jumps use up their gas in a fraction of one.
+    const looping = ask(c.url, 'eth_call', { data: '0x5b6110005f20505f56' }).finally(() => (hasEnded = true));
     for (let i = 0; i < 5; i++) await c.same('eth_call', { data: returning('602a') });
     expect('the loop has ended before five calls after it', hasEnded, false);
     expectError('the loop', await looping, /out of gas|execution aborted/);

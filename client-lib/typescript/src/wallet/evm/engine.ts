@@ -1,0 +1,139 @@
+import { type Common, createCustomCommon, Mainnet } from '@ethereumjs/common';
+import { createEVM, type EVM, EVMMockBlockchain, type EVMResult, type EVMRunCallOpts } from '@ethereumjs/evm';
+import { paramsTx } from '@ethereumjs/tx';
+import { hexToBytes } from '@ethereumjs/util';
+import { createVM, type VM } from '@ethereumjs/vm';
+import type { Hex } from '../../hex.js';
+import { failed } from '../rpc/rpc-error.js';
+import { type Fork, isAtLeast } from './forks.js';
+import { type Frame, type Opcode, quickenMemory, runFrame, type Watch } from './frame.js';
+import type { Meter } from './meter.js';
+import { boundedPrecompiles, POINT_EVALUATION } from './precompiles.js';
+import { mendStateGas } from './state-gas.js';
+import type { RunState } from './state.js';
+
+const MAX_TRANSIENT_WRITES = 65_536;
+const WITHOUT_GAS_LIMIT = { ...paramsTx, 7825: { maxTransactionGasLimit: Number.MAX_SAFE_INTEGER } };
+
+/** Nobody reads a run's block access list, and the library would copy all of it at each frame. */
+const NO_ACCESS_LIST = new Proxy({}, { get: () => ignore });
+
+function ignore(): void {}
+
+export function rulesOf(fork: Fork, chainId: number): Common {
+  return createCustomCommon({ chainId }, Mainnet, { hardfork: fork, customCrypto: { kzg: POINT_EVALUATION } });
+}
+
+export interface EvmOptions {
+  readonly state: RunState;
+  readonly meter: Meter;
+  readonly hashOf: (number: number) => Hex;
+  readonly watch?: Watch | undefined;
+  /** Stands around each frame. */
+  readonly around?: (call: EVMRunCallOpts, run: () => Promise<EVMResult>) => Promise<EVMResult>;
+}
+
+/** Makes the library's objects for one fork. Building them takes milliseconds, so each run gets a copy of a pattern. */
+export class Engine {
+  private readonly opcodes: Opcode[];
+
+  private constructor(
+    fork: Fork,
+    private readonly evm: EVM,
+    private readonly vm: VM,
+    /** For transactions: with the fork's limit on their gas, and without. */
+    readonly rules: Readonly<Record<'limited' | 'unlimited', Common>>,
+  ) {
+    this.opcodes = evm['_opcodeMap'];
+    quickenMemory(this.opcodes);
+    if (isAtLeast(fork, 'amsterdam')) {
+      mendStateGas(this.opcodes);
+    }
+  }
+
+  static async of(fork: Fork, chainId: number): Promise<Engine> {
+    const build = async (params: typeof paramsTx): Promise<VM> => {
+      const common = rulesOf(fork, chainId);
+      common.updateParams(params);
+      const evm = await createEVM({ common });
+      return createVM({ common, evm, stateManager: evm.stateManager });
+    };
+    // A transaction would copy its rules, and build their parameters anew.
+    const settled = ({ common }: VM, params: typeof paramsTx): Common => {
+      const rules = common.copy();
+      rules.updateParams(params);
+      return Object.assign(rules, { copy: () => rules, updateParams: ignore });
+    };
+    const vm = await build(paramsTx);
+    const rules = { unlimited: settled(vm, WITHOUT_GAS_LIMIT), limited: settled(vm, paramsTx) };
+    return new Engine(fork, vm.evm as EVM, vm, rules);
+  }
+
+  newEvm({ state, meter, hashOf, watch, around = (_, run) => run() }: EvmOptions): EVM {
+    const { evm: pattern, opcodes } = this;
+    const blockchain = new EVMMockBlockchain();
+    blockchain.getBlock = async (number = 0) => {
+      const hash = Uint8Array.from(hexToBytes(hashOf(number)));
+      return { hash: () => hash };
+    };
+    const context = { opcodes, meter, watch };
+    // Whatever a frame's first instruction is, the library finds this one, which runs them all.
+    const wholeFrame = {
+      opcodeInfo: { feeBigInt: 0n, dynamicGas: false, isAsync: true, isInvalid: false },
+      opHandler: (frame: Frame, common: Common) => runFrame(frame, common, context),
+    };
+    const evm: EVM = copyOf(pattern, {
+      stateManager: state,
+      blockchain,
+      journal: another(pattern.journal, state, pattern.common),
+      transientStorage: withBound(another(pattern.transientStorage)),
+      blockLevelAccessList: NO_ACCESS_LIST,
+      createdAccountStateGas: new Map(),
+      createdAccountIntrinsicStateGas: new Map(),
+      _stateGasSnapshots: [],
+      _opcodeMap: new Proxy({}, { get: () => wholeFrame }),
+      _precompiles: boundedPrecompiles(pattern.precompiles, meter),
+      runCall: async (call: EVMRunCallOpts): Promise<EVMResult> => {
+        const entries = evm.journal['journalDiff'].length;
+        const result = await around(call, () => pattern.runCall.call(evm, call));
+        dropEmptyEntries(evm, entries);
+        return result;
+      },
+    });
+    return evm;
+  }
+
+  newVm(evm: EVM): VM {
+    return copyOf(this.vm, { evm, stateManager: evm.stateManager });
+  }
+}
+
+function copyOf<T extends object>(pattern: T, own: object): T {
+  return Object.assign(Object.create(Object.getPrototypeOf(pattern) as object) as T, pattern, own);
+}
+
+/** The library does not export these classes. */
+function another<T extends object>(one: T, ...parameters: unknown[]): T {
+  return new (one.constructor as new (...all: unknown[]) => T)(...parameters);
+}
+
+/** The gas would pay for half a million writes, each of which the library keeps in some 400 bytes. */
+function withBound(storage: EVM['transientStorage']): EVM['transientStorage'] {
+  const put = storage.put.bind(storage);
+  let writes = 0;
+  storage.put = (...write) => {
+    if (++writes > MAX_TRANSIENT_WRITES) {
+      throw failed(`execution aborted: a call writes at most ${MAX_TRANSIENT_WRITES} transient slots here`);
+    }
+    put(...write);
+  };
+  return storage;
+}
+
+/** The journal keeps a kilobyte for each frame that has ended, even if it has nothing to undo. */
+function dropEmptyEntries({ journal }: EVM, from: number): void {
+  const entries = journal['journalDiff'] as [height: number, changes: { size: number }[]][];
+  if (entries.slice(from).every(([, changes]) => changes.every(({ size }) => size === 0))) {
+    entries.length = from;
+  }
+}

@@ -1,0 +1,176 @@
+// Runs a frame's instructions. The library's own loop awaits each of them, and decodes a contract's whole code for each
+// frame. This one does pushes, jumps and words of memory itself, and leaves the meaning of all others to the library.
+import type { Common } from '@ethereumjs/common';
+import { type EVM, EVMError, type EVMOpts } from '@ethereumjs/evm';
+import type { Meter } from './meter.js';
+
+type Custom = Extract<NonNullable<EVMOpts['customOpcodes']>[number], { logicFunction: unknown }>;
+
+export type Frame = Parameters<Custom['logicFunction']>[0];
+export type Opcode = EVM['_opcodeMap'][number];
+
+/** Sees each instruction that has a price of its own, before it runs. */
+export type Watch = (frame: Frame) => void;
+
+export interface FrameContext {
+  readonly opcodes: readonly Opcode[];
+  readonly meter: Meter;
+  readonly watch: Watch | undefined;
+}
+
+const STOP = 0x00;
+const KECCAK256 = 0x20;
+const MLOAD = 0x51;
+const MSTORE = 0x52;
+const JUMP = 0x56;
+const JUMPI = 0x57;
+const GAS = 0x5a;
+const JUMPDEST = 0x5b;
+const PUSH1 = 0x60;
+const PUSH32 = 0x7f;
+const CREATE = 0xf0;
+const RETURN = 0xf3;
+const REVERT = 0xfd;
+
+const WORD = 32;
+const MAX_AT_ONCE = 4096;
+/** What instructions cost beside plain ones; measured. */
+const WORK = { ofStep: 20, ofFrame: 2000, ofHashGas: 4, ofDecodedByte: 4 };
+
+const { INVALID_JUMP, OUT_OF_GAS } = EVMError.errorMessages;
+
+export async function runFrame(frame: Frame, common: Common, { opcodes, meter, watch }: FrameContext): Promise<void> {
+  // The library has decoded the code if that begins with a jump.
+  meter.instructions += frame.shouldDoJumpAnalysis ? 0 : WORK.ofDecodedByte * frame.code.length;
+  frame.programCounter = 0;
+  while (frame.programCounter < frame.code.length) {
+    if (runPlain(frame, common, opcodes, meter)) {
+      const { opCode, gasLeft } = frame;
+      const beginsFrame = opCode >= CREATE && opCode !== RETURN && opCode < REVERT;
+      meter.instructions += beginsFrame ? WORK.ofFrame : WORK.ofStep;
+      watch?.(frame);
+      await frame.interpreter.runStep(opcodes[opCode]);
+      if (!beginsFrame && frame.gasLeft < gasLeft) {
+        meter.instructions += Number(gasLeft - frame.gasLeft) * (opCode === KECCAK256 ? WORK.ofHashGas : 1);
+      }
+    }
+    const turn = meter.pace();
+    if (turn !== undefined) {
+      await turn;
+    }
+  }
+}
+
+/** Runs instructions that have a fixed price and wait for nothing. Returns whether it has stopped at another. */
+function runPlain(frame: Frame, common: Common, opcodes: readonly Opcode[], meter: Meter): boolean {
+  const { code, stack } = frame;
+  const paidBytes = Number(frame.memoryWordCount) * WORD;
+  let gas = Number(frame.gasLeft);
+  let count = 0;
+  try {
+    for (; count < MAX_AT_ONCE && frame.programCounter < code.length; count++) {
+      const opCode = code[frame.programCounter];
+      const { opcodeInfo, opHandler } = opcodes[opCode];
+      frame.opCode = opCode;
+      if (opCode === MLOAD || opCode === MSTORE) {
+        if (Number(stack.peek()[0]) + WORD > paidBytes) {
+          return true;
+        }
+      } else if (
+        opcodeInfo.dynamicGas ||
+        opcodeInfo.isAsync ||
+        opcodeInfo.isInvalid ||
+        opCode === GAS ||
+        opCode === STOP
+      ) {
+        return true;
+      }
+      gas -= opcodeInfo.fee;
+      if (gas < 0) {
+        gas = 0;
+        throw new EVMError(OUT_OF_GAS);
+      }
+      frame.programCounter++;
+      if (opCode >= PUSH1 && opCode <= PUSH32) {
+        const size = opCode - PUSH1 + 1;
+        stack.push(numberAt(code, frame.programCounter, size));
+        frame.programCounter += size;
+      } else if (opCode === JUMP || opCode === JUMPI) {
+        const destination = stack.pop();
+        if (opCode === JUMP || stack.pop() !== 0n) {
+          frame.programCounter = checkedDestination(code, Number(destination));
+        }
+      } else {
+        void opHandler(frame, common);
+      }
+    }
+    return false;
+  } finally {
+    frame.gasLeft = BigInt(gas);
+    meter.instructions += count;
+  }
+}
+
+const scratch = new Uint8Array(WORD);
+const limbs = new DataView(scratch.buffer);
+
+/** Bytes beyond the end are zero. */
+function numberAt(bytes: Uint8Array, at: number, size: number): bigint {
+  if (size <= 6) {
+    let small = 0;
+    for (let i = at; i < at + size; i++) {
+      small = small * 256 + (i < bytes.length ? bytes[i] : 0);
+    }
+    return BigInt(small);
+  }
+  for (let i = 0, from = at + size - WORD; i < WORD; i++, from++) {
+    scratch[i] = from >= at && from < bytes.length ? bytes[from] : 0;
+  }
+  let number = 0n;
+  for (let i = 0; i < WORD; i += 8) {
+    number = number === 0n ? limbs.getBigUint64(i) : (number << 64n) | limbs.getBigUint64(i);
+  }
+  return number;
+}
+
+/** Makes words of memory without the library's detour through text. */
+export function quickenMemory(opcodes: Opcode[]): void {
+  opcodes[MLOAD].opHandler = ({ stack, memory }: Frame): void => {
+    const offset = Number(stack.pop());
+    memory.extend(offset, WORD);
+    stack.push(numberAt(memory._store, offset, WORD));
+  };
+  opcodes[MSTORE].opHandler = ({ stack, memory }: Frame): void => {
+    const offset = Number(stack.pop());
+    for (let i = WORD - 8, rest = stack.pop(); i >= 0; i -= 8, rest >>= 64n) {
+      limbs.setBigUint64(i, rest);
+    }
+    memory.write(offset, WORD, scratch);
+  };
+}
+
+/** A bit for each byte of a code. */
+const destinations = new WeakMap<Uint8Array, Uint8Array>();
+
+function checkedDestination(code: Uint8Array, at: number): number {
+  const bits = destinations.get(code) ?? destinationsOf(code);
+  if (at >= code.length || (bits[at >> 3] & (1 << (at & 7))) === 0) {
+    throw new EVMError(INVALID_JUMP);
+  }
+  return at;
+}
+
+/** The operands of EIP-8024 are never a push or a destination, so they need no case. */
+function destinationsOf(code: Uint8Array): Uint8Array {
+  const bits = new Uint8Array((code.length >> 3) + 1);
+  for (let at = 0; at < code.length; at++) {
+    const opCode = code[at];
+    if (opCode === JUMPDEST) {
+      bits[at >> 3] |= 1 << (at & 7);
+    } else if (opCode >= PUSH1 && opCode <= PUSH32) {
+      at += opCode - PUSH1 + 1;
+    }
+  }
+  destinations.set(code, bits);
+  return bits;
+}
