@@ -7,7 +7,7 @@ const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods list-file'.split(
+  'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file'.split(
     ' ',
   );
 const ONLY_TYPESCRIPT = ['access-list', 'change-list', 'rlp-items', 'account-methods', 'forwarding', 'node-requests'];

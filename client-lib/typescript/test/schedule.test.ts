@@ -5,6 +5,7 @@ import type { Block } from '../src/index.js';
 import type { Burst, Outcome } from '../src/wallet/state/burst.js';
 import { Schedule } from '../src/wallet/state/schedule.js';
 import { ScheduledCall } from '../src/wallet/state/scheduled-call.js';
+import { type TrackKind, TRACKS } from '../src/wallet/state/track.js';
 import { vectors } from './vectors.js';
 
 const WAVE_MILLIS = 100;
@@ -23,11 +24,15 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
       caller.call = new ScheduledCall(
         block(caller.block ?? 1),
         !caller.block,
-        caller.new ?? false,
-        caller.bytes ?? 0,
+        caller.new ? (caller.listed ? 'burst' : 'burst with code') : 'nothing',
+        { dataBytes: caller.bytes ?? 0, targets: caller.targets ?? 1, listed: caller.listed ?? 0 },
         now,
       );
+      caller.runsUntil = now + (caller.firstRun ?? 0);
       schedule.update(caller.call);
+    }
+    if (now === caller.leaves) {
+      schedule.close(caller.call);
     }
     if (!caller.call?.isOpen || caller.call.waits || now < caller.runsUntil) {
       return;
@@ -36,7 +41,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
       schedule.close(caller.call);
       caller.endedAt = now;
     } else {
-      caller.call.setWaiting(true, caller.served + 1 === caller.codeIn, now);
+      caller.call.setWaiting(true, caller.served + 1 === caller.codeIn, caller.listedNeeds?.[caller.served] ?? 0, now);
       schedule.update(caller.call);
     }
   };
@@ -55,17 +60,22 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
     }
   };
 
-  let [flying, sent] = [undefined as Burst | undefined, 0];
+  const flying = new Map<TrackKind, Burst>();
+  let sent = 0;
   for (let now = 0; now < 12_000; now++) {
-    if (flying && now === departures.get(flying)!.at(-1)! + WAVE_MILLIS) {
-      returned(flying, faults[sent++] ?? 'answered', now);
-      flying = undefined;
+    for (const [track, burst] of flying) {
+      if (now === departures.get(burst)!.at(-1)! + WAVE_MILLIS) {
+        returned(burst, faults[sent++] ?? 'answered', now);
+        flying.delete(track);
+      }
     }
     callers.forEach((caller) => act(caller, now));
-    const next: Burst | number = flying ? Infinity : schedule.next(now);
-    if (typeof next !== 'number') {
-      departures.set(next, [...(departures.get(next) ?? []), now]);
-      flying = next;
+    for (const track of TRACKS.filter((one) => !flying.has(one))) {
+      const next = schedule.next(track, now);
+      if (typeof next !== 'number') {
+        departures.set(next, [...(departures.get(next) ?? []), now]);
+        flying.set(track, next);
+      }
     }
   }
   return [...departures].map(

@@ -3,4 +3,5 @@ export type { Fork } from './evm/forks.js';
 export { MorphogenError } from '../failure.js';
 export { ProviderError } from './rpc/rpc-error.js';
 export { connectProvider, type WalletProvider } from './provider.js';
+export type { ListProgress } from './state/public-contracts.js';
 export type { WalletSettings } from './settings.js';

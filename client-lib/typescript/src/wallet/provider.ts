@@ -13,8 +13,11 @@ import { type Peers, WalletNode } from './wallet-node.js';
 /**
  * An EIP-1193 provider that answers as a node would. Beside the events of EIP-1193 it has `problem`, with a
  * MorphogenError that the user should be shown: a party has sent a wrong answer, also if no request has failed for it.
+ * And it has `publicContracts`, with a ListProgress, while the list of public contracts is read.
  */
 export interface WalletProvider extends Requests, Events {
+  /** A read of state stops when the signal fires. */
+  request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
   /** For reads without JSON-RPC. They go out as they are, not in bursts. */
   readonly client: Client;
   /** Ends the back-off after a wrong seal. Call this only because the user decides so. */
@@ -54,6 +57,7 @@ class Provider implements WalletProvider {
   private readonly listeners = new Map<string, Set<Listener>>([
     ['message', new Set()],
     ['problem', new Set()],
+    ['publicContracts', new Set()],
   ]);
   private readonly timer: ReturnType<typeof setInterval>;
 
@@ -70,6 +74,7 @@ class Provider implements WalletProvider {
       evm: new Evm({ chainId: settings.chainId ?? 1, fork: settings.fork }),
       notes: settings.notes ?? usualNotes(),
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
+      tell: (progress) => this.emit('publicContracts', progress),
       report: (problem) => {
         warnOnce(problem.message);
         this.emit('problem', problem);
@@ -83,8 +88,10 @@ class Provider implements WalletProvider {
   }
 
   // Libraries call these without their object.
-  readonly request = ({ method, params }: { method: string; params?: unknown }): Promise<any> =>
-    this.node.request(method, params);
+  readonly request = (
+    { method, params }: { method: string; params?: unknown },
+    options?: { signal?: AbortSignal | undefined },
+  ): Promise<any> => this.node.request(method, params, options?.signal);
 
   readonly on = (event: string, listener: Listener): this => {
     if (this.listeners.has(event)) {

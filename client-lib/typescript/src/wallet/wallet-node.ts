@@ -5,6 +5,7 @@ import type { Headers, Requests } from '../view/headers.js';
 import { HeaderChain } from './blocks/header-chain.js';
 import { Upstream } from './blocks/upstream.js';
 import type { Clock } from './clock.js';
+import { contractListOf } from './contracts/contract-list.js';
 import type { Evm } from './evm/evm.js';
 import { ChainHead, type HeadSettings } from './head/chain-head.js';
 import { HeaderTrust } from './head/header-trust.js';
@@ -27,6 +28,7 @@ import { bytesOf, listOf, type Method } from './rpc/parameters.js';
 import { asProviderError, refused } from './rpc/rpc-error.js';
 import type { WalletSettings } from './settings.js';
 import { PrivateState } from './state/private-state.js';
+import type { ListProgress } from './state/public-contracts.js';
 
 const SENDING = /^eth_send(Raw)?Transaction$/;
 
@@ -36,10 +38,11 @@ export interface Peers {
   readonly headers: Headers | undefined;
   readonly upstream: Requests | undefined;
   readonly fallback: Requests | undefined;
-  readonly evm: Pick<Evm, 'answer'>;
+  readonly evm: Pick<Evm, 'answer' | 'warmUp'>;
   readonly notes: Notes;
   readonly notify: (notification: Notification) => void;
   readonly report: (problem: MorphogenError) => void;
+  readonly tell: (progress: ListProgress) => void;
 }
 
 /** All that answers a wallet, put together. It has no connection of its own, and does not poll by itself. */
@@ -79,20 +82,33 @@ export class WalletNode {
     head.onPolled = () => this.followParties();
     const kept = { notes, chainId, remembers: remember };
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
-    this.state = new PrivateState(parties, head, chain, usage, kept, roundPause, trustsLists, clock, peers.report);
+    const calls = new EvmCalls(peers.evm, names);
+    const list = { contracts: contractListOf(settings.publicContracts, chainId), runner: calls, tell: peers.tell };
+    this.state = new PrivateState(
+      parties,
+      head,
+      chain,
+      usage,
+      list,
+      kept,
+      roundPause,
+      trustsLists,
+      clock,
+      peers.report,
+    );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
     this.ownMethods = nodeMethods(chainId, head);
     this.methods = {
       ...this.ownMethods,
-      ...stateMethods(names, this.state, new EvmCalls(peers.evm, names), sent),
+      ...stateMethods(names, this.state, calls, sent),
       ...deadlineMethods({ ...chainMethods(this.history), ...filters.methods() }, upstream),
       ...this.subscriptions.methods(),
     };
   }
 
   /** Answers a call, or fails with an error as EIP-1193 describes it. */
-  async request(method: string, params: unknown): Promise<unknown> {
+  async request(method: string, params: unknown, signal?: AbortSignal): Promise<unknown> {
     if (Object.hasOwn(this.methods, method) ? !Object.hasOwn(this.ownMethods, method) : SENDING.test(method)) {
       this.noteUse();
     }
@@ -101,7 +117,7 @@ export class WalletNode {
     }
     try {
       // Some libraries send an empty object for no parameters.
-      return await this.methods[method](Array.isArray(params) ? params : []);
+      return await this.methods[method](Array.isArray(params) ? params : [], signal);
     } catch (error) {
       throw asProviderError(error);
     }

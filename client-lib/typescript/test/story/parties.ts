@@ -2,6 +2,7 @@ import { hexToBytes, KECCAK256_RLP_S } from '@ethereumjs/util';
 import { MorphogenError } from '../../src/failure.js';
 import type { Hex } from '../../src/hex.js';
 import type { Account, Block } from '../../src/read/account.js';
+import type { PlainReader } from '../../src/read/plain-reader.js';
 import type { Wave } from '../../src/read/wave.js';
 import { invalidProof } from '../../src/trie/verifier.js';
 import type { BlockHeader } from '../../src/view/block-header.js';
@@ -24,6 +25,8 @@ export class StoryParties implements Parties {
   lists: string[] = [];
   /** The blocks of each request for blocks, and the headers of each request for more than one ancestor. */
   fetched: string[] = [];
+  /** What was read in the clear. */
+  clear: string[] = [];
   /** Whether they serve blocks and change lists. */
   serve = false;
   behaviour: any = {};
@@ -127,6 +130,28 @@ export class StoryParties implements Parties {
       accounts,
       codes: new Map(found.map((code) => [hashOfBytes(hexToBytes(code)), code])),
       failures: new Map((unproven ? leaves : []).map(({ address }) => [address, invalidProof()])),
+    };
+  }
+
+  inTheClear({ hash }: Block): PlainReader {
+    const block = this.blocks.byHash.get(hash)!;
+    const codes = andAncestors(block).flatMap(({ plan }) => Object.values<any>(plan.writes ?? {}));
+    const see = (what: string[]) => {
+      this.clear.push(`${what.length > 8 ? `${what.length} leaves` : what.join(' ')} at ${block.label}`);
+      if (this.withholds('plain reads')) {
+        throw new MorphogenError('UNAVAILABLE', 'Withheld.');
+      }
+    };
+    return {
+      accounts: async (wanted) => {
+        see(wanted.map(({ address, slots = [] }) => [address.slice(-2), ...slots.map(BigInt)].join('/')));
+        return wanted.map(({ address, slots }) => this.account(block, address, slots));
+      },
+      codes: async (hashes) => {
+        const all = new Map<Hex, Hex>(codes.map(({ code = '0x' }) => [hashOfBytes(hexToBytes(code)), code]));
+        see(hashes.map((one) => all.get(one)!));
+        return new Map(hashes.map((one) => [one, all.get(one)!]));
+      },
     };
   }
 

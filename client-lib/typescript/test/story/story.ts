@@ -1,25 +1,12 @@
 import assert from 'node:assert/strict';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { Clock } from '../../src/wallet/clock.js';
-import type { CallState } from '../../src/wallet/evm/evm.js';
-import { addressOf, quantity, word } from '../../src/wallet/rpc/parameters.js';
+import { quantity, word } from '../../src/wallet/rpc/parameters.js';
 import { WalletNode } from '../../src/wallet/wallet-node.js';
 import { andAncestors, GENESIS_MILLIS, StoryChain } from './chain.js';
+import { STORY_EVM } from './evm.js';
 import { StoryParties } from './parties.js';
 import { StoryUpstream } from './upstream.js';
-
-/** Stands in for the EVM: a contract reads as many slots, one after another, as its address says. */
-async function runContract(_method: string, [{ to }]: readonly any[], _block: unknown, state: CallState) {
-  const depth = /^0x(d\d){20}$/.test(to) ? Number(to[3]) : 0;
-  const slots = Array.from({ length: depth }, (_, i) => to + word(BigInt(i + 1)));
-  const read = depth === 0 ? [addressOf('to', to)] : slots;
-  const found = { ...state.first };
-  for (const leaf of read) {
-    Object.assign(found, leaf in found ? {} : await state.read([leaf]));
-  }
-  state.done(read);
-  return depth === 0 ? '0x' : found[read.at(-1)!];
-}
 
 function has(value: any, part: any): boolean {
   if (typeof part !== 'object' || part === null) {
@@ -42,6 +29,7 @@ export class Story {
   private relayError: unknown;
   private millis = 0;
   private addresses = 0;
+  private client = new AbortController();
   private isInWave = false;
   private wallet: WalletNode;
 
@@ -105,14 +93,20 @@ export class Story {
       headers: headers === 'function' ? stateRootOf : headers && { request: askSource },
       upstream: upstream && { request: askUpstream },
       fallback: { request: () => (this.relayError ? Promise.reject(this.relayError) : Promise.resolve('0x')) },
-      evm: { answer: runContract },
+      evm: STORY_EVM,
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
+      tell: ({ failure }: { failure?: string }) => void (failure && this.problems.push(failure)),
       report: ({ message }: Error) => void this.problems.push(message),
     };
     return new WalletNode(
       peers,
-      { ...settings, roundPause: 20, timeoutMillis: settings.upstreamWaitMillis ?? 0 },
+      {
+        ...settings,
+        publicContracts: this.expanded(settings.publicContracts ?? 'none'),
+        roundPause: 20,
+        timeoutMillis: settings.upstreamWaitMillis ?? 0,
+      },
       clock,
     );
   }
@@ -152,6 +146,8 @@ export class Story {
         this.wallet.close();
         this.wallet = this.start(value);
         return this.pass(0);
+      case 'leave':
+        return this.client.abort();
       case 'resume':
         return this.wallet.resume();
       case 'problem':
@@ -178,14 +174,14 @@ export class Story {
     await this.sendWaves(calls);
     await calls;
     await settled();
-    const { waves, replicas: used, lists, fetched } = this.parties;
+    const { waves, replicas: used, lists, fetched, clear } = this.parties;
     const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
-    const seen = { bursts: this.bursts(), lists, fetched, replicas, upstreamAsked: this.upstreamAsked.length };
+    const seen = { bursts: this.bursts(), lists, fetched, clear, replicas, upstreamAsked: this.upstreamAsked.length };
     for (const [name, value] of Object.entries(seen).filter(([one]) => one in step)) {
       assert.deepEqual(value, step[name], `${JSON.stringify(step)} gave ${JSON.stringify(value)}`);
     }
     assert.ok(!step.upstreamNever || !this.upstreamAsked.join().includes(this.expanded(step.upstreamNever)));
-    Object.assign(this.parties, { lists: [], fetched: [] });
+    Object.assign(this.parties, { lists: [], fetched: [], clear: [] });
   }
 
   /** Lets time pass whenever nothing else can happen, until the calls are answered and the last burst is over. */
@@ -218,7 +214,8 @@ export class Story {
 
   private async call(step: any): Promise<void> {
     const [method, ...params] = this.expanded(step.call);
-    const { result, code, message }: any = await this.wallet.request(method, params).then(
+    this.client = new AbortController();
+    const { result, code, message }: any = await this.wallet.request(method, params, this.client.signal).then(
       (answer) => ({ result: answer }),
       (error: any) => ({ code: error.code, message: error.message }),
     );
@@ -240,6 +237,12 @@ export class Story {
     }
     if (typeof value !== 'object' || value === null) {
       return value;
+    }
+    if (value.tokens) {
+      const all = Array.from({ length: value.tokens }, (_, i) => `0x${'77'.repeat(18)}${(0x1100 + i).toString(16)}`);
+      return value.after
+        ? value.after + all.map((one) => word(BigInt(one)).slice(2)).join('')
+        : [...all, ...this.expanded(value.and)];
     }
     if (value.range) {
       return Array.from({ length: value.range }, (_, i) => quantity(i));

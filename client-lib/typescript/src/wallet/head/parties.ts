@@ -1,4 +1,5 @@
 import type { Block } from '../../read/account.js';
+import type { PlainReader } from '../../read/plain-reader.js';
 import type { ProvenWave, Wave } from '../../read/wave.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { PartyHistory } from '../blocks/party-history.js';
@@ -20,4 +21,6 @@ export interface Parties extends PartyHistory {
   changeList(block: Block): Promise<Uint8Array | undefined>;
   /** Sends a wave; fails if an answer is missing. */
   wave(block: Block, wave: Wave): Promise<ProvenWave>;
+  /** Returns a reader that tells the parties what it reads. It is for public contracts alone. */
+  inTheClear(block: Block): PlainReader;
 }

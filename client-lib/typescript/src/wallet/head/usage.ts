@@ -7,6 +7,8 @@ const IDLE_TIMEOUT_MILLIS = 600_000;
  * of state from a wait for a receipt.
  */
 export class Usage {
+  /** How often the wallet has come into use. */
+  period = 0;
   private last = -Infinity;
 
   constructor(private readonly clock: Clock) {}
@@ -17,6 +19,7 @@ export class Usage {
 
   /** Notes a call of the wallet. */
   note(): void {
+    this.period += this.isInUse ? 0 : 1;
     this.last = this.clock.now();
   }
 }

@@ -10,32 +10,37 @@ export interface Slots {
 
 /** Reads the state after the block that a parameter names. */
 export interface StateReader {
-  account(block: unknown, address: Hex): Promise<{ readonly balance: bigint; readonly nonce: bigint | number }>;
+  account(
+    block: unknown,
+    address: Hex,
+    signal?: AbortSignal,
+  ): Promise<{ readonly balance: bigint; readonly nonce: bigint | number }>;
   /** Returns the words of each account's slots. */
-  words(block: unknown, wanted: readonly Slots[]): Promise<Hex[][]>;
-  code(block: unknown, address: Hex): Promise<Hex>;
-  proof(block: unknown, wanted: Slots): Promise<Account>;
+  words(block: unknown, wanted: readonly Slots[], signal?: AbortSignal): Promise<Hex[][]>;
+  code(block: unknown, address: Hex, signal?: AbortSignal): Promise<Hex>;
+  proof(block: unknown, wanted: Slots, signal?: AbortSignal): Promise<Account>;
 }
 
 /** Returns the methods that read accounts, code and storage (eth_getProof: EIP-1186). Both providers have them. */
 export function accountMethods(state: StateReader): Record<string, Method> {
   return {
-    eth_getBalance: async ([address, block]) =>
-      quantity((await state.account(block, addressOf('address', address))).balance),
-    eth_getTransactionCount: async ([address, block]) =>
-      quantity((await state.account(block, addressOf('address', address))).nonce),
-    eth_getStorageAt: async ([address, slot, block]) => (await state.words(block, [slotsOf(address, [slot])]))[0][0],
-    eth_getCode: async ([address, block]) => state.code(block, addressOf('address', address)),
-    eth_getProof: async ([address, slots, block]) =>
-      proofOf(await state.proof(block, slotsOf(address, slots)), slots as Hex[]),
-    async eth_getStorageValues([given, block]) {
+    eth_getBalance: async ([address, block], signal) =>
+      quantity((await state.account(block, addressOf('address', address), signal)).balance),
+    eth_getTransactionCount: async ([address, block], signal) =>
+      quantity((await state.account(block, addressOf('address', address), signal)).nonce),
+    eth_getStorageAt: async ([address, slot, block], signal) =>
+      (await state.words(block, [slotsOf(address, [slot])], signal))[0][0],
+    eth_getCode: async ([address, block], signal) => state.code(block, addressOf('address', address), signal),
+    eth_getProof: async ([address, slots, block], signal) =>
+      proofOf(await state.proof(block, slotsOf(address, slots), signal), slots as Hex[]),
+    async eth_getStorageValues([given, block], signal) {
       const wanted = Object.entries(fieldsOf('slots by address', given)).map(([address, slots]) =>
         slotsOf(address, slots),
       );
       if (wanted.every(({ slots }) => slots.length === 0)) {
         throw invalid('slots by address: must list a slot.');
       }
-      const found = await state.words(block, wanted);
+      const found = await state.words(block, wanted, signal);
       return Object.fromEntries(wanted.map(({ address }, i) => [address, found[i]]));
     },
   };

@@ -1,19 +1,21 @@
+import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { EMPTY_ROOT, NO_CODE } from '../../trie/account.js';
 import type { CallState, Evm, EvmMethod } from '../evm/evm.js';
-import type { AccountLeaf, Found, Leaf } from '../evm/leaves.js';
+import { type AccountLeaf, type Found, type Leaf, WARM_UP_OF } from '../evm/leaves.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { isCode } from '../state/leaf.js';
 import type { Reading } from '../state/reading.js';
 import type { Value } from '../state/state-cache.js';
+import type { WarmUpRunner } from '../state/warm-up-runner.js';
 
 /** BLOCKHASH reaches back so far. */
 const MAX_ANCESTORS = 256;
 
-/** Has the EVM run a call, and reads from the parties what it lacks. */
-export class EvmCalls {
+/** Has the EVM run a call or warm-ups, and reads from the parties what it lacks. */
+export class EvmCalls implements WarmUpRunner {
   constructor(
-    private readonly evm: Pick<Evm, 'answer'>,
+    private readonly evm: Pick<Evm, 'answer' | 'warmUp'>,
     private readonly names: NamedBlocks,
   ) {}
 
@@ -22,26 +24,49 @@ export class EvmCalls {
     const ancestors = this.names.chain.knownFrom(header.hash, MAX_ANCESTORS).map(({ parentHash }) => parentHash);
     return this.evm.answer(method, parameters, { header, ancestors }, await callState(reading));
   }
+
+  /** A warm-up gets no older headers: which ones are at hand depends on what the wallet has asked. */
+  async warmUp(...[contracts, block, read]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
+    const header = await this.names.header(block);
+    const ancestors = [header.parentHash];
+    return this.evm.warmUp(contracts, { header, ancestors }, async (lacks) => foundOf(await read(lacks)));
+  }
 }
 
 /** With all that it read last time, a call mostly runs once. The EVM mostly has the code still. */
 async function callState(reading: Reading): Promise<CallState> {
-  const { remembered } = reading;
+  const { remembered, signal } = reading;
   // What the call will probably need, and has not got.
-  const likely = new Set(remembered.length > 0 ? remembered : reading.named);
+  const likely = new Set(remembered.length > 0 ? [] : reading.named);
   const read = async (needs: readonly Leaf[], guesses: readonly Leaf[]): Promise<Found> => {
-    const found = await reading.read(needs, guesses);
+    const code = reading.publicCode(guesses);
+    const isOpen = (leaf: Leaf): boolean => !code.has(leaf);
+    const found = new Map([
+      ...code,
+      ...(await reading.read(needs.filter(isOpen), [...guesses, ...likely].filter(isOpen))),
+    ]);
     found.forEach((_, leaf) => likely.delete(leaf));
-    return foundOf(found);
+    return { ...foundOf(found), ...warmUpsOf([...found.keys()], reading) };
   };
   return {
     first: await read(
       remembered.filter((leaf) => !isCode(leaf)),
-      remembered.length > 0 ? [] : [...likely],
+      [],
     ),
-    read: (lacks) => read(lacks.slice(0, 1), [...lacks, ...likely]),
+    read: (lacks, needed = 1) => read(lacks.slice(0, needed), lacks),
     done: (all) => reading.done(all),
+    ...(signal && { signal }),
   };
+}
+
+/** Each public contract's warm-up is handed over with its account. */
+function warmUpsOf(leaves: readonly Leaf[], reading: Reading): Found {
+  return Object.fromEntries(
+    leaves.flatMap((leaf) => {
+      const values = reading.warmUpOf(leaf as Hex);
+      return values === undefined ? [] : [[WARM_UP_OF + leaf, foundOf(values)]];
+    }),
+  );
 }
 
 function foundOf(values: ReadonlyMap<Leaf, Value>): Found {

@@ -8,7 +8,6 @@ import type { SentStore } from '../history/sent-store.js';
 import { blockNameOf } from '../rpc/block-name.js';
 import { type Method, requireAtMost } from '../rpc/parameters.js';
 import { ProviderError } from '../rpc/rpc-error.js';
-import { type CallProfile, profileOf, profileOfCall } from '../state/call-profile.js';
 import type { PrivateState } from '../state/private-state.js';
 import type { Reading } from '../state/reading.js';
 import { hasLeftBlock } from '../state/wave-stream.js';
@@ -32,20 +31,15 @@ export function stateMethods(
   sent: SentStore,
 ): Record<string, Method> {
   // If the parties have left the latest block meanwhile, it begins anew. That depends on the chain alone.
-  const at = async <T>(
-    given: unknown,
-    profile: CallProfile,
-    use: (reading: Reading, block: Block) => Promise<T>,
-  ): Promise<T> => {
+  const at = async <T>(given: unknown, reading: Reading, use: (block: Block) => Promise<T>): Promise<T> => {
     const name = blockNameOf(given);
     const namesLatest = name === 'latest';
-    const reading = state.open(profile);
     try {
       for (let attempt = 1; ; attempt++) {
         const chosen = await names.withState(name);
         try {
           await reading.begin(chosen.block, namesLatest);
-          const result = await use(reading, chosen.block);
+          const result = await use(chosen.block);
           requireFresh(chosen);
           return result;
         } catch (error) {
@@ -63,36 +57,46 @@ export function stateMethods(
     }
   };
 
-  const read = <T>(given: unknown, leaves: readonly Leaf[], how: 'read' | 'prove' = 'read'): Promise<[T[], Block]> =>
-    at(given, profileOf(leaves), async (reading, block) => {
+  const run =
+    (method: EvmMethod): Method =>
+    (params, signal) => {
+      const reading = state.openCalls(method, params, signal);
+      return at(params[1], reading, (block) => calls.answer(method, params, block, reading));
+    };
+
+  const read = <T>(
+    given: unknown,
+    leaves: readonly Leaf[],
+    signal: AbortSignal | undefined,
+    how: 'read' | 'prove' = 'read',
+  ): Promise<[T[], Block]> => {
+    const reading = state.open(leaves, signal);
+    return at(given, reading, async (block) => {
       const found = await reading[how](leaves);
       reading.done(leaves);
       return [leaves.map((leaf) => found.get(leaf) as T), block];
     });
-
-  const run =
-    (method: EvmMethod): Method =>
-    (params) =>
-      at(params[1], profileOfCall(params[0]), (reading, block) => calls.answer(method, params, block, reading));
+  };
 
   return {
     ...accountMethods({
-      async account(name, address) {
-        const [[{ balance, nonce }], block] = await read<AccountLeaf>(name, [address]);
+      async account(name, address, signal) {
+        const [[{ balance, nonce }], block] = await read<AccountLeaf>(name, [address], signal);
         return {
           balance: BigInt(balance),
           nonce: name === 'pending' ? sent.nextNonce(address, Number(nonce), block) : BigInt(nonce),
         };
       },
-      async words(name, wanted) {
-        const [words] = await read<Hex>(name, slotLeaves(wanted));
+      async words(name, wanted, signal) {
+        const [words] = await read<Hex>(name, slotLeaves(wanted), signal);
         return wanted.map(({ slots }) => words.splice(0, slots.length));
       },
-      code: async (name, address) => (await read<Hex>(name, [CODE_OF + address]))[0][0],
-      async proof(name, wanted) {
+      code: async (name, address, signal) => (await read<Hex>(name, [CODE_OF + address], signal))[0][0],
+      async proof(name, wanted, signal) {
         const [[account, ...slots]] = await read<Account | Slot>(
           name,
           [wanted.address, ...slotLeaves([wanted])],
+          signal,
           'prove',
         );
         return { ...(account as Account), storageProof: slots as Slot[] };

@@ -4,7 +4,8 @@ import { invalid } from './rpc-error.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export type Method = (parameters: readonly unknown[]) => Promise<unknown>;
+/** The signal tells that the client has left. */
+export type Method = (parameters: readonly unknown[], signal?: AbortSignal) => Promise<unknown>;
 
 export function quantity(value: number | bigint): Hex {
   return `0x${value.toString(16)}`;

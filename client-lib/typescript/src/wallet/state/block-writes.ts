@@ -27,7 +27,7 @@ export interface BlockWrites {
   /** Roughly how many values take as much memory. */
   readonly weight: number;
   /** Returns what an account or a slot holds after the block. */
-  after(leaf: Leaf, before: Value): Value;
+  readonly after: (leaf: Leaf, before: Value) => Value;
 }
 
 /** The keys of addresses and slots in change lists. A leaf is looked for in the list of each block, and hashed once. Secret. */

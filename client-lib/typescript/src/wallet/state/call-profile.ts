@@ -1,7 +1,10 @@
 import { utf8ToBytes } from '@noble/hashes/utils.js';
+import type { Hex } from '../../hex.js';
 import { hashOfBytes } from '../blocks/rlp-shape.js';
 import { CODE_OF, type Leaf } from '../evm/leaves.js';
-import { isCode, isLeaf } from './leaf.js';
+import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js';
+import type { CallSize } from './call-size.js';
+import { accountOf, isCode, isLeaf } from './leaf.js';
 
 /** What a wallet asks, as far as it decides about traffic. Secret. */
 export interface CallProfile {
@@ -11,64 +14,77 @@ export interface CallProfile {
   readonly targets: readonly string[];
   /** The accounts and codes that a call names. They are guesses for its first wave, which may leave before it has run. */
   readonly named: readonly Leaf[];
-  readonly dataBytes: number;
+  readonly size: CallSize;
+  /** Whether each contract that it calls is on the list, or has its code in the request. */
+  readonly isListed: boolean;
 }
 
-const SELECTOR = 8;
-const WORD = 64;
-const ADDRESS = 40;
-const MAX_INNER_CALLS = 1024;
+/** The public contracts. */
+export interface Listed {
+  has(address: Hex): boolean;
+}
 
-/** Multicall3's functions: which argument lists the calls, and which field of a call has its data. */
-const MULTICALLS = new Map([
-  ['252dba42', [0, 1]],
-  ['c3077fa9', [0, 1]],
-  ['bce38bd7', [1, 1]],
-  ['399542e9', [1, 1]],
-  ['82ad56cb', [0, 2]],
-  ['174dea71', [0, 3]],
-]);
+const ADDRESS = 40;
 
 const keyOf = (text: string): string => hashOfBytes(utf8ToBytes(text));
 const digits = (field: unknown): string => (typeof field === 'string' ? field.toLowerCase().replace(/^0x/, '') : '');
+const fieldsOf = (value: unknown): Record<string, unknown> => (value ?? {}) as Record<string, unknown>;
+const itemsOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
-/** Returns a plain read. One of code is new for each new address. */
-export function profileOf(leaves: readonly Leaf[]): CallProfile {
-  return { key: keyOf(leaves.join('')), targets: leaves.filter(isCode), named: [], dataBytes: 32 * leaves.length };
-}
-
-/** Returns a call, whatever its fields hold: the EVM checks them. */
-export function profileOfCall(call: unknown): CallProfile {
-  const fields = (call ?? {}) as Record<string, unknown>;
-  const [to, data] = [digits(fields.to).slice(0, ADDRESS), digits(fields.input ?? fields.data)];
-  const selector = data.slice(0, SELECTOR);
-  const from = digits(fields.from);
-  const targets = [...new Set([to + selector, ...innerTargets(data.slice(SELECTOR), MULTICALLS.get(selector))])];
-  const called = targets.map((target) => `0x${target.slice(0, ADDRESS)}`).flatMap((one) => [one, CODE_OF + one]);
+/** Returns a read of leaves. One of code is new for each new address. */
+export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile {
+  const ofListed = (leaf: Leaf): boolean => listed.has(accountOf(leaf));
+  const codes = leaves.filter(isCode);
   return {
-    key: keyOf(`${from} ${to} ${data}`),
-    targets,
-    named: [...new Set([`0x${from || '0'.repeat(ADDRESS)}`, ...called])].filter(isLeaf),
-    dataBytes: data.length >> 1,
+    key: keyOf(leaves.join('')),
+    targets: codes,
+    named: [],
+    size: { dataBytes: 32 * leaves.length, targets: leaves.length, listed: leaves.filter(ofListed).length },
+    isListed: codes.every(ofListed),
   };
 }
 
-/** Returns the calls inside a Multicall3. One that is malformed is skipped: with more targets, a call is rather new. */
-function innerTargets(all: string, layout: readonly number[] | undefined): string[] {
-  if (layout === undefined) {
-    return [];
-  }
-  // NaN if the word is not there, or too large for an offset or a length; and so is all that is computed from it.
-  const number = (at: number): number => {
-    const word = at >= 0 ? all.slice(at, at + WORD) : '';
-    return /^0{58}[0-9a-f]{6}$/.test(word) ? parseInt(word, 16) : NaN;
+/** Returns a request to the EVM, whatever its parameters hold: the EVM checks them. */
+export function profileOfCalls(method: string, parameters: readonly unknown[], listed: Listed): CallProfile {
+  const blocks =
+    method === 'eth_simulateV1'
+      ? itemsOf(fieldsOf(parameters[0]).blockStateCalls).map(fieldsOf)
+      : [{ calls: [parameters[0]], stateOverrides: parameters[2] }];
+  const calls = blocks.flatMap((block) => itemsOf(block.calls)).map(callOf);
+  const withOwnCode = new Set(['', ...blocks.flatMap(({ stateOverrides }) => overriddenCode(stateOverrides))]);
+  const isListed = (address: string): boolean => listed.has(`0x${address}`);
+  const targets = calls.flatMap(({ outer, inner }) => [outer, ...inner]);
+  const called = [...new Set(targets.map(({ contract }) => contract))];
+  const innermost = calls.flatMap(({ outer, inner }) => (inner.length > 0 ? inner : [outer]));
+  const inData = [...new Set(calls.flatMap(({ data }) => [...addressesIn(data)]))];
+  const listedInData = inData.filter(isListed);
+  const named = [
+    ...calls.map(({ from }) => `0x${from || '0'.repeat(ADDRESS)}`),
+    ...called.flatMap((one) => [`0x${one}`, `${CODE_OF}0x${one}`]),
+    ...listedInData.map((one) => `0x${one}`),
+  ];
+  return {
+    key: keyOf(calls.map(({ from, outer, data }) => `${from} ${outer.contract} ${data}`).join('\n')),
+    targets: [...new Set(targets.map(({ contract, selector }) => contract + selector))],
+    named: [...new Set(named)].filter(isLeaf),
+    size: {
+      dataBytes: calls.reduce((sum, { data }) => sum + (data.length >> 1), 0),
+      targets: Math.max(innermost.length, inData.length),
+      listed: Math.max(innermost.filter(({ contract }) => isListed(contract)).length, listedInData.length),
+    },
+    isListed: called.every((one) => isListed(one) || withOwnCode.has(one)),
   };
-  const [argument, field] = layout;
-  const list = 2 * number(argument * WORD);
-  return Array.from({ length: Math.min(MAX_INNER_CALLS, number(list) || 0) }, (_, i) => {
-    const call = list + WORD + 2 * number(list + (1 + i) * WORD);
-    const data = call + 2 * number(call + field * WORD);
-    const end = data + WORD + Math.min(SELECTOR, 2 * number(data));
-    return Number.isNaN(end) ? [] : [all.slice(call + WORD - ADDRESS, call + WORD) + all.slice(data + WORD, end)];
-  }).flat();
+}
+
+function callOf(call: unknown): { from: string; data: string; outer: Target; inner: Target[] } {
+  const fields = fieldsOf(call);
+  const data = digits(fields.input ?? fields.data);
+  const outer = { contract: digits(fields.to).slice(0, ADDRESS), selector: selectorOf(data) };
+  return { from: digits(fields.from), data, outer, inner: innerCalls(data) };
+}
+
+function overriddenCode(overrides: unknown): string[] {
+  return Object.entries(fieldsOf(overrides))
+    .filter(([, account]) => typeof fieldsOf(account).code === 'string')
+    .map(([address]) => digits(address));
 }

@@ -4,7 +4,8 @@ import { NO_CODE } from '../../trie/account.js';
 import { keccak } from '../../trie/keccak.js';
 import type { Kept } from './kept.js';
 
-const MAX_DIGITS = 16 << 20;
+/** The code of the longest list of public contracts must fit. */
+const MAX_DIGITS = 128 << 20;
 /** A page's storage holds some 5 million characters. */
 const MAX_KEPT_DIGITS = 1 << 20;
 
@@ -21,8 +22,7 @@ export class CodeStore {
   }
 
   /** Keeps code, and returns its hash. */
-  add(code: Hex): Hex {
-    const hash: Hex = `0x${keccak(code.slice(2))}`;
+  add(code: Hex, hash: Hex = `0x${keccak(code.slice(2))}`): Hex {
     if (this.find(hash) === undefined) {
       this.codes.set(hash, code);
       this.kept.markChanged();

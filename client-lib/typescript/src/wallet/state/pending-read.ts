@@ -26,6 +26,7 @@ export class PendingRead {
   found = new Map<Leaf, Value | Proof>();
   waitingSince = 0;
   failure: Failure | undefined;
+  isAbandoned = false;
   wake = (): void => {};
 
   constructor(readonly call: ScheduledCall) {
@@ -43,8 +44,8 @@ export class PendingRead {
     }
   }
 
-  /** Takes what is known of its needs. */
-  takeFrom(cache: StateCache): void {
+  /** Takes what is known of its needs. Its wait begins anew with each leaf that it gets. */
+  takeFrom(cache: StateCache, now: number): void {
     const lacking: Leaf[] = [];
     for (const leaf of this.needs) {
       const value = this.withProofs ? cache.proof(this.block, leaf) : cache.find(this.block, leaf);
@@ -55,6 +56,7 @@ export class PendingRead {
         this.fail('leaf', cache.failure(this.block, leaf));
       }
     }
+    this.waitingSince = lacking.length < this.needs.length ? now : this.waitingSince;
     this.needs = lacking;
   }
 

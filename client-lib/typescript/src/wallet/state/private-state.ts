@@ -3,15 +3,17 @@ import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
+import type { Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
 import type { Parties } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { BackOff } from './back-off.js';
-import type { CallProfile } from './call-profile.js';
+import { profileOf, profileOfCalls } from './call-profile.js';
 import { CodeStore } from './code-store.js';
 import { Kept } from './kept.js';
 import { ListFollower } from './list-follower.js';
-import { Reading } from './reading.js';
+import { type ListSetup, PublicContracts } from './public-contracts.js';
+import { Reading, type Sources } from './reading.js';
 import { RememberedReads } from './remembered-reads.js';
 import { StateCache } from './state-cache.js';
 import { WaveStream } from './wave-stream.js';
@@ -29,7 +31,7 @@ export class PrivateState {
   private readonly stream: WaveStream;
   private readonly lists: ListFollower;
   private readonly remembered: RememberedReads;
-  private readonly codes: CodeStore;
+  private readonly sources: Sources;
   private readonly keptBackOff: Kept<Pick<BackOff, 'millis' | 'until'>>;
 
   /** @param wrongAnswer hears what the user should know of a party's answers */
@@ -38,6 +40,7 @@ export class PrivateState {
     head: ChainHead,
     chain: HeaderChain,
     usage: Usage,
+    list: ListSetup,
     { notes, chainId, remembers }: StateNotes,
     roundPause: number,
     trustsChangeLists: boolean,
@@ -45,14 +48,19 @@ export class PrivateState {
     wrongAnswer: (problem: MorphogenError) => void,
   ) {
     const secret = <T>(key: string): Kept<T> => (remembers ? new Kept(notes, key) : Kept.forgotten(notes, key));
-    this.codes = new CodeStore(secret('morphogen-code'));
     this.remembered = new RememberedReads(secret(`morphogen-reads-${chainId}`));
-    const cache = new StateCache(this.codes);
+    // Public code lies apart: if code that was read privately spared a read in the clear, that would show.
+    const cache = new StateCache(
+      new CodeStore(secret('morphogen-code')),
+      new CodeStore(secret('morphogen-public-code')),
+    );
     this.lists = new ListFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
-    this.stream = new WaveStream(parties, head, this.lists, cache, this.remembered, roundPause, clock, {
+    const contracts = new PublicContracts(list, parties, head, this.lists, cache, usage);
+    this.stream = new WaveStream(parties, head, this.lists, contracts, cache, this.remembered, roundPause, clock, {
       wrongAnswer,
       backOffChanged: (backOff) => this.saveBackOff(backOff),
     });
+    this.sources = { stream: this.stream, lists: this.lists, contracts, cache, remembered: this.remembered };
     // People load a page anew when it shows errors, which must not give a liar its next guess.
     this.keptBackOff = new Kept(notes, 'morphogen-pause');
     this.keptBackOff.load(({ millis, until }) => {
@@ -66,19 +74,27 @@ export class PrivateState {
     return this.stream.isRunning;
   }
 
-  open(profile: CallProfile): Reading {
-    return new Reading(this.stream, this.lists, this.remembered, profile);
+  /** Opens a request for these leaves. */
+  open(leaves: readonly Leaf[], signal: AbortSignal | undefined): Reading {
+    return new Reading(this.sources, profileOf(leaves, this.sources.contracts), signal);
   }
 
-  /** Carries what is known to a new block, if the wallet is in use. */
-  follow(latest: Block | undefined): Promise<void> {
-    return this.lists.follow(latest);
+  /** Opens a request that the EVM runs. */
+  openCalls(method: string, parameters: readonly unknown[], signal: AbortSignal | undefined): Reading {
+    return new Reading(this.sources, profileOfCalls(method, parameters, this.sources.contracts), signal);
+  }
+
+  /** Carries what is known to a new block, and reads what is due of the public contracts, if the wallet is in use. */
+  async follow(latest: Block | undefined): Promise<void> {
+    await this.lists.follow(latest);
+    await this.sources.contracts.update();
   }
 
   /** Fails the requests that have waited too long, and writes to the notes what has changed. Call it on a clock. */
   tick(): void {
     this.stream.serveAll();
-    this.codes.save();
+    this.sources.cache.codes.save();
+    this.sources.cache.publicCodes.save();
     this.remembered.save();
   }
 

@@ -1,31 +1,50 @@
+import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
-import type { Leaf } from '../evm/leaves.js';
+import type { AccountLeaf, Leaf } from '../evm/leaves.js';
 import type { CallProfile } from './call-profile.js';
+import { accountOf, isCode } from './leaf.js';
 import type { ListFollower } from './list-follower.js';
 import type { PendingRead } from './pending-read.js';
+import type { PublicContracts } from './public-contracts.js';
+import type { PublicLeaves } from './public-leaves.js';
 import type { RememberedReads } from './remembered-reads.js';
-import type { Proof, Value } from './state-cache.js';
+import type { Proof, StateCache, Value } from './state-cache.js';
 import type { WaveStream } from './wave-stream.js';
+
+/** What all requests share. */
+export interface Sources {
+  readonly stream: WaveStream;
+  readonly lists: ListFollower;
+  readonly contracts: PublicContracts;
+  readonly cache: StateCache;
+  readonly remembered: RememberedReads;
+}
 
 /** One request's reads. Secret. */
 export class Reading {
   private pending: PendingRead | undefined;
 
+  /** @param signal tells that the client has left */
   constructor(
-    private readonly stream: WaveStream,
-    private readonly lists: ListFollower,
-    private readonly history: RememberedReads,
+    private readonly sources: Sources,
     private readonly profile: CallProfile,
+    readonly signal: AbortSignal | undefined,
   ) {}
 
-  /** The accounts and codes that the request names. */
+  private readonly abandon = (): void => this.sources.stream.abandon(this.pending!);
+
+  private get publicLeaves(): PublicLeaves | undefined {
+    return this.sources.cache.publicLeaves(this.pending!.block);
+  }
+
+  /** The accounts and codes that the request names. The EVM has the code of public contracts already. */
   get named(): readonly Leaf[] {
-    return this.profile.named;
+    return this.profile.named.filter((leaf) => !isCode(leaf) || !this.warmUpOf(accountOf(leaf)));
   }
 
   /** What the same request read last time. */
   get remembered(): readonly Leaf[] {
-    return this.history.of(this.profile);
+    return this.sources.remembered.of(this.profile);
   }
 
   /**
@@ -34,12 +53,39 @@ export class Reading {
    * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
    */
   async begin(block: Block, namesLatest: boolean): Promise<void> {
-    await this.lists.follow(block);
-    if (this.pending === undefined) {
-      this.pending = this.stream.open(block, namesLatest, this.history.isNew(this.profile), this.profile.dataBytes);
-    } else {
-      this.stream.restart(this.pending, block);
+    const { stream, lists, contracts, remembered } = this.sources;
+    await lists.follow(block);
+    await contracts.update();
+    if (this.pending !== undefined) {
+      stream.restart(this.pending, block);
+      return;
     }
+    const { isListed, size } = this.profile;
+    const ofNew = contracts.isInForce && isListed ? 'burst' : 'burst with code';
+    const owed = remembered.isNew(this.profile) ? ofNew : 'nothing';
+    this.pending = stream.open(block, namesLatest, owed, contracts.isInForce ? size : { ...size, listed: 0 });
+    this.signal?.addEventListener('abort', this.abandon);
+    if (this.signal?.aborted) {
+      this.abandon();
+    }
+  }
+
+  /** Returns the accounts and slots that a public contract's warm-up has read. They may serve only calls into that contract. */
+  warmUpOf(contract: Hex): ReadonlyMap<Leaf, Value> | undefined {
+    return this.publicLeaves?.warmUpOf(contract)?.values;
+  }
+
+  /** Returns those of these leaves that are code which a warm-up has reached. Code spares no lookup of its account. */
+  publicCode(leaves: readonly Leaf[]): Map<Leaf, Value> {
+    const codes = leaves.filter(isCode);
+    const accounts = codes.length > 0 ? this.publicLeaves?.all() : undefined;
+    return new Map(
+      codes.flatMap((leaf) => {
+        const account = accounts?.get(accountOf(leaf)) as AccountLeaf | undefined;
+        const code = account && this.sources.cache.code(account.codeHash);
+        return code === undefined ? [] : [[leaf, code]];
+      }),
+    );
   }
 
   /**
@@ -57,12 +103,13 @@ export class Reading {
 
   /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
   done(read: readonly Leaf[]): void {
-    this.history.add(this.profile, read);
+    this.sources.remembered.add(this.profile, read);
   }
 
   close(): void {
+    this.signal?.removeEventListener('abort', this.abandon);
     if (this.pending !== undefined) {
-      this.stream.close(this.pending);
+      this.sources.stream.close(this.pending);
     }
   }
 
@@ -72,7 +119,7 @@ export class Reading {
     withProofs: boolean,
   ): Promise<PendingRead['found']> {
     const read = this.pending!;
-    const failure = await this.stream.await(read, needs, guesses, withProofs);
+    const failure = await this.sources.stream.await(read, needs, guesses, withProofs);
     if (failure === undefined) {
       return read.found;
     }

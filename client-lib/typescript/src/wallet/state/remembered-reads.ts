@@ -2,9 +2,9 @@ import { Recent } from '../../recent.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { CallProfile } from './call-profile.js';
 import type { Kept } from './kept.js';
-import { isLeaf } from './leaf.js';
+import { isCode, isLeaf } from './leaf.js';
 
-const MAX_TARGETS = 4096;
+const MAX_TARGETS = 8192;
 const MAX_REQUESTS = 256;
 const MAX_LEAVES = 16_384;
 
@@ -34,11 +34,12 @@ export class RememberedReads {
     return this.reads.get(key) ?? [];
   }
 
-  /** Returns what the last requests read, newest first. */
+  /** Returns the accounts and slots that the last requests read, newest first. Code may be that of an account in a warm-up. */
   newest(maxCount: number): Leaf[] {
     return [...this.reads]
       .reverse()
       .flatMap(([, leaves]) => leaves)
+      .filter((leaf) => !isCode(leaf))
       .slice(0, maxCount);
   }
 

@@ -1,146 +1,121 @@
 import type { Block } from '../../read/account.js';
-import { isSame } from '../head/head.js';
 import { BackOff } from './back-off.js';
-import { Burst, shapeOf } from './burst.js';
+import type { Burst } from './burst.js';
 import type { ScheduledCall } from './scheduled-call.js';
+import { isSmall } from './shape.js';
+import { type Step, Track, type TrackKind } from './track.js';
 
-/** Calls that come within this time wait together. */
-const GATHERING = 20;
-const MAX_SMALL_CALLS = 8;
-const MAX_SMALL_BYTES = 1024;
+/** A portfolio's next wave waits for so many waves of a small burst. */
+const MAX_WAVES_AHEAD = 8;
 
 /** Hears of bursts, from within `next`. */
 export interface ScheduleListener {
-  began?(): void;
+  /** A burst has begun while none ran. */
+  busy?(): void;
+  /** The last running burst has ended. */
+  idle?(): void;
   ended?(burst: Burst): void;
 }
 
-const areNew = (calls: readonly ScheduledCall[]): boolean => calls.some(({ owesBurst }) => owesBurst);
-const areMany = (calls: readonly ScheduledCall[]): boolean =>
-  calls.length > MAX_SMALL_CALLS || calls.reduce((sum, { dataBytes }) => sum + dataBytes, 0) > MAX_SMALL_BYTES;
-
 /**
  * Decides when waves leave, and in which shape: all that the parties see. It knows of calls only what the user has asked,
- * and whether they still wait. The gateway has the same; proto/src/test/resources has traces for both. Times are in
- * milliseconds.
+ * and what kind of leaves they still wait for. The gateway has the same; proto/src/test/resources has traces for both.
+ * Times are in milliseconds.
  */
 export class Schedule {
   backOff = BackOff.NONE;
-  /** Calls that are in no burst, oldest first. */
-  private outside = new Set<ScheduledCall>();
-  private burst: Burst | undefined;
+  private readonly ordinary: Track;
+  private readonly portfolios: Track;
+  /** Whether a portfolio's burst has ended since no burst last ran. */
+  private hasPortfolioEnded = false;
+  /** The small burst for which the portfolio's next wave has waited. */
+  private ahead: Burst | undefined;
 
   /** @param roundPause the client's; the time between two waves is a multiple of it */
   constructor(
-    private readonly roundPause: number,
+    roundPause: number,
     private readonly listener: ScheduleListener,
-  ) {}
+  ) {
+    this.ordinary = new Track('ordinary', roundPause);
+    this.portfolios = new Track('portfolios', roundPause);
+  }
 
   get isRunning(): boolean {
-    return this.burst !== undefined;
+    return (this.ordinary.burst ?? this.portfolios.burst) !== undefined;
   }
 
   get size(): number {
-    return this.outside.size + (this.burst?.calls.size ?? 0);
+    return this.ordinary.size + this.portfolios.size;
   }
 
   /** Adds a call, or tells that it has changed its block or begun to wait. */
   update(call: ScheduledCall): void {
-    if (this.burst?.calls.has(call)) {
-      if (this.burst.serves(call)) {
-        return;
-      }
-      this.burst.calls.delete(call);
+    this.trackOf(call).update(call);
+    for (const one of this.ordinary.takePortfolio()) {
+      one.isOfPortfolio = true;
+      this.portfolios.update(one);
     }
-    // A known call that lacks code gets the burst of a new one, or its length would tell how deep the code lay.
-    if (call.needsCode) {
-      call.owesBurst = true;
-    }
-    this.outside.add(call);
   }
 
   /** Ends a call. A new one gets its burst all the same. */
   close(call: ScheduledCall): void {
-    call.waits = false;
-    call.isOpen = false;
-    this.burst?.calls.delete(call);
-    if (!call.owesBurst) {
-      this.outside.delete(call);
-    }
+    this.trackOf(call).close(call);
   }
 
   /** Moves the calls for the latest block that wait for a later burst, so that its block does not tell when they came. */
   moveLatest(latest: Block): void {
-    [...this.outside].filter(({ namesLatest }) => namesLatest).forEach((call) => (call.block = latest));
+    this.ordinary.moveLatest(latest);
+    this.portfolios.moveLatest(latest);
   }
 
-  /** Returns the burst whose next wave leaves now, or else until when there is nothing to do unless a call changes. */
-  next(now: number): Burst | number {
-    const { burst } = this;
-    if (burst === undefined) {
-      return this.begin(now);
+  /** Returns the next step of a track. Do not ask while a wave of that track is on its way. */
+  next(kind: TrackKind, now: number): Step {
+    const track = this[kind];
+    if (track.burst !== undefined) {
+      const step = track.goOn(now);
+      if (step !== undefined) {
+        return kind === 'ordinary' ? step : this.behindSmallBurst(step);
+      }
+      this.end(kind, track.end(), now);
     }
-    if (now < burst.due) {
-      return burst.due;
-    }
-    this.admit(burst);
-    if (burst.goesOn()) {
-      return burst;
-    }
-    if (burst.lingers()) {
-      return burst.due;
-    }
-    this.end(burst, now);
-    return this.begin(now);
+    return this.begin(kind, now);
   }
 
-  private begin(now: number): Burst | number {
-    const [first] = this.wanting().sort((one, other) => one.since - other.since);
-    const start = first === undefined ? Infinity : Math.max(first.since + GATHERING, this.backOff.until);
-    if (now < start) {
-      return start;
+  private trackOf({ isOfPortfolio }: ScheduledCall): Track {
+    return isOfPortfolio ? this.portfolios : this.ordinary;
+  }
+
+  /** Lets one small burst have the line between two waves of a portfolio. */
+  private behindSmallBurst(step: Step): Step {
+    if (typeof step === 'number') {
+      return step;
     }
-    const calls = this.at(first.block);
-    this.burst = new Burst(first.block, shapeOf(areMany(calls), areNew(calls)), this.roundPause);
-    this.take(this.burst, calls);
-    this.listener.began?.();
-    return this.burst;
+    const small = this.ordinary.burst;
+    const goesFirst = small && isSmall(small.shape) && small.sent < MAX_WAVES_AHEAD && (this.ahead ?? small) === small;
+    this.ahead = goesFirst ? small : undefined;
+    return goesFirst ? Infinity : step;
   }
 
-  /** Later calls join a burst if all fit its shape. Else they wait for the next, and none overtakes them. */
-  private admit(burst: Burst): void {
-    const [calls, wanting] = [this.at(burst.block), this.wanting()];
-    const areAllHere = wanting.length > 0 && wanting.every(({ block }) => isSame(block, burst.block));
-    if (areAllHere && burst.hasRoom(areMany(calls), areNew(calls))) {
-      this.take(burst, calls);
+  private begin(kind: TrackKind, now: number): Step {
+    const other = this.ordinary.burst ?? this.portfolios.burst;
+    // Bursts that overlapped without end would hold the latest block for ever, or give a liar guesses without a back-off.
+    if ((kind === 'portfolios' && this.hasPortfolioEnded) || other?.isDamaged) {
+      return Infinity;
     }
-  }
-
-  private take(into: Burst, calls: readonly ScheduledCall[]): void {
-    into.add(
-      calls.filter(({ isOpen }) => isOpen),
-      areNew(calls),
-    );
-    for (const call of calls) {
-      call.owesBurst = false;
-      this.outside.delete(call);
+    const step = this[kind].begin(now, this.backOff.until);
+    if (typeof step !== 'number' && other === undefined) {
+      this.listener.busy?.();
     }
+    return step;
   }
 
-  private wanting(): ScheduledCall[] {
-    return [...this.outside].filter(({ wantsBurst }) => wantsBurst);
-  }
-
-  private at(block: Block): ScheduledCall[] {
-    return [...this.outside].filter((call) => isSame(call.block, block));
-  }
-
-  private end(ended: Burst, now: number): void {
-    this.burst = undefined;
-    this.outside = new Set([...ended.calls, ...this.outside]);
-    ended.calls.forEach((call) => this.update(call));
+  private end(kind: TrackKind, ended: Burst, now: number): void {
     if (ended.isDamaged) {
       this.backOff = this.backOff.next(now);
+    }
+    this.hasPortfolioEnded = kind === 'portfolios' && this.isRunning;
+    if (!this.isRunning) {
+      this.listener.idle?.();
     }
     this.listener.ended?.(ended);
   }

@@ -1,5 +1,5 @@
 import type { Block } from '../../read/account.js';
-import type { ProvenWave } from '../../read/wave.js';
+import type { ProvenWave, Wave } from '../../read/wave.js';
 import type { Leaf } from '../evm/leaves.js';
 import { UNKNOWN_ROOT } from './block-writes.js';
 import { isCode } from './leaf.js';
@@ -36,11 +36,11 @@ export class SpotChecks {
   }
 
   /** Returns whether a wave proves that a value which a change list has carried is wrong. */
-  findsFault(wave: ProvenWave): boolean {
+  findsFault(asked: Wave, wave: ProvenWave): boolean {
     const { cache } = this;
     return (
       cache.restsOnChangeList(wave.block) &&
-      provenBy(wave).some(({ leaf, value }) => differ(cache.find(wave.block, leaf) ?? value, value))
+      provenBy(asked, wave).some(({ leaf, value }) => differ(cache.find(wave.block, leaf) ?? value, value))
     );
   }
 }

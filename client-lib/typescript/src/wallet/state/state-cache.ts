@@ -10,6 +10,7 @@ import { quantity, word } from '../rpc/parameters.js';
 import type { BlockWrites } from './block-writes.js';
 import type { CodeStore } from './code-store.js';
 import { accountOf, isCode } from './leaf.js';
+import type { PublicLeaves } from './public-leaves.js';
 
 /** An account, a slot's word, or code. */
 export type Value = AccountLeaf | Hex;
@@ -28,20 +29,32 @@ interface Known {
   link?: { readonly parent: Known; readonly writes: BlockWrites } | undefined;
   /** Whether a change list has carried some of its values to it. */
   restsOnChangeList?: boolean;
+  /** They lie apart from the values, so that no private use evicts them or adds to them. */
+  publicLeaves?: PublicLeaves | undefined;
 }
 
-/** Returns the accounts and slots of a wave, with their proofs and their values. */
-export function provenBy({
-  accounts,
-}: ProvenWave): { readonly leaf: Leaf; readonly proof: Proof; readonly value: Value }[] {
-  return [...accounts].flatMap(([address, account]) => {
-    const { nonce, balance, storageHash, codeHash, storageProof } = account;
-    const value = { nonce: quantity(nonce), balance: quantity(balance), storageHash, codeHash };
-    return [
-      { leaf: address, proof: { ...account, storageProof: [] }, value },
-      ...storageProof.map((slot) => ({ leaf: address + slot.key, proof: slot, value: word(slot.value) })),
-    ];
-  });
+interface Proven {
+  readonly leaf: Leaf;
+  readonly proof: Proof;
+  readonly value: Value;
+}
+
+/** Returns an account and its slots, with their proofs and their values. */
+export function leavesOf(address: Hex, account: Account): Proven[] {
+  const { nonce, balance, storageHash, codeHash, storageProof } = account;
+  const value = { nonce: quantity(nonce), balance: quantity(balance), storageHash, codeHash };
+  return [
+    { leaf: address, proof: { ...account, storageProof: [] }, value },
+    ...storageProof.map((slot) => ({ leaf: address + slot.key, proof: slot, value: word(slot.value) })),
+  ];
+}
+
+/** Returns the accounts and slots of a wave; not the accounts that it was given. */
+export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven[] {
+  const given = new Set<Leaf>(known.map(({ address }) => address));
+  return [...accounts]
+    .flatMap(([address, account]) => leavesOf(address, account))
+    .filter(({ leaf }) => !given.has(leaf));
 }
 
 const placeOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
@@ -53,7 +66,10 @@ export class StateCache {
   /** Asking again at that block would tell a party that lies that its guess was right. */
   private readonly failures = new Recent<string, MorphogenError>(MAX_PROOFS);
 
-  constructor(readonly codes: CodeStore) {}
+  constructor(
+    readonly codes: CodeStore,
+    readonly publicCodes: CodeStore,
+  ) {}
 
   /** Returns whether a block was read at or followed. */
   has(hash: Hex): boolean {
@@ -62,8 +78,8 @@ export class StateCache {
 
   /** Adds a block at which nothing is known, unless it is there. */
   addBlock(block: Block): Known {
-    const known = this.blocks.get(block.hash);
-    if (known !== undefined && isSame(known.block, block)) {
+    const known = this.known(block);
+    if (known !== undefined) {
       return known;
     }
     const entries = () =>
@@ -85,6 +101,28 @@ export class StateCache {
     const parent = this.blocks.get(header.parentHash);
     known.link = parent && { parent, writes };
     known.restsOnChangeList = writes.isChangeList || parent?.restsOnChangeList === true;
+    known.publicLeaves ??= parent?.publicLeaves?.with(writes.after);
+  }
+
+  /** Returns whether a list has carried values to a block. */
+  isCarriedTo(block: Block): boolean {
+    return this.known(block)?.link !== undefined;
+  }
+
+  /** Returns what the warm-ups of the public contracts have read, if that is known at a block. */
+  publicLeaves(block: Block): PublicLeaves | undefined {
+    return this.known(block)?.publicLeaves;
+  }
+
+  /** Keeps what the warm-ups have read at a block, and carries it to those that were followed meanwhile. */
+  setPublicLeaves(block: Block, leaves: PublicLeaves): void {
+    const known = this.addBlock(block);
+    known.publicLeaves = leaves;
+    for (const child of this.blocks.values()) {
+      if (child.link?.parent === known && child.publicLeaves === undefined) {
+        this.setPublicLeaves(child.block, leaves.with(child.link.writes.after));
+      }
+    }
   }
 
   /** Returns whether what is known at a block may rest on the parties' change lists. */
@@ -102,7 +140,7 @@ export class StateCache {
     const { block, codes, failures } = proven;
     const { values } = this.addBlock(block);
     codes.forEach((code) => this.codes.add(code));
-    for (const { leaf, proof, value } of provenBy(proven).filter((one) => !spotChecked.has(one.leaf))) {
+    for (const { leaf, proof, value } of provenBy(asked, proven).filter((one) => !spotChecked.has(one.leaf))) {
       this.proofs.set(placeOf(block, leaf), proof);
       values.set(leaf, value);
     }
@@ -131,10 +169,26 @@ export class StateCache {
   find(block: Block, leaf: Leaf): Value | undefined {
     if (isCode(leaf)) {
       const account = this.find(block, accountOf(leaf)) as AccountLeaf | undefined;
-      return account && this.codes.find(account.codeHash);
+      return account && this.code(account.codeHash);
     }
+    const known = this.known(block);
+    return this.listedAccount(block, leaf) ?? (known && this.findIn(known, leaf));
+  }
+
+  /** Returns a leaf if it is a public contract's own account. All else that warm-ups have read serves only calls into them. */
+  listedAccount(block: Block, leaf: Leaf): AccountLeaf | undefined {
+    return this.publicLeaves(block)
+      ?.warmUpOf(leaf as Hex)
+      ?.values.get(leaf) as AccountLeaf | undefined;
+  }
+
+  code(hash: Hex): Hex | undefined {
+    return this.publicCodes.find(hash) ?? this.codes.find(hash);
+  }
+
+  private known(block: Block): Known | undefined {
     const known = this.blocks.get(block.hash);
-    return known && isSame(known.block, block) ? this.findIn(known, leaf) : undefined;
+    return known && isSame(known.block, block) ? known : undefined;
   }
 
   private findIn({ values, link }: Known, leaf: Leaf): Value | undefined {

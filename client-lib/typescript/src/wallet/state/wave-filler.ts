@@ -2,13 +2,14 @@ import type { Hex } from '../../hex.js';
 import type { Account, Block } from '../../read/account.js';
 import type { Wave, WaveShape } from '../../read/wave.js';
 import type { Leaf } from '../evm/leaves.js';
+import { UNKNOWN_ROOT } from './block-writes.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
 import type { StateCache } from './state-cache.js';
 
 /** Gives a wave's places to leaves in the order in which they are offered. Secret; used once. */
 export class WaveFiller {
   private readonly slots = new Map<Hex, Set<Hex>>();
-  private readonly known: Account[] = [];
+  private readonly known = new Map<Hex, Account>();
   private readonly codes = new Set<Hex>();
   private slotCount = 0;
   private readonly begin = performance.now();
@@ -20,7 +21,7 @@ export class WaveFiller {
   ) {}
 
   private get hasAccountPlace(): boolean {
-    return this.slots.size - this.known.length < this.shape.accounts;
+    return this.slots.size - this.known.size < this.shape.accounts;
   }
 
   /** Takes those of these leaves that are not known, as far as there is room. */
@@ -33,7 +34,7 @@ export class WaveFiller {
       const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasAccountPlace);
       const isLacking = () =>
         !(withProofs ? cache.proof(block, leaf) : cache.find(block, leaf)) && !cache.failure(block, leaf);
-      const slots = fits && isLacking() ? this.place(account) : undefined;
+      const slots = fits && isLacking() ? this.place(account, leaf === account) : undefined;
       if (slots && isCode(leaf)) {
         this.codes.add(account);
       } else if (slots && slot && !slots.has(slot)) {
@@ -45,7 +46,10 @@ export class WaveFiller {
 
   /** Returns the accounts and slots that have a place. */
   leaves(): Leaf[] {
-    return [...this.slots].flatMap(([account, slots]) => [account, ...[...slots].map((slot) => account + slot)]);
+    return [...this.slots].flatMap(([account, slots]) => [
+      ...(this.known.has(account) ? [] : [account]),
+      ...[...slots].map((slot) => account + slot),
+    ]);
   }
 
   wave(replica: number): Wave {
@@ -55,24 +59,37 @@ export class WaveFiller {
       shape,
       leaves,
       codes: [...this.codes],
-      known,
-      hasCode: (hash) => cache.codes.find(hash) !== undefined,
+      known: [...known.values()],
+      hasCode: (hash) => cache.code(hash) !== undefined,
       replica,
       begin: this.begin,
     };
   }
 
-  /** An account needs no place if its proof at this block is at hand, and with it its storage root. */
-  private place(account: Hex): Set<Hex> | undefined {
-    if (!this.slots.has(account)) {
-      const proof = this.cache.proof(this.block, account) as Account | undefined;
-      if (proof !== undefined) {
-        this.known.push(proof);
-      } else if (!this.hasAccountPlace) {
+  /** A slot or a code needs no place for its account if the storage root at this block is at hand. */
+  private place(account: Hex, isWantedItself: boolean): Set<Hex> | undefined {
+    if (!this.slots.has(account) || (isWantedItself && this.known.has(account))) {
+      const atHand = isWantedItself ? undefined : this.withRoot(account);
+      if (atHand !== undefined) {
+        this.known.set(account, atHand);
+      } else if (this.hasAccountPlace) {
+        this.known.delete(account);
+      } else {
         return undefined;
       }
-      this.slots.set(account, new Set());
+      this.slots.set(account, this.slots.get(account) ?? new Set());
     }
     return this.slots.get(account);
+  }
+
+  /** A public contract's account may have been carried, and so has no proof. A wave reads only its block and its root. */
+  private withRoot(address: Hex): Account | undefined {
+    const { block, cache } = this;
+    const [proof, listed] = [cache.proof(block, address) as Account | undefined, cache.listedAccount(block, address)];
+    if (proof !== undefined || listed === undefined || listed.storageHash === UNKNOWN_ROOT) {
+      return proof;
+    }
+    const numbers = { nonce: Number(listed.nonce), balance: BigInt(listed.balance) };
+    return { ...listed, ...numbers, address, accountProof: [], storageProof: [], block, root: 'both parties' };
   }
 }

@@ -10,13 +10,18 @@ import type { Parties } from '../head/parties.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { BackOff } from './back-off.js';
 import { type Burst, outcomeOf } from './burst.js';
+import type { CallSize } from './call-size.js';
+import { accountOf, slotOf } from './leaf.js';
 import type { ListFollower } from './list-follower.js';
 import { type Failure, PendingRead } from './pending-read.js';
+import type { PublicContracts } from './public-contracts.js';
 import type { RememberedReads } from './remembered-reads.js';
 import { Schedule } from './schedule.js';
-import { ScheduledCall } from './scheduled-call.js';
+import { type Owed, ScheduledCall } from './scheduled-call.js';
+import { hasCode } from './shape.js';
 import { SpotChecks } from './spot-checks.js';
 import type { StateCache } from './state-cache.js';
+import { type TrackKind, TRACKS } from './track.js';
 import { WaveFiller } from './wave-filler.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 
@@ -51,7 +56,8 @@ export class WaveStream {
   private readonly reads = new Map<ScheduledCall, PendingRead>();
   private replica = Math.floor(Math.random() * 2 ** 30);
   private cancelTimer = (): void => {};
-  private isSending = false;
+  /** The tracks that have a wave on its way. */
+  private readonly sending = new Set<TrackKind>();
   private isClosed = false;
   private answeredAt = -Infinity;
 
@@ -59,6 +65,7 @@ export class WaveStream {
     private readonly parties: Parties,
     private readonly head: ChainHead,
     private readonly lists: ListFollower,
+    private readonly contracts: PublicContracts,
     private readonly cache: StateCache,
     private readonly remembered: RememberedReads,
     roundPause: number,
@@ -66,22 +73,26 @@ export class WaveStream {
     private readonly listener: StreamListener,
   ) {
     this.spotChecks = new SpotChecks(cache);
-    this.schedule = new Schedule(roundPause, { began: () => this.began(), ended: (burst) => this.ended(burst) });
+    this.schedule = new Schedule(roundPause, {
+      busy: () => this.hold(),
+      idle: () => head.release(),
+      ended: (burst) => this.ended(burst),
+    });
   }
 
   get isRunning(): boolean {
     return this.schedule.isRunning;
   }
 
-  open(block: Block, namesLatest: boolean, isNew: boolean, dataBytes: number): PendingRead {
+  open(block: Block, namesLatest: boolean, owed: Owed, size: CallSize): PendingRead {
     if (this.schedule.size >= MAX_CALLS) {
       throw failed('Too many reads wait already.');
     }
     const obstacle = this.obstacle();
-    if (isNew && obstacle !== undefined) {
+    if (owed !== 'nothing' && obstacle !== undefined) {
       throw obstacle;
     }
-    const read = new PendingRead(new ScheduledCall(block, namesLatest, isNew, dataBytes, this.clock.now()));
+    const read = new PendingRead(new ScheduledCall(block, namesLatest, owed, size, this.clock.now()));
     this.reads.set(read.call, read);
     this.schedule.update(read.call);
     this.advance();
@@ -101,6 +112,13 @@ export class WaveStream {
     this.schedule.close(read.call);
   }
 
+  /** Takes a request's places away, because its client has left. Its burst keeps the length that it has reached. */
+  abandon(read: PendingRead): void {
+    read.isAbandoned = true;
+    this.close(read);
+    read.wake();
+  }
+
   /** Waits until the needed leaves are found, with those guesses that are known by then; else returns why not. */
   async await(
     read: PendingRead,
@@ -108,11 +126,16 @@ export class WaveStream {
     guesses: readonly Leaf[],
     withProofs: boolean,
   ): Promise<Failure | undefined> {
-    await new Promise<void>((wake) => {
-      Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
-      this.serve(read);
-      this.advance();
-    });
+    if (!read.isAbandoned) {
+      await new Promise<void>((wake) => {
+        Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
+        this.serve(read);
+        this.advance();
+      });
+    }
+    if (read.isAbandoned) {
+      throw failed('The client has left.');
+    }
     if (read.needs.length > 0) {
       read.needs = [];
       return read.failure;
@@ -145,7 +168,7 @@ export class WaveStream {
   /** Gives a request what is known of its needs, and tells the schedule whether it still waits. */
   private serve(read: PendingRead): void {
     const now = this.clock.now();
-    read.takeFrom(this.cache);
+    read.takeFrom(this.cache, now);
     if (read.waits) {
       const isSilent = now > Math.max(read.waitingSince, this.answeredAt) + MAX_SILENCE;
       if (isSilent || now > read.waitingSince + MAX_WAIT) {
@@ -153,11 +176,17 @@ export class WaveStream {
       }
       read.fail('wave', this.obstacle());
     }
-    read.call.setWaiting(read.waits, read.waits && read.needsCode(this.cache), now);
+    read.call.setWaiting(read.waits, read.waits && read.needsCode(this.cache), this.listedNeeds(read), now);
     this.schedule.update(read.call);
     if (!read.waits) {
       read.wake();
     }
+  }
+
+  /** An account whose proof is wanted takes a place for accounts, of which no shape has many. */
+  private listedNeeds({ needs, withProofs }: PendingRead): number {
+    const isListed = (leaf: Leaf): boolean => this.contracts.isInForce && this.contracts.has(accountOf(leaf));
+    return needs.filter((leaf) => isListed(leaf) && (!withProofs || slotOf(leaf))).length;
   }
 
   /** Returns why no request can wait now, if that is so. */
@@ -169,14 +198,14 @@ export class WaveStream {
     return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
   }
 
-  private began(): void {
+  private hold(): void {
     this.head.hold();
     // Now, or the request for a list would show when the next call comes.
     void this.lists.follow(this.head.last);
+    void this.contracts.update();
   }
 
   private ended(burst: Burst): void {
-    this.head.release();
     if (burst.isDamaged) {
       // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
       this.replica++;
@@ -185,32 +214,50 @@ export class WaveStream {
     }
   }
 
-  /** Sends a wave if one is due, or else sets a timer. */
+  /** Sends the waves that are due, and sets a timer for the next. */
   private advance(): void {
-    if (this.isSending || this.isClosed) {
+    this.cancelTimer();
+    if (this.isClosed) {
       return;
     }
-    this.cancelTimer();
-    const next = this.schedule.next(this.clock.now());
-    if (typeof next !== 'number') {
-      this.isSending = true;
-      void this.send(next).finally(() => {
-        this.isSending = false;
-        this.serveAll();
-        this.advance();
-      });
-    } else if (next < Infinity) {
-      this.cancelTimer = this.clock.after(next - this.clock.now(), () => this.advance());
+    // The end of a portfolio's burst may be what the other track has waited for.
+    const now = this.clock.now();
+    const [, ...dues] = [...TRACKS, TRACKS[0]].map((track) => this.advanceOn(track, now));
+    const due = Math.min(...dues);
+    if (due < Infinity) {
+      this.cancelTimer = this.clock.after(due - this.clock.now(), () => this.advance());
     }
+  }
+
+  /** Sends a track's wave if one is due. Returns when to look again. */
+  private advanceOn(track: TrackKind, now: number): number {
+    const next = this.sending.has(track) ? Infinity : this.schedule.next(track, now);
+    if (typeof next === 'number') {
+      return next;
+    }
+    this.sending.add(track);
+    void (next.lacksList ? this.readList(next) : this.send(next)).finally(() => {
+      this.sending.delete(track);
+      this.serveAll();
+      this.advance();
+    });
+    return Infinity;
+  }
+
+  private async readList(burst: Burst): Promise<void> {
+    const wasRead = await this.contracts.readRoots(burst.block);
+    burst.gotList(wasRead, this.clock.now());
   }
 
   private fill(burst: Burst): Filled {
     const filler = new WaveFiller(burst.shape.places, burst.block, this.cache);
-    const served = this.readsOf(burst).filter(({ block, failure }) => isSame(block, burst.block) && !failure);
+    const served = this.readsOf(burst)
+      .filter(({ block, failure }) => isSame(block, burst.block) && !failure)
+      .sort((one, other) => one.needs.length - other.needs.length);
     served.forEach(({ needs, withProofs }) => filler.offer(needs, withProofs));
     served.forEach(({ guesses }) => filler.offer(guesses));
     // Behind a new call, how many leaves are prefetched would tell how much that call has read.
-    if (!burst.hasCode) {
+    if (!hasCode(burst.shape)) {
       filler.offer(this.remembered.newest(MAX_PREFETCHED));
     }
     const spotChecked = this.spotChecks.fill(filler, burst.block, this.remembered.newest(MAX_PREFETCHED));
@@ -250,7 +297,7 @@ export class WaveStream {
       this.listener.wrongAnswer(unproven());
     }
     if (!burst.isDamaged) {
-      if (this.spotChecks.findsFault(proven)) {
+      if (this.spotChecks.findsFault(wave, proven)) {
         this.lists.distrust();
       }
       this.cache.add(wave, proven, spotChecked);

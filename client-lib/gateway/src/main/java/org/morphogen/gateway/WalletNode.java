@@ -30,7 +30,9 @@ import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.gateway.state.PrivateState;
+import org.morphogen.gateway.state.PublicContracts;
 import org.morphogen.gateway.state.StateFiles;
+import org.morphogen.gateway.state.WarmUpRunner;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
@@ -71,10 +73,22 @@ final class WalletNode implements AutoCloseable {
         this.history = new History(names, sent, settings.limits(), settings.chainId(), usage, clock);
         StateFiles files = new StateFiles(settings.folder(), settings.chainId(), settings.remembers());
         this.trustsChangeLists = !trust.hasSources() || settings.head().trustsChangeLists();
-        this.state = new PrivateState(
-                peers.parties(), head, chain, usage, files, settings.roundPause(), trustsChangeLists, clock, wallClock);
-        this.filters = new FilterMethods(names, history, clock);
         Optional<EvmCalls> calls = peers.evm().map(evm -> new EvmCalls(evm, names));
+        PublicContracts.Setup list = new PublicContracts.Setup(
+                settings.publicContracts().addresses(),
+                calls.map(WarmUpRunner.class::cast).orElse(WarmUpRunner.WITHOUT_EVM));
+        this.state = new PrivateState(
+                peers.parties(),
+                head,
+                chain,
+                usage,
+                list,
+                files,
+                settings.roundPause(),
+                trustsChangeLists,
+                clock,
+                wallClock);
+        this.filters = new FilterMethods(names, history, clock);
         RpcMethods ofChain = new StateMethods(
                 names,
                 state,

@@ -108,6 +108,13 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
         repeat("waves", Duration.ZERO, node.state()::sendNextWave);
+        repeat("portfolio-waves", Duration.ZERO, node.state()::sendNextPortfolioWave);
+        // On a clock, and at each new block: else the moment of a read in the clear would show that a call has come.
+        HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);
+        repeat("public-contracts", Duration.ZERO, () -> {
+            var _ = latest.await(HEAD_POLL);
+            node.state().contracts().update();
+        });
         followHead("list-follower", ChainHead::last, node.state().lists()::follow);
         // It wakes with each new block, as searches and subscriptions do: else its delay would show whether one is
         // open.
@@ -154,6 +161,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                                 + trust.whose() + "."),
                         trust.caveats(),
                         List.of(node.carriedValues()),
+                        node.state().contracts().status().stream().toList(),
                         node.state().lists().miss().stream().toList(),
                         LogContract.caveats(settings.limits()),
                         settings.lacks(parties.chain().servesBlocks()))

@@ -2,14 +2,27 @@ package org.morphogen.gateway;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 
 /** Those of the {@link GatewaySettings} that decide about answers and traffic. The provider has the same. */
 record WalletSettings(
-        long chainId, Path folder, boolean remembers, Duration roundPause, HeadSettings head, HistoryLimits limits) {
+        long chainId,
+        Path folder,
+        boolean remembers,
+        Duration roundPause,
+        HeadSettings head,
+        HistoryLimits limits,
+        ContractList publicContracts) {
     static WalletSettings of(GatewaySettings all) {
         return new WalletSettings(
-                all.chainId(), all.folder(), all.remembers(), all.roundPause(), all.head(), all.limits());
+                all.chainId(),
+                all.folder(),
+                all.remembers(),
+                all.roundPause(),
+                all.head(),
+                all.limits(),
+                all.publicContracts());
     }
 }

@@ -27,18 +27,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.Address;
-import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.blocks.Upstream;
-import org.morphogen.gateway.evm.Evm;
+import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.history.HistoryLimits;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.hash.Bytes32;
@@ -71,6 +72,7 @@ final class Story implements AutoCloseable {
     private volatile String source = "honest";
     private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
     private volatile WalletNode wallet;
+    private volatile Cancellation client = new Cancellation();
     private long startedAt;
 
     Story(JsonNode story, Path folder) {
@@ -125,7 +127,7 @@ final class Story implements AutoCloseable {
                 settings.has("headers") ? List.of(new TrustedNode(this::askSource)) : List.of(),
                 Optional.of(upstream).filter(_ -> settings.has("upstream")),
                 Optional.of((_, _) -> relayReply),
-                Optional.of(Story::runContract));
+                Optional.of(new StoryEvm()));
         WalletSettings of = new WalletSettings(
                 1,
                 folder,
@@ -143,7 +145,11 @@ final class Story implements AutoCloseable {
                         LogContract.parseAll(settings.path("publicLogs")
                                 .valueStream()
                                 .map(JsonNode::asText)
-                                .toList())));
+                                .toList())),
+                new ContractList(expanded(settings.path("publicContracts"))
+                        .valueStream()
+                        .map(address -> Address.parse(address.asText()))
+                        .toList()));
         // As in a new process, the monotonic clock has another origin.
         long origin = millis.get();
         startedAt = origin;
@@ -184,28 +190,6 @@ final class Story implements AutoCloseable {
         return chain.answer(source.equals("honest") ? chain.tip() : chain.block(source), method, parameters);
     }
 
-    /** Stands in for the EVM: a contract reads as many slots, one after another, as its address says. */
-    private static JsonNode runContract(String method, JsonNode parameters, List<BlockHeader> headers, Evm.State state)
-            throws InterruptedException {
-        String to = parameters.at("/0/to").asText();
-        ObjectNode found = state.first();
-        ArrayNode read = JSON.createArrayNode();
-        int depth = to.matches("0x(d\\d){20}") ? Character.digit(to.charAt(3), 10) : 0;
-        List<String> leaves = depth == 0
-                ? List.of(Hex.of(Address.parse(to)))
-                : IntStream.rangeClosed(1, depth)
-                        .mapToObj(slot -> to + word(slot))
-                        .toList();
-        for (String leaf : leaves) {
-            if (!found.has(leaf)) {
-                found.setAll(state.read(JSON.createArrayNode().add(leaf)));
-            }
-            read.add(leaf);
-        }
-        state.done(read);
-        return depth == 0 ? TextNode.valueOf("0x") : found.path(leaves.getLast());
-    }
-
     void play(JsonNode given) {
         if (given.has("call") || given.has("calls")) {
             ask(given);
@@ -240,9 +224,18 @@ final class Story implements AutoCloseable {
                 wallet = start(value);
                 pass(0);
             }
+            case "leave" -> {
+                client.cancel();
+                while (wallet.state().hasWaitingCalls()) {
+                    LockSupport.parkNanos(50_000);
+                }
+            }
             case "resume" -> wallet.state().resume();
             case "problem" ->
-                assertThat(wallet.state().problem().or(wallet.state().lists()::miss))
+                assertThat(wallet.state()
+                                .problem()
+                                .or(wallet.state().lists()::miss)
+                                .or(wallet.state().contracts()::status))
                         .get()
                         .asString()
                         .contains(value.asText());
@@ -300,6 +293,8 @@ final class Story implements AutoCloseable {
                         parties.lists.stream().sorted(BY_LABEL).toList(),
                         "fetched",
                         parties.fetched,
+                        "clear",
+                        parties.clear,
                         "replicas",
                         replicas,
                         "upstreamAsked",
@@ -317,12 +312,14 @@ final class Story implements AutoCloseable {
         }
         parties.lists.clear();
         parties.fetched.clear();
+        parties.clear.clear();
     }
 
     /** The gateway looks for lists and blocks that are due many times a second. */
     private void followParties() {
         try {
             wallet.followLists();
+            wallet.state().contracts().update();
             wallet.followParties().join();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -347,7 +344,7 @@ final class Story implements AutoCloseable {
 
     private OptionalLong sendDueWave() {
         try {
-            return wallet.state().sendDueWave();
+            return wallet.state().sendDueWaves();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -372,7 +369,8 @@ final class Story implements AutoCloseable {
                 JSON.createObjectNode().put("id", 1).put("method", method).set("params", parameters);
         JsonNode reply;
         try {
-            JsonRpc rpc = new JsonRpc(subscriptions.around(wallet.methods(), new CountDownLatch(1)));
+            client = new Cancellation();
+            JsonRpc rpc = new JsonRpc(subscriptions.around(wallet.methods(), new CountDownLatch(1)), client);
             reply = JSON.readTree(rpc.answer(JSON.writeValueAsBytes(request)).orElseThrow());
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
@@ -404,6 +402,18 @@ final class Story implements AutoCloseable {
 
     /** Replaces the short forms. */
     private JsonNode expanded(JsonNode value) {
+        if (value.has("tokens")) {
+            List<String> all = IntStream.range(0, value.path("tokens").asInt())
+                    .mapToObj(i -> "77".repeat(18) + Integer.toHexString(0x1100 + i))
+                    .toList();
+            ArrayNode list = JSON.createArrayNode();
+            all.forEach(one -> list.add("0x" + one));
+            value.path("and").forEach(one -> list.add(expanded(one)));
+            return value.has("after")
+                    ? TextNode.valueOf(value.path("after").asText()
+                            + all.stream().map(one -> "0".repeat(24) + one).collect(Collectors.joining()))
+                    : list;
+        }
         if (value.has("range")) {
             return JSON.valueToTree(IntStream.range(0, value.path("range").asInt())
                     .mapToObj(Hex::of)

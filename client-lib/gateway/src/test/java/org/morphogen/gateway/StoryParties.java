@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.AccountSlots;
@@ -21,6 +22,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.lookup.StateVersion;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProofRoot;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
@@ -53,6 +55,9 @@ final class StoryParties implements Parties {
 
     /** The blocks of each request for blocks, and the headers of each request for more than one ancestor. */
     final List<String> fetched = new CopyOnWriteArrayList<>();
+
+    /** What was read in the clear. */
+    final List<String> clear = new CopyOnWriteArrayList<>();
 
     /** Whether they serve blocks and change lists. */
     volatile boolean serve;
@@ -230,6 +235,43 @@ final class StoryParties implements Parties {
                 .map(address -> code(block, address))
                 .forEach(code -> codes.put(Keccak256.of(code), code));
         return new ProvenWave(asOf, true, accounts, codes, failures);
+    }
+
+    @Override
+    public PlainReader inTheClear(BlockInfo at) {
+        StoryChain.Block block = block(at.hash());
+        return new PlainReader() {
+            @Override
+            public List<ProvenAccount> accounts(List<AccountSlots> wanted) {
+                see(wanted.stream()
+                        .map(one -> Hex.of(one.account()).substring(40)
+                                + one.slots().stream()
+                                        .map(slot -> "/" + new BigInteger(1, slot.bytes()))
+                                        .collect(Collectors.joining()))
+                        .toList());
+                StateVersion asOf = new StateVersion(Bytes32.ZERO, at.number(), stated(block));
+                return wanted.stream().map(one -> account(block, asOf, one)).toList();
+            }
+
+            @Override
+            public Map<Bytes32, byte[]> codes(List<Bytes32> hashes) {
+                Map<Bytes32, byte[]> all = new HashMap<>();
+                block.andAncestors()
+                        .flatMap(one -> one.plan.path("writes").findValues("code").stream())
+                        .map(Hex::bytes)
+                        .forEach(code -> all.put(Keccak256.of(code), code));
+                all.keySet().retainAll(hashes);
+                see(hashes.stream().map(all::get).map(Hex::of).toList());
+                return all;
+            }
+
+            private void see(List<String> what) {
+                clear.add((what.size() > 8 ? what.size() + " leaves" : String.join(" ", what)) + " at " + block.label);
+                if (withholds("plain reads")) {
+                    throw FailureReason.UNAVAILABLE.because("Withheld.");
+                }
+            }
+        };
     }
 
     private static byte[] code(StoryChain.Block block, Address address) {

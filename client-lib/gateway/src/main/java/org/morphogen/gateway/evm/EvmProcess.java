@@ -24,7 +24,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String HEAP_LIMIT = "--max-old-space-size=768";
-    /** The EVM ends a call after 20 s of work; calls that loop take turns. */
+    /** A call that runs for long sends signs of life; calls that loop take turns. */
     private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 
     private final NodeScript script;
@@ -58,15 +58,13 @@ public final class EvmProcess implements Evm, AutoCloseable {
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
         try (NodeScript.Exchange exchange = script.ask(request)) {
-            JsonNode message = exchange.next(MAX_SILENCE);
-            while (message.has("lacks")) {
-                ObjectNode reply = JSON.objectNode();
-                try {
-                    reply.set("found", state.read(message.path("lacks")));
-                } finally {
-                    exchange.send(reply);
-                }
-                message = exchange.next(MAX_SILENCE);
+            Runnable giveUp = () -> exchange.send(JSON.objectNode());
+            state.cancellation().listen(giveUp);
+            JsonNode message;
+            try {
+                message = last(exchange, state);
+            } finally {
+                state.cancellation().forget(giveUp);
             }
             if (message.has("read")) {
                 state.done(message.path("read"));
@@ -75,6 +73,28 @@ public final class EvmProcess implements Evm, AutoCloseable {
                 throw RpcError.of(message.path("error"));
             }
             return message.path("result");
+        }
+    }
+
+    /** Reads what the EVM lacks until it sends the request's end. */
+    private static JsonNode last(NodeScript.Exchange exchange, State state) throws InterruptedException {
+        while (true) {
+            JsonNode message = exchange.next(MAX_SILENCE);
+            if (message.has("result") || message.has("error")) {
+                return message;
+            }
+            if (message.has("lacks")) {
+                ObjectNode reply = JSON.objectNode();
+                try {
+                    reply.set(
+                            "found",
+                            state.read(
+                                    message.path("lacks"),
+                                    message.path("needed").asInt(1)));
+                } finally {
+                    exchange.send(reply);
+                }
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.gateway.blocks.PartyHistory;
@@ -29,6 +30,9 @@ public interface Parties extends PartyHistory {
 
     /** Sends a wave; fails if an answer is missing. */
     ProvenWave wave(BlockInfo block, Wave wave);
+
+    /** Returns a reader that tells the parties what it reads. It is for public contracts alone. */
+    PlainReader inTheClear(BlockInfo block);
 
     /** Returns how far each party is. Asks nobody. */
     List<PartyHead> heads();

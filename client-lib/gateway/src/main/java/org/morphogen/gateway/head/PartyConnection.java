@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.client.lookup.PartyHead;
 import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.client.proof.PlainReader;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.StatedChain;
 import org.morphogen.client.proof.Wave;
@@ -86,6 +87,11 @@ public final class PartyConnection implements Parties, AutoCloseable {
     @Override
     public ProvenWave wave(BlockInfo block, Wave wave) {
         return client().atBlock(block.hash()).wave(wave);
+    }
+
+    @Override
+    public PlainReader inTheClear(BlockInfo block) {
+        return client().atBlock(block.hash()).inTheClear();
     }
 
     @Override

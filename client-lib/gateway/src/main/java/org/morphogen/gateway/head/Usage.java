@@ -2,6 +2,7 @@ package org.morphogen.gateway.head;
 
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
@@ -14,13 +15,23 @@ public final class Usage {
     private final MonotonicClock clock;
     private volatile OptionalLong lastNanos = OptionalLong.empty();
 
+    private final AtomicLong period = new AtomicLong();
+
     public Usage(MonotonicClock clock) {
         this.clock = clock;
     }
 
     /** Notes a call of the wallet. */
-    public void note() {
+    public synchronized void note() {
+        if (!isInUse()) {
+            period.incrementAndGet();
+        }
         lastNanos = OptionalLong.of(clock.nanos());
+    }
+
+    /** Returns how often the wallet has come into use. */
+    public long period() {
+        return period.get();
     }
 
     public boolean isInUse() {

@@ -148,12 +148,25 @@ public final class HttpHandler extends Handler.Wrapper {
             byte[] body = read(request, share);
             // A call may take long as long as waves are answered; it has a limit of its own.
             request.addIdleTimeoutListener(_ -> false);
-            byte[] answer = rpc.answer(body, share::holdsAnswer).orElse(new byte[0]);
-            send(response, callback, HttpStatus.OK_200, JSON, answer);
+            send(response, callback, HttpStatus.OK_200, JSON, answer(body, share, request, response));
         } catch (RefusedException e) {
             share.close();
             dropRest(request);
             send(response, callback, e.httpStatus(), JSON, e.answer());
+        }
+    }
+
+    private byte[] answer(byte[] body, RequestMemory.Share share, Request request, Response response)
+            throws IOException, InterruptedException {
+        DisconnectWatch watch = DisconnectWatch.start(request);
+        try {
+            return new JsonRpc(rpc.methods(), watch.cancellation())
+                    .answer(body, share::holdsAnswer)
+                    .orElse(new byte[0]);
+        } finally {
+            if (!watch.stop()) {
+                response.getHeaders().put(HttpHeader.CONNECTION, "close");
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
 import org.morphogen.gateway.methods.Subscriptions;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.JsonRpc;
 
 /**
@@ -26,6 +27,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final JsonRpc rpc;
     private final RequestMemory memory;
     private final Subscriptions subscriptions;
+    private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
     /** The message that is arriving. */
     private final AtomicReference<Optional<RequestMemory.Share>> arriving = new AtomicReference<>(Optional.empty());
@@ -67,6 +69,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
 
     private void end() {
         hasEnded = true;
+        cancellation.cancel();
         subscriptions.close();
         dropArriving();
     }
@@ -111,7 +114,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         Thread.ofVirtual().name("websocket-call").start(() -> {
             CountDownLatch answered = new CountDownLatch(1);
             try (share) {
-                new JsonRpc(subscriptions.around(rpc.methods(), answered))
+                new JsonRpc(subscriptions.around(rpc.methods(), answered), cancellation)
                         .answer(request, share::holdsAnswer)
                         .ifPresent(this::send);
             } catch (InterruptedException | JsonProcessingException e) {

@@ -1,32 +1,38 @@
 package org.morphogen.gateway.methods;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.NamedBlocks;
+import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.state.Leaf;
 import org.morphogen.gateway.state.Reading;
 import org.morphogen.gateway.state.Value;
+import org.morphogen.gateway.state.WarmUpRunner;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
-/** Has the EVM run a call, and reads from the parties what it lacks. Thread-safe. */
-public record EvmCalls(Evm evm, NamedBlocks names) {
+/** Has the EVM run a call or warm-ups, and reads from the parties what it lacks. Thread-safe. */
+public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** BLOCKHASH reaches back so far. */
     private static final int MAX_ANCESTORS = 256;
 
-    /** Answers eth_call, eth_estimateGas or eth_createAccessList. */
+    /** Answers a method that runs contracts. */
     public JsonNode answer(String method, Parameters parameters, BlockInfo block, Reading reading)
             throws InterruptedException {
         List<BlockHeader> headers = new ArrayList<>(List.of(names.header(block)));
@@ -36,6 +42,20 @@ public record EvmCalls(Evm evm, NamedBlocks names) {
                 .forEach(headers::add);
         JsonNode values = parameters.values().isArray() ? parameters.values() : JSON.arrayNode();
         return evm.answer(method, values, headers, new CallState(reading));
+    }
+
+    /** A warm-up gets no older headers: which ones are at hand depends on what the wallet has asked. */
+    @Override
+    public Map<Address, List<Leaf>> warmUp(
+            List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read)
+            throws InterruptedException {
+        ArrayNode addresses = JSON.arrayNode();
+        contracts.forEach(contract -> addresses.add(Hex.of(contract)));
+        JsonNode result = evm.answer(
+                "warmUp", addresses, List.of(names.header(block)), (lacks, _) -> json(read.apply(leaves(lacks))));
+        Map<Address, List<Leaf>> byContract = new HashMap<>();
+        result.forEachEntry((contract, leaves) -> byContract.put(Address.parse(contract), leaves(leaves)));
+        return byContract;
     }
 
     private static final class CallState implements Evm.State {
@@ -51,33 +71,51 @@ public record EvmCalls(Evm evm, NamedBlocks names) {
         @Override
         public ObjectNode first() throws InterruptedException {
             List<Leaf> remembered = reading.remembered();
-            likely.addAll(remembered.isEmpty() ? reading.named() : remembered);
-            return remembered.isEmpty()
-                    ? read(List.of(), List.copyOf(likely))
-                    : read(
-                            remembered.stream()
-                                    .filter(leaf -> leaf.kind() != Leaf.Kind.CODE)
-                                    .toList(),
-                            List.of());
+            if (remembered.isEmpty()) {
+                likely.addAll(reading.named());
+                return json(reading.read(List.of(), List.copyOf(likely)));
+            }
+            return json(reading.read(
+                    remembered.stream()
+                            .filter(leaf -> leaf.kind() != Leaf.Kind.CODE)
+                            .toList(),
+                    List.of()));
         }
 
         @Override
-        public ObjectNode read(JsonNode lacks) throws InterruptedException {
+        public ObjectNode read(JsonNode lacks, int needed) throws InterruptedException {
             List<Leaf> leaves = leaves(lacks);
-            return read(
-                    leaves.subList(0, 1),
-                    Stream.concat(leaves.stream(), likely.stream()).toList());
+            Map<Leaf, Value> found = new HashMap<>(reading.publicCode(leaves));
+            found.putAll(reading.read(
+                    leaves.stream()
+                            .limit(needed)
+                            .filter(leaf -> !found.containsKey(leaf))
+                            .toList(),
+                    Stream.concat(leaves.stream(), likely.stream())
+                            .filter(leaf -> !found.containsKey(leaf))
+                            .toList()));
+            return json(found);
         }
 
-        private ObjectNode read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
-            Map<Leaf, Value> found = reading.read(needs, guesses);
+        /** Hands each public contract's warm-up over with its account. */
+        private ObjectNode json(Map<Leaf, Value> found) {
             likely.removeAll(found.keySet());
-            return json(found);
+            ObjectNode json = EvmCalls.json(found);
+            found.keySet().stream()
+                    .filter(leaf -> leaf.kind() == Leaf.Kind.ACCOUNT)
+                    .forEach(leaf -> reading.warmUpOf(leaf.account())
+                            .ifPresent(values -> json.set("warm-up " + leaf.name(), EvmCalls.json(values))));
+            return json;
         }
 
         @Override
         public void done(JsonNode read) {
             reading.done(leaves(read));
+        }
+
+        @Override
+        public Cancellation cancellation() {
+            return reading.cancellation();
         }
     }
 

@@ -25,7 +25,6 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
-import org.morphogen.gateway.state.CallProfile;
 import org.morphogen.gateway.state.Leaf;
 import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.gateway.state.Reading;
@@ -65,27 +64,30 @@ public final class StateMethods implements RpcMethods {
             case "eth_getBalance" ->
                 read(
                         Leaf.account(Parameters.address(parameters.at(0))),
-                        parameters.block(1),
+                        parameters,
+                        1,
                         (_, found) -> Hex.of(found.account().balance()));
             case "eth_getTransactionCount" -> nonce(parameters);
             case "eth_getCode" ->
                 read(
                         Leaf.code(Parameters.address(parameters.at(0))),
-                        parameters.block(1),
+                        parameters,
+                        1,
                         (_, found) -> Hex.of(found.code()));
             case "eth_getStorageAt" ->
                 read(
                         Leaf.slot(Parameters.address(parameters.at(0)), Parameters.slot(parameters.at(1))),
-                        parameters.block(2),
+                        parameters,
+                        2,
                         (_, found) -> found.word().toString());
             case "eth_getStorageValues" -> storageValues(parameters);
             case "eth_getProof" -> proof(parameters);
-            case "eth_call", "eth_estimateGas", "eth_createAccessList" -> {
+            case "eth_call", "eth_estimateGas", "eth_createAccessList", "eth_simulateV1" -> {
                 EvmCalls evm =
                         calls.orElseThrow(() -> RpcError.refused(method, "the gateway was started with --no-evm."));
                 yield at(
-                        CallProfile.ofCall(parameters.at(0)),
                         parameters.block(1),
+                        state.openCalls(method, parameters),
                         (block, reading) -> evm.answer(method, parameters, block, reading));
             }
             default -> others.answer(method, parameters);
@@ -93,9 +95,9 @@ public final class StateMethods implements RpcMethods {
     }
 
     /** Answers at a block. If the parties have left the latest one meanwhile, it begins anew; that depends on the chain alone. */
-    private JsonNode at(CallProfile profile, BlockName name, AtBlock read) throws InterruptedException {
+    private JsonNode at(BlockName name, Reading reading, AtBlock read) throws InterruptedException {
         boolean namesLatest = name == BlockName.Tag.LATEST;
-        try (Reading reading = state.open(profile)) {
+        try (reading) {
             for (int attempt = 1; true; attempt++) {
                 ChosenBlock chosen = names.withState(name);
                 try {
@@ -116,15 +118,24 @@ public final class StateMethods implements RpcMethods {
         }
     }
 
-    private JsonNode read(Leaf leaf, BlockName name, BiFunction<BlockInfo, Value, String> text)
+    private JsonNode read(Leaf leaf, Parameters parameters, int blockAt, BiFunction<BlockInfo, Value, String> text)
             throws InterruptedException {
-        return read(List.of(leaf), name, false, (block, found) -> JSON.textNode(text.apply(block, found.getFirst())));
+        return read(
+                List.of(leaf),
+                parameters,
+                blockAt,
+                false,
+                (block, found) -> JSON.textNode(text.apply(block, found.getFirst())));
     }
 
     private JsonNode read(
-            List<Leaf> leaves, BlockName name, boolean withProofs, BiFunction<BlockInfo, List<Value>, JsonNode> answer)
+            List<Leaf> leaves,
+            Parameters parameters,
+            int blockAt,
+            boolean withProofs,
+            BiFunction<BlockInfo, List<Value>, JsonNode> answer)
             throws InterruptedException {
-        return at(CallProfile.of(leaves), name, (block, reading) -> {
+        return at(parameters.block(blockAt), state.open(leaves, parameters.cancellation()), (block, reading) -> {
             Map<Leaf, Value> found = withProofs ? reading.prove(leaves) : reading.read(leaves, List.of());
             reading.done(leaves);
             return answer.apply(
@@ -138,7 +149,7 @@ public final class StateMethods implements RpcMethods {
     private JsonNode nonce(Parameters parameters) throws InterruptedException {
         Address address = Parameters.address(parameters.at(0));
         Optional<Relay> pending = relay.filter(_ -> parameters.at(1).asText().equals("pending"));
-        return read(Leaf.account(address), parameters.block(1), (block, found) -> {
+        return read(Leaf.account(address), parameters, 1, (block, found) -> {
             BigInteger nonce =
                     UnsignedLong.fromLongBits(found.account().nonce()).bigIntegerValue();
             return Hex.of(pending.map(sent -> sent.nextNonce(Hex.of(address), nonce, block))
@@ -168,7 +179,7 @@ public final class StateMethods implements RpcMethods {
         if (leaves.isEmpty()) {
             throw RpcError.parameters("slots by address: must list a slot.");
         }
-        return read(leaves, parameters.block(1), false, (_, all) -> {
+        return read(leaves, parameters, 1, false, (_, all) -> {
             Iterator<Value> found = all.iterator();
             ObjectNode values = JSON.objectNode();
             for (AccountSlots one : wanted) {
@@ -184,7 +195,7 @@ public final class StateMethods implements RpcMethods {
         AccountSlots wanted = accountSlots(parameters.at(0), parameters.at(1));
         List<Leaf> leaves = Stream.concat(Stream.of(Leaf.account(wanted.account())), slots(wanted))
                 .toList();
-        return read(leaves, parameters.block(2), true, (_, found) -> proof(parameters, found));
+        return read(leaves, parameters, 2, true, (_, found) -> proof(parameters, found));
     }
 
     /** @param found the account, then its slots */

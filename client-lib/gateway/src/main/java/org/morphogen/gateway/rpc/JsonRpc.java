@@ -45,12 +45,20 @@ public final class JsonRpc {
             "eth_getProof",
             "eth_call",
             "eth_estimateGas",
-            "eth_createAccessList");
+            "eth_createAccessList",
+            "eth_simulateV1");
 
     private final RpcMethods methods;
+    private final Cancellation cancellation;
 
     public JsonRpc(RpcMethods methods) {
+        this(methods, new Cancellation());
+    }
+
+    /** Answers one client, whose reads of state stop when it leaves. */
+    public JsonRpc(RpcMethods methods, Cancellation cancellation) {
         this.methods = methods;
+        this.cancellation = cancellation;
     }
 
     public RpcMethods methods() {
@@ -164,7 +172,9 @@ public final class JsonRpc {
                     JSON.writeValueAsBytes(failed(reply, RpcError.noRequest("A call is an object with a method."))));
         }
         try {
-            reply.set("result", methods.answer(call.path("method").asText(), new Parameters(call.path("params"))));
+            reply.set(
+                    "result",
+                    methods.answer(call.path("method").asText(), new Parameters(call.path("params"), cancellation)));
         } catch (RpcError e) {
             failed(reply, e);
         } catch (MorphogenException e) {

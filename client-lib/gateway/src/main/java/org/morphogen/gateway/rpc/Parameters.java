@@ -9,12 +9,17 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.hash.Bytes32;
 
 /** Reads the parameters of a call, by the provider's rules and with its words. No error repeats a value. Secret. */
-public record Parameters(JsonNode values) {
+public record Parameters(JsonNode values, Cancellation cancellation) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
     private static final Pattern ADDRESS = Pattern.compile("(?i)(0x)?[0-9a-f]{40}");
     private static final Pattern HASH = Pattern.compile("(?i)0x[0-9a-f]{64}");
     private static final Pattern NUMBER = Pattern.compile("(?i)0x[0-9a-f]{1,64}");
     private static final Pattern BYTES = Pattern.compile("(?i)(0x[0-9a-f]*)?");
+
+    /** Creates those of a call whose client does not leave. */
+    public Parameters(JsonNode values) {
+        this(values, new Cancellation());
+    }
 
     /** Returns a parameter; a missing node if there is none. */
     public JsonNode at(int index) {

@@ -3,25 +3,23 @@ package org.morphogen.gateway.state;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.TreeSet;
 import org.morphogen.client.proof.ProvenWave;
-import org.morphogen.client.proof.WaveShape;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A run of waves of one shape at one block. Nothing makes it end before the length that it has reached. Not thread-safe. */
 final class Burst {
-    private static final NavigableSet<Integer> LENGTHS = new TreeSet<>(List.of(1, 2, 4, 8, 12, 16, 24, 32, 48, 64));
     private static final int MAX_REFUSALS = 3;
     private static final long AFTER_REFUSAL = 250;
     private static final int MAX_MOVES = 2;
     private static final int MAX_IDLE_GAPS = 8;
+    private static final int MAX_HEAD_START_GAPS = 80;
 
     private final Shape shape;
+    private final int maxLength;
     private final long gap;
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
     /** What has gone wrong so far. After any fault the burst does not grow: that would tell a liar whether a call still waits. */
@@ -35,35 +33,8 @@ final class Burst {
     private int idleGaps;
     private int refusalsInARow;
     private int moves;
-
-    /** The shapes that the parties can see. */
-    enum Shape {
-        SMALL(new WaveShape(8, 8, 0), 1, 2),
-        SMALL_NEW(new WaveShape(4, 4, 1), 8, 2),
-        LARGE(new WaveShape(16, 32, 0), 1, 6),
-        LARGE_NEW(new WaveShape(16, 32, 8), 4, 12);
-
-        @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
-        final WaveShape places;
-
-        private final int leastLength;
-        /** Round pauses between two waves: the time in which calls run ahead. */
-        private final int gap;
-
-        Shape(WaveShape places, int leastLength, int gap) {
-            this.places = places;
-            this.leastLength = leastLength;
-            this.gap = gap;
-        }
-
-        static Shape of(boolean isLarge, boolean hasCode) {
-            return isLarge ? (hasCode ? LARGE_NEW : LARGE) : (hasCode ? SMALL_NEW : SMALL);
-        }
-
-        boolean hasCode() {
-            return places.codes() > 0;
-        }
-    }
+    private boolean lacksList;
+    private int headStartGaps;
 
     /** What came of a wave. */
     enum Outcome {
@@ -83,9 +54,11 @@ final class Burst {
         }
     }
 
-    Burst(BlockInfo block, Shape shape, long roundPause) {
+    Burst(BlockInfo block, Shape shape, int maxLength, long roundPause) {
         this.block = block;
         this.shape = shape;
+        this.maxLength = Math.min(maxLength, shape.lengths().last());
+        this.lacksList = shape == Shape.PORTFOLIO;
         this.gap = shape.gap * roundPause;
     }
 
@@ -116,29 +89,29 @@ final class Burst {
         return faults.contains(Outcome.REFUSED);
     }
 
-    boolean serves(ScheduledCall call) {
-        return !call.waits || (call.block.equals(block) && (shape.hasCode() || !call.needsCode));
+    int sent() {
+        return sent;
     }
 
-    boolean hasRoom(boolean areMany, boolean areNew) {
-        boolean fitsShape =
-                (!areMany || shape == Shape.LARGE || shape == Shape.LARGE_NEW) && (!areNew || shape.hasCode());
-        boolean fitsLength = Math.max(sent + 1, reserved + wavesFor(areNew)) <= LENGTHS.getLast();
-        return faults.isEmpty() && fitsShape && fitsLength;
+    /** A portfolio that also lacks code stays for its slots. */
+    boolean serves(ScheduledCall call) {
+        return !call.waits
+                || (call.block.equals(block) && (shape.hasCode() || shape == Shape.PORTFOLIO || !call.needsCode));
+    }
+
+    boolean hasRoom(Demand demand) {
+        boolean fitsLength = Math.max(sent + 1, reserved + demand.wavesIn(shape)) <= maxLength;
+        return faults.isEmpty() && shape.covers(demand.shape()) && fitsLength;
     }
 
     /**
      * Takes calls in. Each time adds the waves that they would get alone, so the length does not show how early the calls before
      * them were answered.
      */
-    void add(List<ScheduledCall> more, boolean areNew) {
+    void add(List<ScheduledCall> more, Demand demand) {
         calls.addAll(more);
-        reserved += wavesFor(areNew);
-        length = Math.max(length, Objects.requireNonNull(LENGTHS.ceiling(reserved)));
-    }
-
-    private int wavesFor(boolean areNew) {
-        return areNew ? shape.leastLength : 1;
+        reserved += demand.wavesIn(shape);
+        length = Math.max(length, Objects.requireNonNull(shape.lengths().ceiling(reserved)));
     }
 
     void remove(ScheduledCall call) {
@@ -147,22 +120,56 @@ final class Burst {
 
     /** Returns whether another wave follows; grows if something waits. */
     boolean goesOn() {
-        if (sent == length && canGrow() && calls.stream().anyMatch(call -> call.waits)) {
-            length = Objects.requireNonNull(LENGTHS.higher(length));
+        if (sent == length && canGrow() && isWanted()) {
+            length = Objects.requireNonNull(shape.lengths().higher(length));
             reserved = length;
         }
         return sent < length;
+    }
+
+    /** Returns whether calls wait for what this shape reads best. */
+    private boolean isWanted() {
+        boolean needPortfolioWave = Demand.needPortfolioWave(calls);
+        if (shape == Shape.PORTFOLIO) {
+            return needPortfolioWave;
+        }
+        return calls.stream().anyMatch(call -> needPortfolioWave ? call.needsCode : call.waits);
+    }
+
+    /** Returns whether the public contracts' storage roots at its block must be made sure of before the next wave. */
+    boolean lacksList() {
+        return lacksList;
+    }
+
+    /** @param wasRead whether anything had to be read, with which its calls now run again */
+    void gotList(boolean wasRead, long now) {
+        lacksList = false;
+        if (wasRead) {
+            headStartGaps = MAX_HEAD_START_GAPS;
+            due = now + gap;
+        }
+    }
+
+    /** After the list was read, waits for a further gap if a call still runs. */
+    boolean givesHeadStart() {
+        headStartGaps = calls.stream().anyMatch(ScheduledCall::runs) ? headStartGaps : 0;
+        if (headStartGaps == 0) {
+            return false;
+        }
+        headStartGaps--;
+        due += gap;
+        return true;
     }
 
     /** At its end, waits for a further gap if a call still runs and may lack more. */
     boolean lingers() {
         due += gap;
         idleGaps++;
-        return canGrow() && !calls.isEmpty() && idleGaps <= MAX_IDLE_GAPS;
+        return canGrow() && calls.stream().anyMatch(ScheduledCall::runs) && idleGaps <= MAX_IDLE_GAPS;
     }
 
     private boolean canGrow() {
-        return faults.isEmpty() && length < LENGTHS.getLast();
+        return faults.isEmpty() && length < maxLength;
     }
 
     /** Notes what came of a wave. One that was refused is repeated, whatever it had in it. */
@@ -191,6 +198,7 @@ final class Burst {
     void moveTo(BlockInfo other, long now) {
         moves++;
         block = other;
+        lacksList = shape == Shape.PORTFOLIO;
         sent = 0;
         due = now + AFTER_REFUSAL;
         calls.stream().filter(call -> call.namesLatest).forEach(call -> call.block = other);

@@ -1,11 +1,11 @@
 package org.morphogen.gateway.state;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
@@ -19,13 +19,14 @@ final class CodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(CodeStore.class);
 
     private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
+    /** Without a folder, the code of the longest list must fit. */
+    private static final int MAX_BYTES_WITHOUT_FOLDER = 64 << 20;
 
     private final Optional<Path> folder;
-    private final Cache<Bytes32, byte[]> inMemory = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(MAX_BYTES_IN_MEMORY)
-            .weigher((Bytes32 _, byte[] code) -> code.length)
-            .build();
+    /** The oldest goes first, whatever is read: else the wallet's calls would decide which public code is fetched again. */
+    private final SequencedMap<Bytes32, byte[]> inMemory = new LinkedHashMap<>();
+
+    private int bytesInMemory;
 
     /** Without a folder, code is kept in memory alone. */
     CodeStore(Optional<Path> folder) {
@@ -48,9 +49,18 @@ final class CodeStore {
         if (hash.equals(AccountLeaf.NO_CODE)) {
             return Optional.of(new byte[0]);
         }
-        Optional<byte[]> code =
-                Optional.ofNullable(inMemory.getIfPresent(hash)).or(() -> folder.flatMap(in -> read(in, hash)));
-        code.ifPresent(found -> inMemory.put(hash, found));
+        return inMemory(hash).or(() -> folder.flatMap(in -> read(in, hash)).map(code -> remember(hash, code)));
+    }
+
+    private synchronized Optional<byte[]> inMemory(Bytes32 hash) {
+        return Optional.ofNullable(inMemory.get(hash));
+    }
+
+    private synchronized byte[] remember(Bytes32 hash, byte[] code) {
+        bytesInMemory += inMemory.put(hash, code) == null ? code.length : 0;
+        while (bytesInMemory > (folder.isPresent() ? MAX_BYTES_IN_MEMORY : MAX_BYTES_WITHOUT_FOLDER)) {
+            bytesInMemory -= inMemory.pollFirstEntry().getValue().length;
+        }
         return code;
     }
 
@@ -70,7 +80,7 @@ final class CodeStore {
     Bytes32 add(byte[] code) {
         Bytes32 hash = Keccak256.of(code);
         if (find(hash).isEmpty()) {
-            inMemory.put(hash, code);
+            remember(hash, code);
             folder.ifPresent(in -> write(in, hash, code));
         }
         return hash;

@@ -14,7 +14,7 @@ final class PendingRead {
     final Condition served;
 
     /** The block that it reads. That of its call changes first when a burst moves, so that no value of the new one gets here. */
-    BlockInfo block;
+    volatile BlockInfo block;
 
     List<Leaf> needs = List.of();
     List<Leaf> guesses = List.of();
@@ -22,6 +22,7 @@ final class PendingRead {
     Map<Leaf, Value> found = new HashMap<>();
     long waitingSince;
     Optional<Failure> failure = Optional.empty();
+    boolean isAbandoned;
 
     /** Where a failure arose. Its reason cannot tell that, since a party chooses the reason of a refusal. */
     enum Origin {
@@ -46,8 +47,8 @@ final class PendingRead {
         }
     }
 
-    /** Takes what is known of its needs. */
-    void takeFrom(StateCache cache) {
+    /** Takes what is known of its needs. Its wait begins anew with each leaf that it gets. */
+    void takeFrom(StateCache cache, long now) {
         List<Leaf> lacking = new ArrayList<>();
         for (Leaf leaf : needs) {
             Optional<Value> value = withProofs ? cache.proof(block, leaf) : cache.find(block, leaf);
@@ -58,6 +59,7 @@ final class PendingRead {
                 cache.failure(block, leaf).ifPresent(why -> fail(Origin.LEAF, why));
             }
         }
+        waitingSince = lacking.size() < needs.size() ? now : waitingSince;
         needs = lacking;
     }
 

@@ -4,17 +4,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
+import org.morphogen.gateway.rpc.Cancellation;
+import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /** The chain's state as wallets ask for it. The parties see bursts of waves, and that lists are followed. Thread-safe. */
@@ -24,7 +28,9 @@ public final class PrivateState implements AutoCloseable {
 
     private final RememberedReads remembered;
     private final ListFollower lists;
+    private final PublicContracts contracts;
     private final WaveStream stream;
+    private final Reading.Sources sources;
     private final Kept keptBackOff;
     private final LongSupplier clock;
     private final InstantSource wallClock;
@@ -36,6 +42,7 @@ public final class PrivateState implements AutoCloseable {
             ChainHead head,
             HeaderChain chain,
             Usage usage,
+            PublicContracts.Setup list,
             StateFiles files,
             Duration roundPause,
             boolean trustsChangeLists,
@@ -48,10 +55,12 @@ public final class PrivateState implements AutoCloseable {
         this.clock = () -> TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - origin);
         this.wallClock = wallClock;
         CodeStore codes = new CodeStore(files.code());
-        StateCache cache = new StateCache(codes);
+        StateCache cache = new StateCache(codes, new CodeStore(files.publicCode()));
         this.remembered = new RememberedReads(files.reads());
         this.lists = new ListFollower(parties, chain, cache, codes, usage, trustsChangeLists);
-        this.stream = new WaveStream(parties, head, lists, cache, remembered, roundPause, clock);
+        this.contracts = new PublicContracts(list, parties, head, lists, cache, usage);
+        this.stream = new WaveStream(parties, head, lists, contracts, cache, remembered, roundPause, clock);
+        this.sources = new Reading.Sources(stream, lists, contracts, cache, remembered);
         // People restart a program that shows errors, which must not give a liar its next guess.
         this.keptBackOff = files.backOff();
         keptBackOff.load(this::loadBackOff);
@@ -69,8 +78,19 @@ public final class PrivateState implements AutoCloseable {
         return LEFT_BLOCK.contains(failure.reason());
     }
 
-    public Reading open(CallProfile profile) {
-        return new Reading(stream, lists, remembered, profile);
+    /** Opens a request for these leaves. */
+    public Reading open(List<Leaf> leaves, Cancellation cancellation) {
+        return new Reading(sources, CallProfile.of(leaves, contracts::has), cancellation);
+    }
+
+    /** Opens a request that the EVM runs. */
+    public Reading openCalls(String method, Parameters parameters) {
+        return new Reading(
+                sources, CallProfile.ofCalls(method, parameters.values(), contracts::has), parameters.cancellation());
+    }
+
+    public PublicContracts contracts() {
+        return contracts;
     }
 
     public ListFollower lists() {
@@ -79,12 +99,21 @@ public final class PrivateState implements AutoCloseable {
 
     /** Sends a wave if one is due, or else waits until one may be. One thread calls this, again and again. */
     public void sendNextWave() throws InterruptedException {
-        stream.sendNextWave();
+        stream.sendNextWave(Track.Kind.ORDINARY);
     }
 
-    /** Sends a wave if one is due. Returns when the next may be, in milliseconds since the start; empty if none is wanted. */
-    public OptionalLong sendDueWave() throws InterruptedException {
-        return stream.sendDueWave();
+    /** Does the same for portfolios, on another thread. */
+    public void sendNextPortfolioWave() throws InterruptedException {
+        stream.sendNextWave(Track.Kind.PORTFOLIOS);
+    }
+
+    /** Sends the waves that are due. Returns when the next may be, in milliseconds since the start; empty if none is wanted. */
+    public OptionalLong sendDueWaves() throws InterruptedException {
+        OptionalLong ordinary = stream.sendDueWave(Track.Kind.ORDINARY);
+        OptionalLong portfolios = stream.sendDueWave(Track.Kind.PORTFOLIOS);
+        return Stream.of(ordinary, portfolios)
+                .flatMapToLong(OptionalLong::stream)
+                .min();
     }
 
     /** Fails the requests that have waited too long, and writes to the disk what has changed. Call it on a clock. */

@@ -1,23 +1,34 @@
 package org.morphogen.gateway.state;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.gateway.rpc.Cancellation;
+import org.morphogen.gateway.state.ScheduledCall.Owed;
 import org.morphogen.snapshot.BlockInfo;
 
 /** One request's reads. One thread uses it, and closes it. Secret. */
 public final class Reading implements AutoCloseable {
-    private final WaveStream stream;
-    private final ListFollower lists;
-    private final RememberedReads remembered;
+    private final Sources sources;
     private final CallProfile profile;
-    private Optional<PendingRead> pending = Optional.empty();
+    private final Cancellation cancellation;
+    private final Runnable abandon = this::abandon;
+    private volatile Optional<PendingRead> pending = Optional.empty();
 
-    Reading(WaveStream stream, ListFollower lists, RememberedReads remembered, CallProfile profile) {
-        this.stream = stream;
-        this.lists = lists;
-        this.remembered = remembered;
+    /** What all requests share. */
+    record Sources(
+            WaveStream stream,
+            ListFollower lists,
+            PublicContracts contracts,
+            StateCache cache,
+            RememberedReads remembered) {}
+
+    Reading(Sources sources, CallProfile profile, Cancellation cancellation) {
+        this.sources = sources;
         this.profile = profile;
+        this.cancellation = cancellation;
     }
 
     /**
@@ -26,22 +37,65 @@ public final class Reading implements AutoCloseable {
      * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
      */
     public void begin(BlockInfo block, boolean namesLatest) throws InterruptedException {
-        lists.follow(block);
-        if (pending.isEmpty()) {
-            pending = Optional.of(stream.open(block, namesLatest, remembered.isNew(profile), profile.dataBytes()));
-        } else {
-            stream.restart(pending.get(), block);
+        sources.lists().follow(block);
+        sources.contracts().update();
+        if (pending.isPresent()) {
+            sources.stream().restart(pending.get(), block);
+            return;
         }
+        boolean hasList = sources.contracts().isInForce();
+        Owed ofNew = hasList && profile.isListed() ? Owed.BURST : Owed.BURST_WITH_CODE;
+        Owed owed = sources.remembered().isNew(profile) ? ofNew : Owed.NOTHING;
+        CallSize size = hasList ? profile.size() : profile.size().withoutList();
+        pending = Optional.of(sources.stream().open(block, namesLatest, owed, size));
+        cancellation.listen(abandon);
     }
 
-    /** Returns the accounts and codes that the request names. */
+    private void abandon() {
+        pending.ifPresent(sources.stream()::abandon);
+    }
+
+    public Cancellation cancellation() {
+        return cancellation;
+    }
+
+    /** Returns the accounts and codes that the request names. The EVM has the code of public contracts already. */
     public List<Leaf> named() {
-        return profile.named();
+        return profile.named().stream()
+                .filter(leaf -> leaf.kind() != Leaf.Kind.CODE
+                        || warmUpOf(leaf.account()).isEmpty())
+                .toList();
     }
 
     /** Returns what the same request read last time. */
     public List<Leaf> remembered() {
-        return remembered.of(profile);
+        return sources.remembered().of(profile);
+    }
+
+    /** Returns the accounts and slots that a public contract's warm-up has read. They may serve only calls into that contract. */
+    public Optional<Map<Leaf, Value>> warmUpOf(Address contract) {
+        return publicLeaves().flatMap(leaves -> leaves.warmUpOf(contract)).map(PublicLeaves.WarmUp::values);
+    }
+
+    /** Returns those of these leaves that are code which a warm-up has reached. Code spares no lookup of its account. */
+    public Map<Leaf, Value> publicCode(List<Leaf> leaves) {
+        List<Leaf> codes =
+                leaves.stream().filter(leaf -> leaf.kind() == Leaf.Kind.CODE).toList();
+        Map<Leaf, Value> accounts = publicLeaves()
+                .filter(_ -> !codes.isEmpty())
+                .map(PublicLeaves::all)
+                .orElse(Map.of());
+        Map<Leaf, Value> found = new HashMap<>();
+        for (Leaf code : codes) {
+            Optional.ofNullable(accounts.get(Leaf.account(code.account())))
+                    .flatMap(account -> sources.cache().code(account.account().codeHash()))
+                    .ifPresent(bytes -> found.put(code, new Value(bytes)));
+        }
+        return found;
+    }
+
+    private Optional<PublicLeaves> publicLeaves() {
+        return sources.cache().publicLeaves(pending.orElseThrow().block);
     }
 
     /**
@@ -60,7 +114,7 @@ public final class Reading implements AutoCloseable {
     private Map<Leaf, Value> await(List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
         PendingRead read = pending.orElseThrow();
-        Optional<PendingRead.Failure> failure = stream.await(read, needs, guesses, withProofs);
+        Optional<PendingRead.Failure> failure = sources.stream().await(read, needs, guesses, withProofs);
         if (failure.isEmpty()) {
             return read.found;
         }
@@ -73,11 +127,12 @@ public final class Reading implements AutoCloseable {
 
     /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
     public void done(List<Leaf> read) {
-        remembered.add(profile, read);
+        sources.remembered().add(profile, read);
     }
 
     @Override
     public void close() {
-        pending.ifPresent(stream::close);
+        cancellation.forget(abandon);
+        pending.ifPresent(sources.stream()::close);
     }
 }

@@ -14,7 +14,7 @@ import org.morphogen.hash.Bytes32;
 
 /** The user's history: which contracts and selectors were called, and which leaves the last requests read. Secret; thread-safe. */
 final class RememberedReads {
-    private static final int MAX_TARGETS = 4096;
+    private static final int MAX_TARGETS = 8192;
     private static final int MAX_REQUESTS = 256;
     private static final int MAX_LEAVES = 16_384;
 
@@ -47,10 +47,11 @@ final class RememberedReads {
         return reads.getOrDefault(profile.key(), List.of());
     }
 
-    /** Returns what the last requests read, newest first. */
+    /** Returns the accounts and slots that the last requests read, newest first. Code may be that of an account in a warm-up. */
     synchronized List<Leaf> newest(int maxCount) {
         return reads.sequencedValues().reversed().stream()
                 .flatMap(List::stream)
+                .filter(leaf -> leaf.kind() != Leaf.Kind.CODE)
                 .limit(maxCount)
                 .toList();
     }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
@@ -42,10 +43,10 @@ final class SpotChecks {
     }
 
     /** Returns whether a wave proves that a value which a change list has carried is wrong. */
-    boolean findsFault(ProvenWave wave) {
+    boolean findsFault(Wave asked, ProvenWave wave) {
         BlockInfo block = wave.asOf().block();
         return cache.restsOnChangeList(block)
-                && Value.provenBy(wave).entrySet().stream()
+                && Value.provenBy(asked, wave).entrySet().stream()
                         .anyMatch(proof -> cache.find(block, proof.getKey())
                                 .filter(carried -> carried.isRefutedBy(proof.getValue()))
                                 .isPresent());

@@ -26,6 +26,7 @@ final class StateCache {
     private static final int MAX_ENTRIES = 1 << 18;
     private static final int MAX_PROOFS = 4096;
     private final CodeStore codes;
+    private final CodeStore publicCodes;
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
     private final Recent<Place, Value> proofs = new Recent<>(MAX_PROOFS);
     /** Asking again at that block would tell a party that lies that its guess was right. */
@@ -40,6 +41,8 @@ final class StateCache {
         final BlockInfo info;
         final Recent<Leaf, Value> values = new Recent<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Link> link = Optional.empty();
+        /** They lie apart from the values, so that no private use evicts them or adds to them. */
+        Optional<PublicLeaves> publicLeaves = Optional.empty();
         /** Whether a change list has carried some of its values to it. */
         boolean restsOnChangeList;
 
@@ -48,7 +51,8 @@ final class StateCache {
         }
     }
 
-    StateCache(CodeStore codes) {
+    StateCache(CodeStore codes, CodeStore publicCodes) {
+        this.publicCodes = publicCodes;
         this.codes = codes;
     }
 
@@ -68,6 +72,45 @@ final class StateCache {
         block.link = Optional.ofNullable(blocks.get(header.parentHash())).map(parent -> new Link(parent, writes));
         block.restsOnChangeList = writes instanceof BlockWrites.OfChangeList
                 || block.link.filter(link -> link.parent().restsOnChangeList).isPresent();
+        carryPublicLeaves(block);
+    }
+
+    /** Returns whether a list has carried values to a block. */
+    synchronized boolean isCarriedTo(BlockInfo info) {
+        return known(info).flatMap(block -> block.link).isPresent();
+    }
+
+    /** Returns what the warm-ups of the public contracts have read, if that is known at a block. */
+    synchronized Optional<PublicLeaves> publicLeaves(BlockInfo info) {
+        return known(info).flatMap(block -> block.publicLeaves);
+    }
+
+    /** Keeps what the warm-ups have read at a block, and carries it to those that were followed meanwhile. */
+    synchronized void setPublicLeaves(BlockInfo info, PublicLeaves leaves) {
+        Block block = block(info);
+        block.publicLeaves = Optional.of(leaves);
+        carryToChildren(block);
+    }
+
+    private void carryToChildren(Block parent) {
+        blocks.values().stream()
+                .filter(child -> child.publicLeaves.isEmpty()
+                        && child.link
+                                .filter(link -> link.parent().equals(parent))
+                                .isPresent())
+                .forEach(child -> {
+                    carryPublicLeaves(child);
+                    carryToChildren(child);
+                });
+    }
+
+    private static void carryPublicLeaves(Block block) {
+        block.publicLeaves = block.publicLeaves.or(() -> block.link.flatMap(
+                link -> link.parent().publicLeaves.map(leaves -> leaves.with(link.writes()::after))));
+    }
+
+    CodeStore publicCodes() {
+        return publicCodes;
     }
 
     /** Returns whether what is known at a block may rest on the parties' change lists. */
@@ -124,7 +167,7 @@ final class StateCache {
         BlockInfo info = wave.asOf().block();
         Block block = block(info);
         wave.codes().values().forEach(codes::add);
-        Value.provenBy(wave).forEach((leaf, proof) -> {
+        Value.provenBy(asked, wave).forEach((leaf, proof) -> {
             if (!spotChecked.contains(leaf)) {
                 proofs.add(new Place(info, leaf), proof);
                 block.values.add(leaf, proof.withoutProof());
@@ -161,10 +204,18 @@ final class StateCache {
     synchronized Optional<Value> find(BlockInfo info, Leaf leaf) {
         if (leaf.kind() == Leaf.Kind.CODE) {
             return find(info, Leaf.account(leaf.account()))
-                    .flatMap(account -> codes.find(account.account().codeHash()))
+                    .flatMap(account -> code(account.account().codeHash()))
                     .map(Value::new);
         }
-        return known(info).flatMap(block -> find(block, leaf));
+        return listedAccount(info, leaf).or(() -> known(info).flatMap(block -> find(block, leaf)));
+    }
+
+    /** Returns a leaf if it is a public contract's own account. All else that warm-ups have read serves only calls into them. */
+    synchronized Optional<Value> listedAccount(BlockInfo info, Leaf leaf) {
+        return publicLeaves(info)
+                .filter(_ -> leaf.kind() == Leaf.Kind.ACCOUNT)
+                .flatMap(leaves -> leaves.warmUpOf(leaf.account()))
+                .map(PublicLeaves.WarmUp::account);
     }
 
     private static Optional<Value> find(Block block, Leaf leaf) {
@@ -174,7 +225,11 @@ final class StateCache {
                         find(link.parent(), leaf).map(before -> link.writes().after(leaf, before))));
     }
 
+    Optional<byte[]> code(Bytes32 hash) {
+        return publicCodes.find(hash).or(() -> codes.find(hash));
+    }
+
     boolean hasCode(Bytes32 hash) {
-        return codes.find(hash).isPresent();
+        return code(hash).isPresent();
     }
 }

@@ -20,6 +20,11 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
         return Optional.of(codeFolder()).filter(_ -> remembers);
     }
 
+    /** It lies apart: if code that was read privately spared a read in the clear, that would show. */
+    Optional<Path> publicCode() {
+        return Optional.of(publicCodeFolder()).filter(_ -> remembers);
+    }
+
     Kept reads() {
         return new Kept(Optional.of(readsFile()).filter(_ -> remembers));
     }
@@ -33,6 +38,10 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
         return folder.resolve("code");
     }
 
+    private Path publicCodeFolder() {
+        return folder.resolve("public-code");
+    }
+
     private Path readsFile() {
         return folder.resolve("private/reads-" + chainId + ".json");
     }
@@ -41,19 +50,24 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
     void forget() {
         try {
             Files.deleteIfExists(readsFile());
-            if (Files.isDirectory(codeFolder())) {
-                try (DirectoryStream<Path> files = Files.newDirectoryStream(codeFolder(), CodeStore::isCodeFile)) {
-                    for (Path file : files) {
-                        Files.deleteIfExists(file);
-                    }
-                }
-            }
+            deleteCode(codeFolder());
+            deleteCode(publicCodeFolder());
         } catch (IOException e) {
             LOG.warn(
                     "--no-remember: delete {} and {} yourself. They cannot be deleted: {}",
                     readsFile(),
                     codeFolder(),
                     e.getClass().getSimpleName());
+        }
+    }
+
+    private static void deleteCode(Path in) throws IOException {
+        if (Files.isDirectory(in)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(in, CodeStore::isCodeFile)) {
+                for (Path file : files) {
+                    Files.deleteIfExists(file);
+                }
+            }
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
 import org.morphogen.client.proof.ProvenWave;
+import org.morphogen.client.proof.Wave;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 
@@ -23,14 +24,16 @@ public final class Value {
         this.content = content;
     }
 
-    /** Returns the accounts and slots of a wave, with their proofs. */
-    static Map<Leaf, Value> provenBy(ProvenWave wave) {
+    /** Returns the accounts and slots of a wave, with their proofs; not the accounts that it was given. */
+    static Map<Leaf, Value> provenBy(Wave asked, ProvenWave wave) {
         Map<Leaf, Value> proven = new LinkedHashMap<>();
         wave.accounts().forEach((address, account) -> {
-            proven.put(
-                    Leaf.account(address),
-                    new Value(new ProvenAccount(
-                            account.asOf(), account.root(), account.leaf(), account.proof(), List.of())));
+            if (!asked.known().containsKey(address)) {
+                proven.put(
+                        Leaf.account(address),
+                        new Value(new ProvenAccount(
+                                account.asOf(), account.root(), account.leaf(), account.proof(), List.of())));
+            }
             account.slots().forEach(slot -> proven.put(Leaf.slot(address, slot.slot()), new Value(slot)));
         });
         return proven;
@@ -53,7 +56,16 @@ public final class Value {
         return !real.equals(new AccountLeaf(carried.nonce(), carried.balance(), root, carried.codeHash()));
     }
 
-    /** Without a proof, the storage root tells only whether there may be any storage. */
+    /** Returns whether two accounts or two words, without proofs, are equal. */
+    boolean isSameAs(Value other) {
+        return content.equals(other.content);
+    }
+
+    /** Returns whether an account's storage root is known. After an access list, it tells only that there may be storage. */
+    boolean hasRoot() {
+        return !account().storageRoot().equals(BlockWrites.UNKNOWN_ROOT);
+    }
+
     public AccountLeaf account() {
         return content instanceof ProvenAccount proven ? proven.leaf().orElse(NO_ACCOUNT) : (AccountLeaf) content;
     }

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.morphogen.client.lookup.AccountSlots;
 import org.morphogen.client.lookup.Address;
+import org.morphogen.client.lookup.StateVersion;
+import org.morphogen.client.proof.ProofRoot;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.Wave;
 import org.morphogen.client.proof.WaveShape;
@@ -44,7 +46,7 @@ final class WaveFiller {
                 case SLOT -> slotCount < shape.slots();
                 case CODE -> true;
             };
-            if (fits && isLacking(leaf, withProofs) && place(leaf.account())) {
+            if (fits && isLacking(leaf, withProofs) && place(leaf)) {
                 add(leaf);
             }
         }
@@ -55,17 +57,34 @@ final class WaveFiller {
                 && cache.failure(block, leaf).isEmpty();
     }
 
-    /** An account needs no place if its proof at this block is at hand, and with it its storage root. */
-    private boolean place(Address account) {
-        if (!slots.containsKey(account)) {
-            Optional<Value> proof = cache.proof(block, Leaf.account(account));
-            if (proof.isEmpty() && slots.size() - known.size() == shape.accounts()) {
-                return false;
-            }
-            proof.ifPresent(found -> known.put(account, found.provenAccount()));
-            slots.put(account, new LinkedHashSet<>());
+    /** A slot or a code needs no place for its account if the storage root at this block is at hand. */
+    private boolean place(Leaf leaf) {
+        Address account = leaf.account();
+        if (slots.containsKey(account) && (leaf.kind() != Leaf.Kind.ACCOUNT || !known.containsKey(account))) {
+            return true;
         }
+        Optional<ProvenAccount> atHand = leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : withRoot(account);
+        if (atHand.isEmpty() && slots.size() - known.size() == shape.accounts()) {
+            return false;
+        }
+        atHand.ifPresentOrElse(found -> known.put(account, found), () -> known.remove(account));
+        slots.putIfAbsent(account, new LinkedHashSet<>());
         return true;
+    }
+
+    /** A public contract's account may have been carried, and so has no proof. A wave reads only its block and its root. */
+    private Optional<ProvenAccount> withRoot(Address account) {
+        Leaf leaf = Leaf.account(account);
+        return cache.proof(block, leaf)
+                .map(Value::provenAccount)
+                .or(() -> cache.listedAccount(block, leaf)
+                        .filter(Value::hasRoot)
+                        .map(listed -> new ProvenAccount(
+                                new StateVersion(Bytes32.ZERO, 0, block),
+                                ProofRoot.BOTH_PARTIES,
+                                Optional.of(listed.account()),
+                                List.of(),
+                                List.of())));
     }
 
     private void add(Leaf leaf) {
@@ -81,7 +100,9 @@ final class WaveFiller {
     Set<Leaf> leaves() {
         Set<Leaf> leaves = new HashSet<>();
         slots.forEach((account, wanted) -> {
-            leaves.add(Leaf.account(account));
+            if (!known.containsKey(account)) {
+                leaves.add(Leaf.account(account));
+            }
             wanted.forEach(slot -> leaves.add(Leaf.slot(account, slot)));
         });
         return leaves;

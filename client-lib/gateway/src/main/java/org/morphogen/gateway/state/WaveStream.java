@@ -2,6 +2,8 @@ package org.morphogen.gateway.state;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.rpc.RpcError;
+import org.morphogen.gateway.state.ScheduledCall.Owed;
 import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ final class WaveStream implements AutoCloseable {
     private final Parties parties;
     private final ChainHead head;
     private final ListFollower lists;
+    private final PublicContracts contracts;
     private final StateCache cache;
     private final RememberedReads remembered;
     private final LongSupplier clock;
@@ -54,7 +58,9 @@ final class WaveStream implements AutoCloseable {
     private final Map<ScheduledCall, PendingRead> reads = new HashMap<>();
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
-    private boolean hasChanged;
+    /** The tracks whose threads must look at the schedule again. */
+    private final Set<Track.Kind> unseen = EnumSet.noneOf(Track.Kind.class);
+
     private boolean isClosed;
 
     /** @param clock monotonic, in milliseconds */
@@ -62,6 +68,7 @@ final class WaveStream implements AutoCloseable {
             Parties parties,
             ChainHead head,
             ListFollower lists,
+            PublicContracts contracts,
             StateCache cache,
             RememberedReads remembered,
             Duration roundPause,
@@ -69,19 +76,26 @@ final class WaveStream implements AutoCloseable {
         this.parties = parties;
         this.head = head;
         this.lists = lists;
+        this.contracts = contracts;
         this.cache = cache;
         this.remembered = remembered;
         this.spotChecks = new SpotChecks(cache);
         this.clock = clock;
         this.schedule = new Schedule(Math.max(1, roundPause.toMillis()), new Schedule.Listener() {
             @Override
-            public void began() {
+            public void busy() {
                 head.hold();
             }
 
             @Override
-            public void ended(Burst burst) {
+            public void idle() {
                 head.release();
+            }
+
+            @Override
+            public void ended(Burst burst) {
+                // The other track may have waited for that.
+                change(() -> {});
                 if (burst.isDamaged()) {
                     // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
                     replica++;
@@ -100,27 +114,27 @@ final class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Does something under the lock that the sending thread must look at. */
+    /** Does something under the lock that the sending threads must look at. */
     private void change(Runnable action) {
         lock.lock();
         try {
             action.run();
-            hasChanged = true;
-            changed.signal();
+            unseen.addAll(EnumSet.allOf(Track.Kind.class));
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    PendingRead open(BlockInfo block, boolean namesLatest, boolean isNew, int dataBytes) {
-        ScheduledCall call = new ScheduledCall(block, namesLatest, isNew, dataBytes, clock.getAsLong());
+    PendingRead open(BlockInfo block, boolean namesLatest, Owed owed, CallSize size) {
+        ScheduledCall call = new ScheduledCall(block, namesLatest, owed, size, clock.getAsLong());
         PendingRead read = new PendingRead(call, lock.newCondition());
         change(() -> {
             if (schedule.size() >= MAX_CALLS) {
                 throw RpcError.failed("Too many reads wait already.");
             }
             Optional<RpcError> obstacle = obstacle();
-            if (isNew && obstacle.isPresent()) {
+            if (owed != Owed.NOTHING && obstacle.isPresent()) {
                 throw obstacle.get();
             }
             reads.put(call, read);
@@ -146,6 +160,15 @@ final class WaveStream implements AutoCloseable {
         });
     }
 
+    /** Takes a request's places away, because its client has left. Its burst keeps the length that it has reached. */
+    void abandon(PendingRead read) {
+        change(() -> {
+            read.isAbandoned = true;
+            close(read);
+            read.served.signal();
+        });
+    }
+
     /** Waits until the needed leaves are found, with those guesses that are known by then; else returns why not. */
     Optional<PendingRead.Failure> await(PendingRead read, List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
@@ -156,9 +179,14 @@ final class WaveStream implements AutoCloseable {
             read.withProofs = withProofs;
             read.found = new HashMap<>();
             read.waitingSince = clock.getAsLong();
-            change(() -> serve(read));
+            if (!read.isAbandoned) {
+                change(() -> serve(read));
+            }
             while (read.call.waits) {
                 read.served.await();
+            }
+            if (read.isAbandoned) {
+                throw RpcError.failed("The client has left.");
             }
             if (!read.needs.isEmpty()) {
                 return read.failure;
@@ -167,7 +195,7 @@ final class WaveStream implements AutoCloseable {
             return Optional.empty();
         } finally {
             read.needs = List.of();
-            read.call.setWaiting(false, false, clock.getAsLong());
+            read.call.setWaiting(false, false, 0, clock.getAsLong());
             lock.unlock();
         }
     }
@@ -175,7 +203,7 @@ final class WaveStream implements AutoCloseable {
     /** Gives a request what is known of its needs, and tells the schedule whether it still waits. */
     private void serve(PendingRead read) {
         long now = clock.getAsLong();
-        read.takeFrom(cache);
+        read.takeFrom(cache, now);
         if (read.waits()) {
             boolean isSilent = now > Math.max(read.waitingSince, answeredAt) + MAX_SILENCE;
             if (isSilent || now > read.waitingSince + MAX_WAIT) {
@@ -183,11 +211,19 @@ final class WaveStream implements AutoCloseable {
             }
             obstacle().ifPresent(why -> read.fail(PendingRead.Origin.WAVE, why));
         }
-        read.call.setWaiting(read.waits(), read.waits() && read.needsCode(cache), now);
+        read.call.setWaiting(read.waits(), read.waits() && read.needsCode(cache), listedNeeds(read), now);
         schedule.update(read.call);
         if (!read.waits()) {
             read.served.signal();
         }
+    }
+
+    /** An account whose proof is wanted takes a place for accounts, of which no shape has many. */
+    private int listedNeeds(PendingRead read) {
+        return (int) read.needs.stream()
+                .filter(leaf -> contracts.isInForce() && contracts.has(leaf.account()))
+                .filter(leaf -> !read.withProofs || leaf.kind() == Leaf.Kind.SLOT)
+                .count();
     }
 
     /** Gives the waiting requests what is known, and fails those that have waited too long. */
@@ -207,15 +243,15 @@ final class WaveStream implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Sends a wave if one is due, or else waits until one may be. One thread calls this. */
-    void sendNextWave() throws InterruptedException {
-        long wait = sendDueWave().stream()
+    /** Sends a wave if one is due, or else waits until one may be. One thread calls this for each track. */
+    void sendNextWave(Track.Kind track) throws InterruptedException {
+        long wait = sendDueWave(track).stream()
                 .map(due -> due - clock.getAsLong())
                 .findFirst()
                 .orElse(MAX_SILENCE);
         lock.lock();
         try {
-            for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !hasChanged; ) {
+            for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !unseen.contains(track); ) {
                 nanos = changed.awaitNanos(nanos);
             }
         } finally {
@@ -224,19 +260,29 @@ final class WaveStream implements AutoCloseable {
     }
 
     /** Sends a wave if one is due. Returns when the next one may be; empty if no call wants one. */
-    OptionalLong sendDueWave() throws InterruptedException {
+    OptionalLong sendDueWave(Track.Kind track) throws InterruptedException {
         Schedule.Step step = locked(() -> {
-            hasChanged = false;
-            return schedule.next(clock.getAsLong());
+            unseen.remove(track);
+            return schedule.next(track, clock.getAsLong());
         });
         return switch (step) {
             case Schedule.Step.Wait(long until) ->
                 until == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(until);
             case Schedule.Step.Send(Burst burst) -> {
-                send(burst);
+                if (locked(burst::lacksList)) {
+                    readList(burst);
+                } else {
+                    send(burst);
+                }
                 yield OptionalLong.of(clock.getAsLong());
             }
         };
+    }
+
+    private void readList(Burst burst) throws InterruptedException {
+        boolean wasRead = contracts.readRoots(burst.block());
+        change(() -> burst.gotList(wasRead, clock.getAsLong()));
+        serveAll();
     }
 
     private record Filled(Wave wave, Set<Leaf> spotChecked) {}
@@ -245,6 +291,7 @@ final class WaveStream implements AutoCloseable {
         WaveFiller filler = new WaveFiller(burst.shape().places, burst.block(), cache);
         List<PendingRead> served = readsOf(burst)
                 .filter(read -> read.block.equals(burst.block()) && read.failure.isEmpty())
+                .sorted(Comparator.comparingInt(read -> read.needs.size()))
                 .toList();
         served.forEach(read -> filler.offer(read.needs, read.withProofs));
         served.forEach(read -> filler.offer(read.guesses, false));
@@ -292,7 +339,7 @@ final class WaveStream implements AutoCloseable {
         }
         if (!burst.isDamaged()) {
             wrongAnswers.forgetWrongSeal();
-            if (spotChecks.findsFault(proven)) {
+            if (spotChecks.findsFault(filled.wave(), proven)) {
                 lists.distrust();
             }
             cache.add(filled.wave(), proven, filled.spotChecked());

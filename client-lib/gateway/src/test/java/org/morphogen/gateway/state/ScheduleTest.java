@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.proof.WaveShape;
+import org.morphogen.gateway.state.ScheduledCall.Owed;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -60,13 +62,15 @@ class ScheduleTest {
             if (i == 16) {
                 schedule.setBackOff(BackOff.NONE);
             }
-            ScheduledCall call = new ScheduledCall(block(1), true, false, 0, now);
-            call.setWaiting(true, false, now);
+            ScheduledCall call = new ScheduledCall(block(1), true, Owed.NOTHING, new CallSize(0, 1, 0), now);
+            call.setWaiting(true, false, 0, now);
             schedule.update(call);
-            ((Schedule.Step.Send) schedule.next(now + 20)).burst().returned(Burst.Outcome.WRONG_SEAL, now + 20);
+            ((Schedule.Step.Send) schedule.next(Track.Kind.ORDINARY, now + 20))
+                    .burst()
+                    .returned(Burst.Outcome.WRONG_SEAL, now + 20);
             schedule.close(call);
             now += 60;
-            var _ = schedule.next(now);
+            var _ = schedule.next(Track.Kind.ORDINARY, now);
             pauses.add((schedule.backOff().until() - now) / 1000);
         }
 
@@ -115,19 +119,27 @@ class ScheduleTest {
         }
 
         List<String> bursts() {
-            Burst flying = null;
+            Map<Track.Kind, Burst> flying = new EnumMap<>(Track.Kind.class);
             for (long now = 0; now < 12_000; now++) {
-                if (flying != null
-                        && now == requireNonNull(departures.get(flying)).getLast() + WAVE_MILLIS) {
-                    returned(flying, faults.path(Integer.toString(sent++)).asText("answered"), now);
-                    flying = null;
+                for (Track.Kind track : Track.Kind.values()) {
+                    Burst burst = flying.get(track);
+                    if (burst != null
+                            && now == requireNonNull(departures.get(burst)).getLast() + WAVE_MILLIS) {
+                        returned(burst, faults.path(Integer.toString(sent++)).asText("answered"), now);
+                        flying.remove(track);
+                    }
                 }
                 for (Caller caller : callers) {
                     act(caller, now);
                 }
-                if (flying == null && schedule.next(now) instanceof Schedule.Step.Send(Burst burst)) {
-                    departures.computeIfAbsent(burst, _ -> new ArrayList<>()).add(now);
-                    flying = burst;
+                for (Track.Kind track : Track.Kind.values()) {
+                    if (!flying.containsKey(track)
+                            && schedule.next(track, now) instanceof Schedule.Step.Send(Burst burst)) {
+                        departures
+                                .computeIfAbsent(burst, _ -> new ArrayList<>())
+                                .add(now);
+                        flying.put(track, burst);
+                    }
                 }
             }
             return departures.entrySet().stream()
@@ -157,10 +169,17 @@ class ScheduleTest {
                 caller.call = new ScheduledCall(
                         block(plan.path("block").asInt(1)),
                         !plan.has("block"),
-                        plan.path("new").asBoolean(),
-                        plan.path("bytes").asInt(),
+                        plan.has("new") ? (plan.has("listed") ? Owed.BURST : Owed.BURST_WITH_CODE) : Owed.NOTHING,
+                        new CallSize(
+                                plan.path("bytes").asInt(),
+                                plan.path("targets").asInt(1),
+                                plan.path("listed").asInt()),
                         now);
+                caller.runsUntil = now + plan.path("firstRun").asLong();
                 schedule.update(caller.call);
+            }
+            if (now == plan.path("leaves").asLong(-1)) {
+                schedule.close(caller.call);
             }
             if (caller.call == null || !caller.call.isOpen || caller.call.waits || now < caller.runsUntil) {
                 return;
@@ -170,7 +189,10 @@ class ScheduleTest {
                 caller.endedAt = now;
             } else {
                 caller.call.setWaiting(
-                        true, caller.served + 1 == plan.path("codeIn").asInt(), now);
+                        true,
+                        caller.served + 1 == plan.path("codeIn").asInt(),
+                        plan.path("listedNeeds").path(caller.served).asInt(),
+                        now);
                 schedule.update(caller.call);
             }
         }
@@ -189,7 +211,7 @@ class ScheduleTest {
                             ? caller.waves
                             : outcome.equals("gone") ? 0 : caller.served + (outcome.equals("refused") ? 0 : 1);
                     caller.call.block = burst.block();
-                    caller.call.setWaiting(false, false, now);
+                    caller.call.setWaiting(false, false, 0, now);
                     caller.runsUntil = now + caller.plan.path("runs").asLong();
                 }
             }

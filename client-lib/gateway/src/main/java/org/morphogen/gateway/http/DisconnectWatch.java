@@ -1,0 +1,68 @@
+package org.morphogen.gateway.http;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.thread.Scheduler;
+import org.morphogen.gateway.rpc.Cancellation;
+
+/** Notices that a client has closed its connection while it waits for an answer. Jetty reads nothing in that time. Thread-safe. */
+final class DisconnectWatch {
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private final EndPoint connection;
+    private final Scheduler scheduler;
+    private final Cancellation cancellation = new Cancellation();
+    private boolean isStopped;
+    private boolean hasTakenInput;
+
+    private DisconnectWatch(Request request) {
+        this.connection = request.getConnectionMetaData().getConnection().getEndPoint();
+        this.scheduler = request.getComponents().getScheduler();
+    }
+
+    /** Begins to watch a request that was read to its end. */
+    static DisconnectWatch start(Request request) {
+        DisconnectWatch watch = new DisconnectWatch(request);
+        watch.pollLater();
+        return watch;
+    }
+
+    Cancellation cancellation() {
+        return cancellation;
+    }
+
+    private void pollLater() {
+        var _ = scheduler.schedule(this::poll, POLL);
+    }
+
+    private synchronized void poll() {
+        if (isStopped) {
+            return;
+        }
+        int count = read();
+        if (count < 0) {
+            cancellation.cancel();
+        } else if (count > 0) {
+            hasTakenInput = true;
+        } else {
+            pollLater();
+        }
+    }
+
+    private int read() {
+        try {
+            return connection.fill(BufferUtil.allocate(1));
+        } catch (IOException e) {
+            return -1;
+        }
+    }
+
+    /** Returns whether the connection can take further requests: not if a byte of a pipelined one was read here. */
+    synchronized boolean stop() {
+        isStopped = true;
+        return !hasTakenInput;
+    }
+}

@@ -1,0 +1,110 @@
+package org.morphogen.gateway.state;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.morphogen.gateway.rpc.Hex;
+
+/** What a call's data tells without running it. Secret. */
+final class CallData {
+    private static final int SELECTOR_DIGITS = 8;
+    private static final int WORD_DIGITS = 64;
+    private static final int PADDING_DIGITS = WORD_DIGITS - Hex.ADDRESS_DIGITS;
+    private static final int MAX_INNER_CALLS = 4096;
+    private static final int MAX_ADDRESSES = 8192;
+
+    private static final Pattern SMALL_NUMBER = Pattern.compile("0{58}[0-9a-f]{6}");
+    /** Multicall3's functions: which argument lists the calls, and which field of a call has its data. */
+    private static final Map<String, Layout> MULTICALLS = Map.of(
+            "252dba42", new Layout(0, 1),
+            "c3077fa9", new Layout(0, 1),
+            "bce38bd7", new Layout(1, 1),
+            "399542e9", new Layout(1, 1),
+            "82ad56cb", new Layout(0, 2),
+            "174dea71", new Layout(0, 3));
+
+    private final String digits;
+
+    /** A contract and a selector, as digits. */
+    record Target(String contract, String selector) {}
+
+    private record Layout(int argument, int field) {}
+
+    /** @param digits in lower case and without 0x, but not checked */
+    CallData(String digits) {
+        this.digits = digits;
+    }
+
+    String selector() {
+        return digits.substring(0, Math.min(SELECTOR_DIGITS, digits.length()));
+    }
+
+    /** Returns the calls inside a Multicall3. One that is malformed is skipped. */
+    List<Target> innerCalls() {
+        Layout layout = MULTICALLS.get(selector());
+        if (layout == null) {
+            return List.of();
+        }
+        return offset(SELECTOR_DIGITS + layout.argument() * WORD_DIGITS).stream()
+                .flatMap(list -> innerCalls(SELECTOR_DIGITS + list, layout))
+                .toList();
+    }
+
+    private Stream<Target> innerCalls(int list, Layout layout) {
+        return IntStream.range(0, Math.min(MAX_INNER_CALLS, number(list).orElse(0)))
+                .mapToObj(i -> offset(list + (1 + i) * WORD_DIGITS)
+                        .flatMap(call -> innerCall(list + WORD_DIGITS + call, layout)))
+                .flatMap(Optional::stream);
+    }
+
+    private Optional<Target> innerCall(int call, Layout layout) {
+        Optional<Integer> data = offset(call + layout.field() * WORD_DIGITS).map(offset -> call + offset);
+        Optional<Integer> length = data.flatMap(this::number);
+        if (data.isEmpty() || length.isEmpty()) {
+            return Optional.empty();
+        }
+        int begin = data.get() + WORD_DIGITS;
+        int end = Math.min(digits.length(), begin + Math.min(SELECTOR_DIGITS, 2 * length.get()));
+        return Optional.of(
+                new Target(digits.substring(call + PADDING_DIGITS, call + WORD_DIGITS), digits.substring(begin, end)));
+    }
+
+    /**
+     * Returns what looks like an address, at any offset, since arguments may follow creation code: 20 bytes with fewer than half
+     * their digits zero, right after 12 or more zero bytes. An address that begins with a zero byte is missed.
+     */
+    SequencedSet<String> addresses() {
+        SequencedSet<String> found = new LinkedHashSet<>();
+        int zeros = 0;
+        for (int at = 0; at + Hex.ADDRESS_DIGITS <= digits.length() && found.size() < MAX_ADDRESSES; at += 2) {
+            boolean isZero = digits.startsWith("00", at);
+            if (!isZero && zeros >= PADDING_DIGITS) {
+                String address = digits.substring(at, at + Hex.ADDRESS_DIGITS);
+                if (address.chars().filter(digit -> digit == '0').count() < Hex.ADDRESS_DIGITS / 2) {
+                    found.add(address);
+                }
+            }
+            zeros = isZero ? zeros + 2 : 0;
+        }
+        return found;
+    }
+
+    /** Reads a word that is an offset in bytes, as one in digits. */
+    private Optional<Integer> offset(int at) {
+        return number(at).map(bytes -> 2 * bytes);
+    }
+
+    /** Reads a word; empty if it is not there, or too large for an offset or a length. */
+    private Optional<Integer> number(int at) {
+        return Optional.of(at + WORD_DIGITS)
+                .filter(end -> end <= digits.length())
+                .map(end -> digits.substring(at, end))
+                .filter(SMALL_NUMBER.asMatchPredicate())
+                .map(word -> Integer.parseInt(word, 16));
+    }
+}

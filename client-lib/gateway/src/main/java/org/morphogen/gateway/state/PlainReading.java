@@ -1,0 +1,96 @@
+package org.morphogen.gateway.state;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.morphogen.client.lookup.AccountSlots;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.PlainReader;
+import org.morphogen.client.proof.ProvenAccount;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * Reads leaves of warm-ups in the clear, at one block. It sees nothing that was read privately, so what it asks for cannot depend
+ * on that. One thread uses it.
+ */
+final class PlainReading {
+    private final PlainReader reader;
+    private final BlockInfo block;
+    private final CodeStore publicCodes;
+    private final Map<Leaf, Value> values;
+
+    /** @param carried the public accounts and slots that lists have carried to the block */
+    PlainReading(PlainReader reader, BlockInfo block, CodeStore publicCodes, Map<Leaf, Value> carried) {
+        this.reader = reader;
+        this.block = block;
+        this.publicCodes = publicCodes;
+        this.values = new HashMap<>(carried);
+    }
+
+    /** Returns all of these leaves; fails with a MorphogenException if neither party supplies one. */
+    Map<Leaf, Value> read(List<Leaf> leaves) {
+        fetchAccounts(leaves);
+        Map<Bytes32, byte[]> codes = codes(leaves.stream()
+                .filter(leaf -> leaf.kind() == Leaf.Kind.CODE)
+                .map(this::codeHash)
+                .toList());
+        Map<Leaf, Value> found = new LinkedHashMap<>();
+        leaves.forEach(leaf -> found.put(
+                leaf,
+                leaf.kind() == Leaf.Kind.CODE
+                        ? new Value(Objects.requireNonNull(codes.get(codeHash(leaf))))
+                        : Objects.requireNonNull(values.get(leaf))));
+        return found;
+    }
+
+    private Bytes32 codeHash(Leaf leaf) {
+        return Objects.requireNonNull(values.get(Leaf.account(leaf.account())))
+                .account()
+                .codeHash();
+    }
+
+    private void fetchAccounts(List<Leaf> leaves) {
+        Map<Address, List<Bytes32>> slots = new LinkedHashMap<>();
+        leaves.stream()
+                .map(leaf -> leaf.kind() == Leaf.Kind.CODE ? Leaf.account(leaf.account()) : leaf)
+                .distinct()
+                .filter(leaf -> !values.containsKey(leaf))
+                .forEach(leaf -> slots.computeIfAbsent(leaf.account(), _ -> new ArrayList<>())
+                        .addAll(leaf.kind() == Leaf.Kind.SLOT ? List.of(leaf.slot()) : List.of()));
+        List<AccountSlots> wanted = slots.entrySet().stream()
+                .map(one -> new AccountSlots(one.getKey(), one.getValue()))
+                .toList();
+        List<ProvenAccount> proven = wanted.isEmpty() ? List.of() : reader.accounts(wanted);
+        for (int i = 0; i < wanted.size(); i++) {
+            keep(wanted.get(i).account(), proven.get(i));
+        }
+    }
+
+    private void keep(Address address, ProvenAccount account) {
+        // The parties name a block by its hash, and could state another root for it than was vouched for.
+        if (!account.asOf().block().equals(block)) {
+            throw FailureReason.PARTY_MISBEHAVES.because(
+                    "Both parties state another state root for block " + block.number() + " than before.");
+        }
+        values.put(Leaf.account(address), new Value(account).withoutProof());
+        account.slots().forEach(slot -> values.put(Leaf.slot(address, slot.slot()), new Value(slot.value())));
+    }
+
+    private Map<Bytes32, byte[]> codes(List<Bytes32> hashes) {
+        Map<Bytes32, byte[]> codes = new HashMap<>();
+        hashes.forEach(hash -> publicCodes.find(hash).ifPresent(code -> codes.put(hash, code)));
+        List<Bytes32> lacking = hashes.stream()
+                .distinct()
+                .filter(hash -> !codes.containsKey(hash))
+                .toList();
+        Map<Bytes32, byte[]> fetched = lacking.isEmpty() ? Map.of() : reader.codes(lacking);
+        lacking.forEach(hash -> publicCodes.add(Objects.requireNonNull(fetched.get(hash))));
+        codes.putAll(fetched);
+        return codes;
+    }
+}

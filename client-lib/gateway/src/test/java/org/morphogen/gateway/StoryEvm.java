@@ -1,0 +1,99 @@
+package org.morphogen.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.client.proof.BlockHeader;
+import org.morphogen.gateway.evm.Evm;
+import org.morphogen.gateway.rpc.Hex;
+
+/** Stands in for the EVM; the README beside the vectors says what its contracts do. */
+final class StoryEvm implements Evm {
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final String PROXY = "0x(e\\d){20}";
+
+    @Override
+    public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
+            throws InterruptedException {
+        if (method.equals("warmUp")) {
+            return warmUp(parameters.valueStream().map(JsonNode::asText).toList(), state);
+        }
+        Run run = new Run(state, state.first(), JSON.arrayNode());
+        JsonNode result = run.call(
+                parameters.at("/0/to").asText(), parameters.at("/0/data").asText());
+        state.done(run.read());
+        return result;
+    }
+
+    private record Run(State state, ObjectNode found, ArrayNode read) {
+        JsonNode call(String to, String data) throws InterruptedException {
+            JsonNode result = JSON.textNode("0x");
+            if (to.matches("0x(d[1-9]){20}")) {
+                for (int slot = 1; slot <= Character.digit(to.charAt(3), 10); slot++) {
+                    result = get(List.of(to + Story.word(slot)));
+                }
+            } else if (to.matches(PROXY)) {
+                get(List.of(to));
+                String implementation = implementationIn(inside(to, to + Story.word(0)));
+                inside(to, implementation);
+                result = get(List.of("code " + implementation));
+                get(List.of(to + Story.word(1)));
+            } else if (to.equals("0x" + "cc".repeat(20))) {
+                List<String> tokens = IntStream.range(0, (data.length() - 10) / 64)
+                        .mapToObj(i -> "0x" + data.substring(34 + 64 * i, 74 + 64 * i))
+                        .toList();
+                get(tokens);
+                long slot = Long.decode(data.substring(0, 10));
+                result = get(tokens.stream().map(one -> one + Story.word(slot)).toList());
+            } else {
+                get(List.of(Hex.of(Address.parse(to))));
+            }
+            return result;
+        }
+
+        private JsonNode inside(String contract, String leaf) throws InterruptedException {
+            JsonNode warmUp = found.path("warm-up " + contract);
+            return warmUp.has(leaf) ? warmUp.path(leaf) : get(List.of(leaf));
+        }
+
+        private JsonNode get(List<String> leaves) throws InterruptedException {
+            List<String> lacks =
+                    leaves.stream().filter(leaf -> !found.has(leaf)).toList();
+            if (!lacks.isEmpty()) {
+                found.setAll(ask(state, lacks));
+            }
+            leaves.forEach(read::add);
+            return found.path(leaves.getLast());
+        }
+    }
+
+    private static JsonNode warmUp(List<String> contracts, State state) throws InterruptedException {
+        ask(state, contracts.stream().map(one -> "code " + one).toList());
+        ObjectNode leaves = JSON.objectNode();
+        for (String contract : contracts) {
+            ArrayNode own = leaves.putArray(contract).add(contract);
+            if (contract.matches(PROXY)) {
+                String slot = contract + Story.word(0);
+                String implementation =
+                        implementationIn(ask(state, List.of(slot)).path(slot));
+                ask(state, List.of("code " + implementation));
+                own.add(slot).add(implementation).add("code " + implementation);
+            }
+        }
+        return leaves;
+    }
+
+    private static ObjectNode ask(State state, List<String> leaves) throws InterruptedException {
+        ArrayNode lacks = JSON.arrayNode();
+        leaves.forEach(lacks::add);
+        return state.read(lacks, leaves.size());
+    }
+
+    private static String implementationIn(JsonNode slot) {
+        return "0x" + slot.asText().substring(64).repeat(20);
+    }
+}

@@ -1,0 +1,66 @@
+// What a call's data tells without running it. Data is digits in lower case, without 0x and not checked. Secret.
+const SELECTOR = 8;
+const WORD = 64;
+const ADDRESS = 40;
+const MAX_INNER_CALLS = 4096;
+const MAX_ADDRESSES = 8192;
+
+/** Multicall3's functions: which argument lists the calls, and which field of a call has its data. */
+const MULTICALLS = new Map([
+  ['252dba42', [0, 1]],
+  ['c3077fa9', [0, 1]],
+  ['bce38bd7', [1, 1]],
+  ['399542e9', [1, 1]],
+  ['82ad56cb', [0, 2]],
+  ['174dea71', [0, 3]],
+]);
+
+/** A contract and a selector, as digits. */
+export interface Target {
+  readonly contract: string;
+  readonly selector: string;
+}
+
+export const selectorOf = (data: string): string => data.slice(0, SELECTOR);
+
+/** Returns the calls inside a Multicall3. One that is malformed is skipped. */
+export function innerCalls(data: string): Target[] {
+  const layout = MULTICALLS.get(selectorOf(data));
+  if (layout === undefined) {
+    return [];
+  }
+  // NaN if the word is not there, or too large for an offset or a length; and so is all that is computed from it.
+  const number = (at: number): number => {
+    const word = at >= 0 ? data.slice(at, at + WORD) : '';
+    return /^0{58}[0-9a-f]{6}$/.test(word) ? parseInt(word, 16) : NaN;
+  };
+  const [argument, field] = layout;
+  const list = SELECTOR + 2 * number(SELECTOR + argument * WORD);
+  return Array.from({ length: Math.min(MAX_INNER_CALLS, number(list) || 0) }, (_, i) => {
+    const call = list + WORD + 2 * number(list + (1 + i) * WORD);
+    const inner = call + 2 * number(call + field * WORD);
+    const end = inner + WORD + Math.min(SELECTOR, 2 * number(inner));
+    const contract = data.slice(call + WORD - ADDRESS, call + WORD);
+    return Number.isNaN(end) ? [] : [{ contract, selector: data.slice(inner + WORD, end) }];
+  }).flat();
+}
+
+/**
+ * Returns what looks like an address, at any offset, since arguments may follow creation code: 20 bytes with fewer than
+ * half their digits zero, right after 12 or more zero bytes. An address that begins with a zero byte is missed.
+ */
+export function addressesIn(data: string): Set<string> {
+  const found = new Set<string>();
+  let zeros = 0;
+  for (let at = 0; at + ADDRESS <= data.length && found.size < MAX_ADDRESSES; at += 2) {
+    const isZero = data.startsWith('00', at);
+    if (!isZero && zeros >= WORD - ADDRESS) {
+      const address = data.slice(at, at + ADDRESS);
+      if (address.replaceAll('0', '').length > ADDRESS / 2) {
+        found.add(address);
+      }
+    }
+    zeros = isZero ? zeros + 2 : 0;
+  }
+  return found;
+}

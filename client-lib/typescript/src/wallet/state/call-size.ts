@@ -1,0 +1,11 @@
+/** More calls, addresses or leaves than this are a portfolio. */
+export const MAX_ORDINARY = 64;
+
+/** How much a request asks for, by its text alone. */
+export interface CallSize {
+  readonly dataBytes: number;
+  /** Its calls, those inside a Multicall3 in place of that one, or the addresses in its data if they are more. */
+  readonly targets: number;
+  /** Likewise, counting only public contracts. */
+  readonly listed: number;
+}

@@ -1,0 +1,57 @@
+// Stands in for the EVM; the README beside the vectors says what its contracts do.
+import type { Hex } from '../../src/hex.js';
+import type { CallState } from '../../src/wallet/evm/evm.js';
+import { CODE_OF, type Found, WARM_UP_OF } from '../../src/wallet/evm/leaves.js';
+import { addressOf, word } from '../../src/wallet/rpc/parameters.js';
+
+const isProxy = (address: string) => /^0x(e\d){20}$/.test(address);
+const implementationIn = (slot: any) => `0x${slot.slice(-2).repeat(20)}`;
+
+async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], _block: unknown, state: CallState) {
+  const found: any = { ...state.first };
+  const read: string[] = [];
+  const get = async (...leaves: string[]) => {
+    const lacks = leaves.filter((leaf) => !(leaf in found));
+    Object.assign(found, lacks.length > 0 ? await state.read(lacks, lacks.length) : {});
+    read.push(...leaves);
+    return found[leaves.at(-1)!];
+  };
+  let result = '0x';
+  if (/^0x(d[1-9]){20}$/.test(to)) {
+    for (let slot = 1n; slot <= BigInt(to[3]); slot++) {
+      result = await get(to + word(slot));
+    }
+  } else if (isProxy(to)) {
+    await get(to);
+    const inside = async (leaf: string) => found[WARM_UP_OF + to]?.[leaf] ?? (await get(leaf));
+    const implementation = implementationIn(await inside(to + word(0n)));
+    await inside(implementation);
+    result = await get(CODE_OF + implementation);
+    await get(to + word(1n));
+  } else if (to === `0x${'cc'.repeat(20)}`) {
+    const tokens = data
+      .slice(10)
+      .match(/.{64}/g)
+      .map((one: string) => `0x${one.slice(24)}`);
+    await get(...tokens);
+    result = await get(...tokens.map((token: string) => token + word(BigInt(data.slice(0, 10)))));
+  } else {
+    await get(addressOf('to', to));
+  }
+  state.done(read);
+  return result;
+}
+
+async function warmUp(contracts: readonly Hex[], _block: unknown, read: (lacks: readonly string[]) => Promise<Found>) {
+  await read(contracts.map((one) => CODE_OF + one));
+  const leaves: Record<Hex, string[]> = Object.fromEntries(contracts.map((one) => [one, [one]]));
+  for (const proxy of contracts.filter(isProxy)) {
+    const slot = proxy + word(0n);
+    const implementation = implementationIn((await read([slot]))[slot]);
+    await read([CODE_OF + implementation]);
+    leaves[proxy].push(slot, implementation, CODE_OF + implementation);
+  }
+  return leaves;
+}
+
+export const STORY_EVM = { answer, warmUp };
