@@ -3,7 +3,7 @@
 //   node run.mjs STACK.json [--short] [--only=gateway|provider] [NAME...]    NAME: how the names of cases begin
 //
 // A file of cases exports up to three groups. `reads` run side by side on a chain that stands still; `journeys` run side
-// by side while blocks come; `alone` have the chain to themselves. Names that begin with "gateway" are not for the provider.
+// by side while blocks come; `alone` have the chain to themselves. Names that begin with "gateway" or "provider" are for that alone.
 import { refused } from './lib/loopback.mjs';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -17,10 +17,14 @@ import { fill } from './lib/world.mjs';
 const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
-    reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike`.split(/\s+/),
+    reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades`.split(
+    /\s+/,
+  ),
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
-    carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate`.split(/\s+/),
+    carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades`.split(
+      /\s+/,
+    ),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;
@@ -51,7 +55,7 @@ process.on('unhandledRejection', (error) => console.log(`escaped: ${brief(error)
 function casesOf(group, kind) {
   return files
     .flatMap((one) => Object.entries(one[group] ?? {}))
-    .filter(([name]) => kind === 'gateway' || !name.startsWith('gateway'))
+    .filter(([name]) => !name.startsWith(kind === 'gateway' ? 'provider' : 'gateway'))
     .filter(([name]) => !options.short || SHORT[kind].includes(name))
     .filter(([name]) => names.length === 0 || names.some((wanted) => name.startsWith(wanted)));
 }

@@ -23,3 +23,15 @@ export function bundle(stack, name, contents) {
   if (!bundles.has(name)) bundles.set(name, build(join(stack.folder, `${name}.mjs`), contents));
   return bundles.get(name);
 }
+
+/** Returns the same as a script for a page, which defines `library`. */
+export async function browserBundle(contents) {
+  const { outputFiles } = await createRequire(CLIENT)('esbuild').build({
+    stdin: { contents, resolveDir: join(CLIENT, 'src') },
+    bundle: true,
+    minify: true,
+    globalName: 'library',
+    write: false,
+  });
+  return outputFiles[0].text;
+}

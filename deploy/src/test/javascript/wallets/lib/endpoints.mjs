@@ -1,7 +1,7 @@
 // Starts what is under test: the gateway as users do, or the provider behind a server for the libraries that need a URL.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -21,6 +21,13 @@ function newFolder(stack) {
   return folder;
 }
 
+/** Writes a list of addresses to a file, and returns its name. */
+function listFile(folder, list) {
+  if (!Array.isArray(list)) return list;
+  writeFileSync(join(folder, 'contracts.txt'), list.join('\n'));
+  return join(folder, 'contracts.txt');
+}
+
 /** Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. */
 async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
@@ -33,6 +40,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     'max-age': maxAgeSeconds,
     'search-blocks': searchBlocks,
     'history-blocks': historyBlocks,
+    'public-contracts': listFile(folder, options.publicContracts),
   };
   const all = Object.entries(named).filter(([, value]) => value !== undefined && value !== null);
   const child = spawn(
@@ -129,6 +137,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     chainId: options.chainId,
     trustChangeLists: options.trustChangeLists,
     publicLogs: options.publicLogs,
+    publicContracts: options.publicContracts,
   });
   const problems = [];
   ethereum.on('problem', ({ message }) => problems.push(message));

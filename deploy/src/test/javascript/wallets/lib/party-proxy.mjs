@@ -1,4 +1,4 @@
-// Stands before both parties' coordinators, for gRPC and for WebSockets. It notes what they are asked, and lets them lie.
+// Stands before both parties' coordinators, and if need be their nodes, for gRPC and for WebSockets. It notes what they are asked, and lets them lie.
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -13,8 +13,10 @@ import { bundle } from './bundle.mjs';
 import { listen } from './util.mjs';
 
 const FRAME_HEAD = 5;
+const MAX_NODES = 4;
 const WIRE = `export * from './generated/morphogen/v1/cluster_view_pb.js';
   export * from './generated/morphogen/v1/block_archive_pb.js';
+  export * from './generated/morphogen/v1/plain_read_pb.js';
   export { create, fromBinary, toBinary } from '@bufbuild/protobuf';`;
 
 /** A party of release 0.4.0 states none of this, and so is never asked for it. */
@@ -32,15 +34,26 @@ export function asReleased(view) {
 export const windowOf = (view) => view.serving?.window.map(({ blockHash }) => bytesToHex(blockHash)) ?? [];
 
 /** Returns what becomes of one call: a function for each message of the reply, and one for its end. */
-function treatment(wire, party, method, request, { asked, lies }) {
+function treatment(wire, party, method, request, { asked, lies, redirect }) {
   if (method === 'Watch' || method === 'Get') {
     const message = (bytes) => {
       const view = wire.fromBinary(wire.ClusterViewSchema, bytes);
+      redirect(view);
       lies.view?.(view, party);
       return [wire.toBinary(wire.ClusterViewSchema, view)];
     };
     return { message, end: async () => [] };
   }
+  if (method === 'ReadPlain') {
+    asked.push({ party, method, request: bytesToHex(request) });
+    const message = (bytes) => {
+      const response = wire.fromBinary(wire.PlainResponseSchema, bytes);
+      lies.ReadPlain(response, { party });
+      return [wire.toBinary(wire.PlainResponseSchema, response)];
+    };
+    return { message, end: async () => [] };
+  }
+  if (method === 'Query') return { message: (bytes) => [bytes], end: async () => [] };
   const schema = wire[`${method}RequestSchema`];
   const { blockHash, blockNumber, blockNumbers } = schema ? wire.fromBinary(schema, request) : {};
   const call = { party, method, hash: blockHash && bytesToHex(blockHash), number: Number(blockNumber ?? -1) };
@@ -63,16 +76,20 @@ function framed(message) {
 }
 
 async function passGrpc(target, stream, headers, treat) {
+  const method = headers[':path'].split('/').at(-1);
+  const isStream = method === 'Query';
   const pieces = [];
-  await once(
-    stream.on('data', (data) => pieces.push(data)),
-    'end',
-  );
+  if (!isStream) {
+    await once(
+      stream.on('data', (data) => pieces.push(data)),
+      'end',
+    );
+  }
   const request = Buffer.concat(pieces);
-  const { message, end } = treat(headers[':path'].split('/').at(-1), request.subarray(FRAME_HEAD));
+  const { message, end } = treat(method, request.subarray(FRAME_HEAD));
   const session = http2.connect(`http://${target}`).on('error', () => stream.destroy());
   stream.on('close', () => session.destroy());
-  const call = session.request(headers).end(request);
+  const call = isStream ? stream.pipe(session.request(headers)) : session.request(headers).end(request);
   let trailers = {};
   call.on('trailers', (sent) => (trailers = sent));
   call.on('response', (sent) => {
@@ -100,7 +117,7 @@ async function grpcProxy(target, treat) {
   });
   server.on('stream', (stream, headers) => {
     passGrpc(
-      target,
+      target(),
       stream.on('error', () => {}),
       headers,
       treat,
@@ -113,7 +130,7 @@ async function grpcProxy(target, treat) {
 async function webProxy(target, treat) {
   const server = createServer();
   const sockets = new WebSocketServer({ server }).on('connection', (client, { url }) => {
-    const party = new WebSocket(target.replace('http', 'ws') + url, ['morphogen']).on('error', () => {});
+    const party = new WebSocket(target().replace('http', 'ws') + url, ['morphogen']).on('error', () => {});
     let treated;
     client.on('error', () => {}).on('close', () => party.terminate());
     client.on('message', (request) => {
@@ -138,16 +155,41 @@ async function webProxy(target, treat) {
  * Starts the proxies, and returns the options that lead an endpoint through them. `asked` lists all calls but those for views.
  *
  * `lies.view(view, party)` may change each view. `lies.GetBlock(rlp, call)` and `lies.GetChangeList(rlp, call)` return what is
- * sent in place of the right RLP, or nothing. Each may be set at any time.
+ * sent in place of the right RLP, or nothing. Each may be set at any time. With `lies.ReadPlain(response, call)`, which may change
+ * an answer and must be given at the start, the nodes get proxies too.
  */
 export async function partyProxies(stack, lies = {}) {
   const wire = await bundle(stack, 'wire', WIRE);
   const asked = [];
   let settings = readFileSync(stack.clientSettings, 'utf8');
-  const proxies = [];
+  const [proxies, ofNodes] = [[], []];
   for (const [party, [target]] of [...settings.matchAll(/127\.0\.0\.1:\d+/g)].entries()) {
-    const treat = (method, request) => treatment(wire, party, method, request, { asked, lies });
-    proxies.push({ grpc: await grpcProxy(target, treat), web: await webProxy(stack.parties[party][0], treat) });
+    const real = new Map();
+    const treat = (method, request) => treatment(wire, party, method, request, { asked, lies, redirect });
+    const pair = async (grpc, web) => ({ grpc: await grpcProxy(grpc, treat), web: await webProxy(web, treat) });
+    const own = await Promise.all(
+      Array.from({ length: lies.ReadPlain ? MAX_NODES : 0 }, (_, i) =>
+        pair(
+          () => [...real.keys()][i],
+          () => `http://${[...real.values()][i]}`,
+        ),
+      ),
+    );
+    function redirect(view) {
+      const replicas = own.length > 0 ? (view.serving?.shards.flatMap((shard) => shard.replicas) ?? []) : [];
+      for (const replica of replicas) {
+        real.set(replica.endpoint, replica.webEndpoint);
+        const { grpc, web } = own[[...real.keys()].indexOf(replica.endpoint)];
+        Object.assign(replica, { endpoint: new URL(grpc.url).host, webEndpoint: new URL(web.url).host });
+      }
+    }
+    ofNodes.push(...own);
+    proxies.push(
+      await pair(
+        () => target,
+        () => stack.parties[party][0],
+      ),
+    );
     settings = settings.replace(`"${target}"`, `"${new URL(proxies[party].grpc.url).host}"`);
   }
   const clientSettings = join(mkdtempSync(join(stack.folder, 'proxies-')), 'client.yaml');
@@ -156,6 +198,6 @@ export async function partyProxies(stack, lies = {}) {
     options: { clientSettings, parties: proxies.map(({ web }) => [web.url]) },
     asked,
     lies,
-    stop: () => Promise.all(proxies.flatMap(({ grpc, web }) => [grpc.stop(), web.stop()])),
+    stop: () => Promise.all([...proxies, ...ofNodes].flatMap(({ grpc, web }) => [grpc.stop(), web.stop()])),
   };
 }
