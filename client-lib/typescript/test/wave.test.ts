@@ -87,6 +87,13 @@ test('lanes are used only if all nodes of a table have them', async () => {
   }
 });
 
+test('the branches of 256 slots go as eight messages in lanes', async () => {
+  const seen = await traffic(await withLanes(8), { ...FULL, shape: { accounts: 16, slots: 256, codes: 0 }, codes: [] });
+  assert.ok(seen.every((line) => line.endsWith(' 8 lanes')));
+  // Each party has two shards.
+  assert.equal(seen.filter((line) => line.includes(' slot-branches ')).length, 8 * 4);
+});
+
 test('a node that skips the lanes counts as failed', async () => {
   for (const node of ['node 0', 'node 1']) {
     parties[1].behaviour.skipsLanes = node;

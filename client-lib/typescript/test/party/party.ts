@@ -16,8 +16,14 @@ import {
   QueryRequestSchema,
   type WayKeys,
 } from '../../src/generated/morphogen/v1/query_pb.js';
+import {
+  type PlainRequest,
+  PlainRequestSchema,
+  PlainResponseSchema,
+} from '../../src/generated/morphogen/v1/plain_read_pb.js';
 import { FilePieceSchema } from '../../src/generated/morphogen/v1/snapshot_pb.js';
 import { keysOf } from '../../src/pir/lanes.js';
+import { contentsIn } from '../../src/pir/rows.js';
 import { keccak } from '../../src/trie/keccak.js';
 import { expand } from './expansion.js';
 import type { FakeState } from './state.js';
@@ -47,6 +53,10 @@ export interface Behaviour {
   /** Nodes that do not announce lanes; and those that do, and skip them like a node of an earlier release. */
   withoutLanes?: string;
   skipsLanes?: string;
+  /** Changes the answer to a plain read, which has the items of each key. */
+  lieInTheClear?: (table: string, answer: Uint8Array[][]) => Uint8Array[][];
+  /** Whether nodes answer 404 for plain reads, as those of an earlier release do. */
+  withoutPlainReads?: boolean;
 }
 
 /** A party: a coordinator, and two shards of two nodes each, all in this process. */
@@ -89,6 +99,8 @@ export class FakeParty {
     const server = new WebSocketServer({
       server: http,
       perMessageDeflate: false,
+      verifyClient: ({ req }, answer) =>
+        answer(!(this.behaviour.withoutPlainReads && req.url!.endsWith('/ReadPlain')), 404),
       handleProtocols: (offered) => (offered.has('morphogen') ? 'morphogen' : false),
     });
     server.on('connection', (socket, request) => {
@@ -123,10 +135,25 @@ export class FakeParty {
         return socket.send(encode(OverflowResponseSchema, { entries: this.overflow }));
       case 'morphogen.v1.QueryService/Query':
         return this.answerQuery(process, fromBinary(QueryRequestSchema, request), socket);
+      case 'morphogen.v1.QueryService/ReadPlain':
+        return socket.send(this.items(fromBinary(PlainRequestSchema, request)));
       default:
         socket.send(JSON.stringify({ reason: 'REQUEST_INVALID', message: `No method ${method}.`, facts: {} }));
         socket.close(1000);
     }
+  }
+
+  private items({ table: name, keys }: PlainRequest): Uint8Array {
+    const table = this.state.table(name);
+    const schema = { isBins: table.kind === 'bins', rowBytes: table.rowBytes };
+    let key = '';
+    const right = keys.map(({ shared, suffix, ways }) => {
+      key = key.slice(0, 2 * shared) + bytesToHex(suffix);
+      const { rows, tag } = table.target(key);
+      return rows.flatMap((row, way) => ((ways >> way) & 1 ? contentsIn(schema, table.row(way, row), tag) : []));
+    });
+    const answer = this.behaviour.lieInTheClear?.(name, right) ?? right;
+    return encode(PlainResponseSchema, { keys: answer.map((items) => ({ items })) });
   }
 
   private sendManifest(socket: WebSocket): void {

@@ -45,6 +45,25 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("org.slf4j..");
 
+    /** So no private read can reach a plain one. */
+    @ArchTest
+    static final ArchRule PLAIN_READS_HAVE_ONE_ENTRANCE = noClasses()
+            .that()
+            .resideOutsideOfPackages("org.morphogen.client", "..internal.plain", "..internal.connection")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*(\\.internal\\.plain\\..*|\\.PlainRequest|\\.PlainReader)");
+
+    /** So nothing that a private read has found can change a plain one. */
+    @ArchTest
+    static final ArchRule PLAIN_READS_KNOW_NO_PRIVATE_STATE = noClasses()
+            .that()
+            .resideInAPackage("..internal.plain")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    ".*\\.(dpf\\..*|Lookups|PinnedLookups|StateReader|KnownCode|CorruptionLimit|QueryRequest)");
+
     @ArchTest
     static final ArchRule CHANNELS_COME_FROM_TRANSPORT =
             classes().should().onlyDependOnClassesThat().resideOutsideOfPackage("io.grpc.netty..");

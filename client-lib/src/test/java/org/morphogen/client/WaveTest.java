@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -209,6 +210,21 @@ final class WaveTest {
             assertWhole(send(client, full()));
         }
         assertThat(lanesAsked()).containsOnly(asked);
+    }
+
+    /** The fake tables are one stripe, in which each lane has room for one row: some rows are misfits here. */
+    @Tag("slow")
+    @Test
+    void theBranchesOf256SlotsGoAsEightMessagesInLanes() {
+        try (MorphogenClient client = withLanes(32, 0)) {
+            ProvenWave found = send(client, new Wave(new WaveShape(16, 256, 0), full().leaves(), List.of()));
+            assertThat(found.intact()).isTrue();
+            assertThat(found.failures()).isEmpty();
+        }
+        assertThat(lanesAsked()).containsOnly(32);
+        assertThat(parties.party0().nodes().stream().flatMap(node -> node.received().stream()))
+                .filteredOn(one -> one.query().getTable().equals("slot-branches"))
+                .hasSize(8 * Layout.TWO_BY_TWO.shards());
     }
 
     @Test

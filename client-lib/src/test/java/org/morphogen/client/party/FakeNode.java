@@ -17,6 +17,8 @@ import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.OverflowRequest;
 import org.morphogen.protocol.v1.OverflowResponse;
+import org.morphogen.protocol.v1.PlainRequest;
+import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
@@ -38,6 +40,8 @@ public final class FakeNode extends QueryServiceGrpc.QueryServiceImplBase implem
     private final AtomicInteger cancelledQueries = new AtomicInteger();
     private volatile Reaction reaction = Reaction.ANSWER;
     private volatile UnaryOperator<byte[]> overflowLie = UnaryOperator.identity();
+    private final List<PlainRequest> plainRequests = new CopyOnWriteArrayList<>();
+    private volatile PlainReaction plainReaction = PlainReaction.ANSWER;
     private volatile FakeChain chain;
     private final Endpoint endpoint;
     private volatile Server server;
@@ -128,6 +132,23 @@ public final class FakeNode extends QueryServiceGrpc.QueryServiceImplBase implem
                         overflowLie.apply(asked.get().overflow().encode())))
                 .build());
         caller.onCompleted();
+    }
+
+    @Override
+    public void readPlain(PlainRequest request, StreamObserver<PlainResponse> caller) {
+        plainRequests.add(request);
+        FakeSnapshot state = chain.numbered(request.getEpoch()).orElseThrow().state();
+        plainReaction.to(request, new Matrix(party, state).items(request), caller);
+    }
+
+    /** Returns all plain reads so far. */
+    public List<PlainRequest> plainRequests() {
+        return List.copyOf(plainRequests);
+    }
+
+    /** Changes how the node reacts to plain reads. */
+    public void reactInTheClear(PlainReaction next) {
+        plainReaction = next;
     }
 
     /** Returns all requests for lists of keys without a row so far. */

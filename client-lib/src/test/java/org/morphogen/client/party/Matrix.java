@@ -2,15 +2,21 @@ package org.morphogen.client.party;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
+import java.util.Arrays;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyCodec;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.ChunkRange;
+import org.morphogen.protocol.v1.PlainItems;
+import org.morphogen.protocol.v1.PlainRequest;
+import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.WayKeys;
 import org.morphogen.protocol.v1.WayRows;
+import org.morphogen.row.RowContents;
+import org.morphogen.transport.KeyInWays;
 
 /**
  * Answers queries for one party from a snapshot, in a plain loop. Refuses keys of the other party, to detect clients
@@ -32,6 +38,25 @@ public record Matrix(int party, FakeSnapshot snapshot) {
                     .setWay(way.getWay())
                     .setLanes(way.getLanes())
                     .setRows(rows.toByteString()));
+        }
+        return answer.build();
+    }
+
+    PlainResponse items(PlainRequest request) {
+        FakeTable table = snapshot.table(request.getTable());
+        int rowBytes = table.schema().rowBytes();
+        PlainResponse.Builder answer = PlainResponse.newBuilder();
+        for (KeyInWays wanted : KeyInWays.decode(request.getKeysList())) {
+            byte[] key = wanted.key().toByteArray();
+            PlainItems.Builder found = answer.addKeysBuilder();
+            for (int way = 0; way < table.rows().size(); way++) {
+                int at = (int) table.addressing().row(way, key) * rowBytes;
+                if (wanted.has(way)) {
+                    byte[] row = Arrays.copyOfRange(table.rows().get(way), at, at + rowBytes);
+                    RowContents.in(table.schema(), row, table.addressing().tag(key))
+                            .forEach(item -> found.addItems(ByteString.copyFrom(item)));
+                }
+            }
         }
         return answer.build();
     }
