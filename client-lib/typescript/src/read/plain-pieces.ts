@@ -10,7 +10,7 @@ import { mapYielding } from '../yielding.js';
 
 export interface PlainLeaf extends LeafKey {
   /** Verifies the leaf from the pieces and keeps the result; throws if they prove nothing. */
-  prove(): object;
+  readonly prove: () => object;
 }
 
 type Fetched = Map<string, readonly Uint8Array[]>;
