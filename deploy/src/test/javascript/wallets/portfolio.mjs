@@ -1,4 +1,5 @@
-// Prints the contracts of `morphogen bench wallet`, and its calls with the results that anvil gives, as JSON.
+// Prints the contracts of `morphogen bench wallet` as JSON: bytecode, a Uniswap V3 pool, and the results that anvil gives.
+// Every run makes the same accounts, since a kept state is found by their digest.
 import './lib/loopback.mjs';
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:http';
@@ -10,8 +11,6 @@ import {
   encodeFunctionData,
   http,
   maxUint256,
-  multicall3Abi,
-  pad,
   parseEther,
   publicActions,
   toHex,
@@ -25,8 +24,10 @@ import {
   balanceSlot,
   built,
   chainAt,
+  compile,
   IMPLEMENTATION_SLOT,
   MULTICALL,
+  PAYEE,
   word,
 } from './lib/world.mjs';
 
@@ -38,14 +39,20 @@ const FEE = 3000;
 const TICKS = 5;
 
 const owner = accountOf('owner');
-const holders = [0, 1, 2].map((i) => accountOf(i).address);
 
 const free = await listen(createServer());
 await free.stop();
 const { url } = free;
 const anvil = spawn(
   foundry('anvil'),
-  ['--host=127.0.0.1', `--port=${new URL(url).port}`, '--chain-id=1', '--accounts=0', '--hardfork=shanghai'],
+  [
+    '--host=127.0.0.1',
+    `--port=${new URL(url).port}`,
+    '--chain-id=1',
+    '--accounts=0',
+    '--hardfork=shanghai',
+    '--timestamp=1700000000',
+  ],
   { stdio: 'ignore' },
 );
 process.on('exit', () => anvil.kill());
@@ -58,25 +65,12 @@ const node = createWalletClient({
   ccipRead: false,
 }).extend(publicActions);
 
-const balances = [];
-
-/** Each has code of its own, as real tokens do, and so has each proxy's implementation. */
-async function token(i, isBehindProxy, proxy = built.proxy.runtime) {
-  const [address, behind] = [addressOf(`token ${i}`), addressOf(`implementation ${i}`)];
-  await rpc(
-    url,
-    'anvil_setCode',
-    isBehindProxy ? behind : address,
-    concat([built.token.runtime, toHex(i, { size: 1 })]),
-  );
-  if (isBehindProxy) {
-    await rpc(url, 'anvil_setCode', address, proxy);
-    await rpc(url, 'anvil_setStorageAt', address, IMPLEMENTATION_SLOT, pad(behind));
-  }
-  for (const [j, holder] of [...holders, owner.address].entries()) {
-    const [slot, value] = [balanceSlot(holder), word(10n ** 27n + BigInt(1000 * (4 * i + j)))];
-    await rpc(url, 'anvil_setStorageAt', address, slot, value);
-    if (i < 20 && j < holders.length) balances.push({ address, slot, value });
+/** Returns a token with code of its own, which the owner and the payee hold. */
+async function token(i) {
+  const address = addressOf(`quoted token ${i}`);
+  await rpc(url, 'anvil_setCode', address, concat([built.token.runtime, toHex(i, { size: 1 })]));
+  for (const holder of [owner.address, PAYEE]) {
+    await rpc(url, 'anvil_setStorageAt', address, balanceSlot(holder), word(10n ** 27n));
   }
   return address;
 }
@@ -92,7 +86,6 @@ const write = (address, { abi }, functionName, ...args) =>
   mined(node.writeContract({ address, abi, functionName, args, gas: 8_000_000n }));
 const callOf = (to, abi, functionName, ...args) => ({ to, data: encodeFunctionData({ abi, functionName, args }) });
 const answered = async (call) => ({ call, result: await rpc(url, 'eth_call', call, 'latest') });
-const balanceOf = (address, holder) => callOf(address, built.token.abi, 'balanceOf', holder);
 
 /** Returns a quote in a new pool with positions around its price, that crosses five of their ends. */
 async function quote(pair) {
@@ -109,8 +102,19 @@ async function quote(pair) {
       amount1Min: 0n,
     };
     const range = { token0, token1, fee: FEE, tickLower: -600 * i, tickUpper: 600 * i };
-    await write(positions, POSITIONS, 'mint', { ...range, ...amounts, recipient: owner.address, deadline: maxUint256 });
+    await write(positions, POSITIONS, 'mint', {
+      ...range,
+      ...amounts,
+      recipient: owner.address,
+      deadline: maxUint256,
+    });
   }
+  const pool = await node.readContract({
+    address: factory,
+    abi: FACTORY.abi,
+    functionName: 'getPool',
+    args: [token0, token1, FEE],
+  });
   const quoter = await deploy(QUOTER, factory, zeroAddress);
   for (let amountIn = parseEther('500'); amountIn < parseEther('2000'); amountIn += parseEther('20')) {
     const swap = { tokenIn: token0, tokenOut: token1, amountIn, fee: FEE, sqrtPriceLimitX96: 0n };
@@ -121,23 +125,28 @@ async function quote(pair) {
       data: result,
     });
     // Its last word is the gas, which depends on the fork.
-    if (crossed === TICKS) return { call, result: result.slice(0, -64) };
+    if (crossed === TICKS) return { call, result: result.slice(0, -64), contracts: [quoter, pool, ...pair] };
   }
   throw new Error('no quote crosses five ticks');
 }
 
+await rpc(url, 'anvil_setBlockTimestampInterval', 12);
 await rpc(url, 'anvil_setBalance', owner.address, toHex(parseEther('1000')));
 await rpc(url, 'anvil_setCode', MULTICALL, allocation()[MULTICALL].code);
-const tokens = [];
-for (let i = 0; i < 20; i++) tokens.push(await token(i, i % 5 < 2));
-const each = tokens.flatMap((address) => holders.map((holder) => balanceOf(address, holder)));
-const inner = each.map(({ to, data }) => ({ target: to, allowFailure: true, callData: data }));
+const { BalanceChecker, DeploylessBalances } = compile(new URL('lib/Balances.sol', import.meta.url));
+const pair = [await token(0), await token(1)];
+const transfer = { from: owner.address, ...callOf(pair[0], built.token.abi, 'transfer', PAYEE, 1n) };
 const world = {
-  portfolio: await answered(callOf(MULTICALL, multicall3Abi, 'aggregate3', inner)),
-  separate: await Promise.all(each.map(answered)),
-  proxied: await answered(balanceOf(await token(20, true, concat([built.proxy.runtime, '0x00'])), holders[0])),
-  quote: await quote([await token(21, false), await token(22, false)]),
-  balances,
+  code: {
+    token: built.token.runtime,
+    proxy: built.proxy.runtime,
+    checker: BalanceChecker.runtime,
+    lens: DeploylessBalances.bytecode,
+  },
+  implementationSlot: IMPLEMENTATION_SLOT,
+  multicall: MULTICALL,
+  transferGas: await rpc(url, 'eth_estimateGas', transfer),
+  quote: await quote(pair),
   accounts: JSON.parse(gunzipSync(Buffer.from((await rpc(url, 'anvil_dumpState')).slice(2), 'hex')).toString())
     .accounts,
 };

@@ -126,7 +126,8 @@ public final class FollowChainBench implements AutoCloseable {
             throws IOException, InterruptedException {
         GeneratedState state = GeneratedState.of(accounts, slots, prepared);
         long leaves = accounts
-                + IntStream.range(0, state.contracts()).mapToLong(state::slots).sum();
+                + IntStream.range(0, state.contracts()).mapToLong(state::slots).sum()
+                + more.accounts().stream().mapToLong(RealAccount::leafCount).sum();
         ByteSize memory = new ByteSize((256L << 20) + BYTES_PER_LEAF * leaves / nodes);
         cluster = new LocalCluster(new ClusterPlan(ClusterPlan.ownLauncher(), folder, nodes, 1, memory));
         parties = questions ? List.of(cluster.party(0), cluster.party(1)) : List.of(cluster.party(0));

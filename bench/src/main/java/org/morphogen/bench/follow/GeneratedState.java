@@ -121,7 +121,8 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                 .array());
     }
 
-    private static byte[] value(int slot) {
+    /** Returns that word as a leaf has it. */
+    static byte[] value(int slot) {
         return Rlp.number(word(slot).bytes());
     }
 
@@ -160,8 +161,9 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
             }
             leaves.finish();
             Interleaved words = new Interleaved(sorted, one -> {
-                for (Map.Entry<byte[], byte[]> slot : one.leaves().entrySet()) {
-                    export.write('o', one.key(), slot.getKey(), slot.getValue());
+                byte[] owner = one.key();
+                for (Map.Entry<byte[], byte[]> slot : one.leaves()) {
+                    export.write('o', owner, slot.getKey(), slot.getValue());
                 }
             });
             HashOrder owners =

@@ -2,48 +2,61 @@ package org.morphogen.bench.launch;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import org.morphogen.bench.measure.Spread;
-import org.morphogen.bench.scan.CarouselBench;
-import org.morphogen.bench.scan.RandomMatrix;
+import org.morphogen.bench.wallet.Costs;
+import org.morphogen.bench.wallet.GatewayBuild;
+import org.morphogen.bench.wallet.Journey;
 import org.morphogen.bench.wallet.Line;
 import org.morphogen.bench.wallet.WalletBench;
 import org.morphogen.deploy.cluster.ClusterPlan;
-import org.morphogen.node.EngineChoice;
-import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen bench wallet}: measures how long a wallet waits, and what it costs the parties. */
 @Command(
         name = "wallet",
         description = {
             "A wallet's journeys on real contracts, through the gateway and two parties of real processes.",
+            "Each is played on loopback, for its time in passes, and on a shaped line, for its time in seconds.",
             "Blocks follow Osaka's rules; the session is then repeated with Amsterdam's access lists.",
             "Both parties run on this machine, so the baseline, a pass, scans the tables of both.",
+            "A request that fails or has a wrong result is named in its row, and the exit code is then 1.",
             "Needs a checkout, Node.js 20 or newer with npm, and some 130 bytes of memory and 300 of disk for each leaf."
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {
-    private static final int WAYS = 3;
-    private static final int ROW_BYTES = 4096;
-    /** Far more than any cache. A pass scans it several times, since the parties take most of the memory. */
-    private static final long MAX_MATRIX_BYTES = 2L << 30;
-
-    private static final int PASSES = 3;
-    private static final int LEAST_LEAVES = 50_000;
+    private static final int LEAST_LEAVES = 100_000;
     private static final int MAX_MINUTES = 600;
+    private static final String NO_LINE = "none";
+
+    @Option(
+            names = "--journeys",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "all",
+            description = {
+                "Journeys or groups (${DEFAULT-VALUE}):",
+                "listed: list, portfolio, checker, multicall, lens, thousand, nonce, quote;",
+                "plain: batch, balance, disturbed;",
+                "unlisted; evm; session;",
+                "unlisted-1000, which takes many minutes and is not among all."
+            })
+    private List<String> names = List.of();
 
     @Option(
             names = "--leaves",
             defaultValue = "100000000",
-            description = "Accounts and slots in the state (${DEFAULT-VALUE}).")
+            description = "Accounts and slots in the state, the tokens' holders included (${DEFAULT-VALUE}).")
     private int leaves;
 
     @Option(
@@ -55,11 +68,19 @@ final class WalletCommand implements Callable<Integer> {
     @Option(
             names = "--line",
             paramLabel = "DOWN,UP,RTT",
-            description = {
-                "Put a line between the gateway and both parties: Mbit/s and milliseconds, such as 50,10,40.",
-                "The goals in passes are those for loopback."
-            })
-    private Optional<String> line = Optional.empty();
+            arity = "0..1",
+            defaultValue = Line.HOME_TEXT,
+            fallbackValue = Line.HOME_TEXT,
+            description = "The line between the gateway and both parties, in Mbit/s and milliseconds, or " + NO_LINE
+                    + ". The goals in seconds are for ${DEFAULT-VALUE}, the default.")
+    private String lineText = Line.HOME_TEXT;
+
+    @Option(
+            names = "--patience",
+            paramLabel = "SECONDS",
+            defaultValue = "1800",
+            description = "A request that takes longer has failed (${DEFAULT-VALUE}).")
+    private int patienceSeconds;
 
     @Option(
             names = "--against",
@@ -80,71 +101,126 @@ final class WalletCommand implements Callable<Integer> {
     private Optional<Path> keep = Optional.empty();
 
     @Mixin
-    private ReportOptions report = new ReportOptions(3);
+    private ReportOptions report = new ReportOptions(1);
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec command;
+
+    private final long begin = System.nanoTime();
+
+    /** A build, and what its journeys have taken. */
+    private record Player(GatewayBuild build, WalletResults.Played played) {}
 
     @Override
     public Integer call() throws Exception {
-        if (leaves < LEAST_LEAVES || minutes < 1 || minutes > MAX_MINUTES) {
-            throw new IllegalArgumentException(
-                    "--leaves must be at least " + LEAST_LEAVES + ", and --minutes 1 to " + MAX_MINUTES + ".");
+        if (leaves < LEAST_LEAVES || minutes < 1 || minutes > MAX_MINUTES || patienceSeconds < 1) {
+            throw FailureReason.SETTINGS_INVALID.because("--leaves must be at least " + LEAST_LEAVES
+                    + ", --minutes 1 to " + MAX_MINUTES + ", and --patience at least 1.");
         }
-        Optional<Line> shaped = line.map(Line::parse);
+        Set<Journey> journeys = Journey.named(names);
+        Optional<Line> line = lineText.equals(NO_LINE) ? Optional.empty() : Optional.of(Line.parse(lineText));
+        Player own = player(ClusterPlan.ownLauncher(), "");
+        Optional<Player> other = against.isEmpty()
+                ? Optional.empty()
+                : Optional.of(player(against.get().toAbsolutePath(), ", the other build"));
+        Costs withAccessLists = costs(", with access lists");
         Path folder = Files.createTempDirectory("morphogen-bench-");
-        WalletBench.Costs own = new WalletBench.Costs(ClusterPlan.ownLauncher());
-        Optional<WalletBench.Costs> other = against.map(launcher -> new WalletBench.Costs(launcher.toAbsolutePath()));
-        WalletBench.Costs withAccessLists = new WalletBench.Costs(ClusterPlan.ownLauncher());
-        List<Double> passes = new ArrayList<>();
-        long passBytes;
-        try (WalletBench bench = new WalletBench(folder, keep.orElse(folder), leaves, shaped)) {
-            passBytes = bench.passBytes();
-            measure(bench, own, other, passes);
-            bench.session(withAccessLists, minutes, 0, true);
+        WalletResults results;
+        try (WalletBench bench =
+                new WalletBench(folder, keep.orElse(folder), leaves, Duration.ofSeconds(patienceSeconds))) {
+            progress("the parties are ready");
+            double pass = journeys(bench, journeys, line, own, other);
+            if (journeys.contains(Journey.SESSION)) {
+                sessions(bench, own, other, withAccessLists);
+            }
+            results = new WalletResults(
+                    own.played(),
+                    withAccessLists,
+                    other.map(Player::played),
+                    line.equals(Optional.of(Line.HOME)),
+                    pass,
+                    bench.passBytes());
         } finally {
             WorkFolder.remove(folder);
         }
-        double pass = Spread.of(passes).median();
-        report.show(
-                String.format(
-                        Locale.ROOT,
-                        "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms%s",
-                        passBytes / 1e9,
-                        pass / 1e6,
-                        shaped.map(one -> "; the line has " + one.text()).orElse("")),
-                new WalletResults(own, withAccessLists, other, pass, passBytes).all());
-        return 0;
+        report.show(baseline(results, line, own.build()), results.all());
+        if (results.hasFailures()) {
+            progress("requests have failed; their rows say why");
+        }
+        return results.hasFailures() ? 1 : 0;
     }
 
-    private void measure(
-            WalletBench bench, WalletBench.Costs own, Optional<WalletBench.Costs> other, List<Double> passes)
-            throws Exception {
-        int threads = Runtime.getRuntime().availableProcessors();
-        ScanEngine engine = EngineChoice.AUTO.open(0);
-        CarouselBench.Load load =
-                new CarouselBench.Load(WAYS, ROW_BYTES, 1, Math.min(MAX_MATRIX_BYTES, bench.passBytes()), threads, 1);
-        try (RandomMatrix matrix = load.matrix(engine);
-                CarouselBench.SingleQueryScans bare =
-                        new CarouselBench.SingleQueryScans(matrix, load, threads, engine)) {
-            long scans = Math.ceilDiv(bench.passBytes(), matrix.bytes());
-            for (int round = 0; round < report.rounds(); round++) {
-                bench.journeys(own);
-                for (int i = -1; i < PASSES; i++) {
-                    long begin = System.nanoTime();
-                    for (int scan = 0; scan < scans; scan++) {
-                        bare.scan();
-                    }
-                    if (i >= 0) {
-                        passes.add((double) (System.nanoTime() - begin) * bench.passBytes() / (scans * matrix.bytes()));
-                    }
-                }
+    private Player player(Path launcher, String suffix) throws Exception {
+        return new Player(
+                GatewayBuild.of(launcher), new WalletResults.Played(costs(suffix), costs(", on the line" + suffix)));
+    }
+
+    private Costs costs(String suffix) {
+        return new Costs((journey, cost) -> {
+            if (journey != Journey.REFRESH
+                    || cost.usage().queries() > 0
+                    || cost.problem().isPresent()) {
+                progress(journey.text() + suffix + ": " + WalletResults.brief(List.of(cost)));
             }
+        });
+    }
+
+    private void progress(String text) {
+        Duration spent = Duration.ofNanos(System.nanoTime() - begin);
+        command.commandLine()
+                .getErr()
+                .printf(Locale.ROOT, "%d:%02d %s%n", spent.toMinutes(), spent.toSecondsPart(), text)
+                .flush();
+    }
+
+    /** Returns the nanoseconds of a pass. */
+    private double journeys(
+            WalletBench bench, Set<Journey> journeys, Optional<Line> line, Player own, Optional<Player> other)
+            throws Exception {
+        PassTimes passes = new PassTimes(bench.passBytes());
+        passes.measure();
+        for (int round = 0; round < report.rounds(); round++) {
+            bench.play(own.build(), journeys, own.played().loopback());
+            passes.measure();
+            playOn(line, bench, journeys, own);
         }
         if (other.isPresent()) {
-            bench.journeys(other.get());
+            bench.play(other.get().build(), journeys, other.get().played().loopback());
+            playOn(line, bench, journeys, other.get());
         }
-        bench.session(own, minutes, 0, false);
+        return passes.medianNanos();
+    }
+
+    private static void playOn(Optional<Line> line, WalletBench bench, Set<Journey> journeys, Player player)
+            throws Exception {
+        if (line.isPresent()) {
+            bench.play(player.build(), journeys, line.get(), player.played().line());
+        }
+    }
+
+    private void sessions(WalletBench bench, Player own, Optional<Player> other, Costs withAccessLists)
+            throws Exception {
+        bench.session(own.build(), minutes, 0, false, own.played().loopback());
         if (other.isPresent()) {
             int played = Math.clamp(againstMinutes, 1, minutes);
-            bench.session(other.get(), played, minutes - played, false);
+            bench.session(
+                    other.get().build(),
+                    played,
+                    minutes - played,
+                    false,
+                    other.get().played().loopback());
         }
+        bench.session(own.build(), minutes, 0, true, withAccessLists);
+    }
+
+    private static String baseline(WalletResults results, Optional<Line> line, GatewayBuild build) {
+        return String.format(
+                Locale.ROOT,
+                "a pass: a bare scan of both parties' tables of accounts and slots, %.1f GB in %.0f ms%s%s",
+                results.passBytes() / 1e9,
+                results.passNanos() / 1e6,
+                line.map(one -> "; the line has " + one.text()).orElse(""),
+                build.takesList() ? "" : "; this gateway takes no list");
     }
 }

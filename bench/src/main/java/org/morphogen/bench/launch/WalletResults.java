@@ -5,121 +5,221 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.bench.measure.Unit;
+import org.morphogen.bench.wallet.Cost;
+import org.morphogen.bench.wallet.Costs;
 import org.morphogen.bench.wallet.Journey;
-import org.morphogen.bench.wallet.WalletBench;
 
 /**
- * Turns what a wallet's journeys took into results.
+ * Turns what a wallet's journeys took into results. A row that rests on a failed request has no goal, so that it reaches none.
  *
  * @param withAccessLists what the session took on a chain with access lists
  * @param other what they took with another build of the gateway
+ * @param isHomeLine whether the goals in seconds apply
  */
 record WalletResults(
-        WalletBench.Costs own,
-        WalletBench.Costs withAccessLists,
-        Optional<WalletBench.Costs> other,
+        Played own,
+        Costs withAccessLists,
+        Optional<Played> other,
+        boolean isHomeLine,
         double passNanos,
         long passBytes) {
+    private static final ToDoubleFunction<Cost> SECONDS = cost -> cost.nanos() / 1e9;
+    private static final ToDoubleFunction<Cost> MEGABYTES = cost -> cost.usage().nodeBytes() / 1e6;
+    private static final ToDoubleFunction<Cost> WORK = cost -> cost.usage().work();
+    private static final Optional<Goal> NO_LOOKUP = Optional.of(Goal.atMost(0));
+
+    /** What one build took, both ways. */
+    record Played(Costs loopback, Costs line) {
+        long peakBytes() {
+            return Math.max(loopback.peakBytes(), line.peakBytes());
+        }
+    }
+
+    /** Returns whether a request has failed; the other build's do not count. */
+    boolean hasFailures() {
+        return own.loopback().failures() + own.line().failures() + withAccessLists.failures() > 0;
+    }
+
     List<Result> all() {
-        Stream.of(Journey.values())
-                .flatMap(journey -> Stream.concat(own.of(journey).stream(), withAccessLists.of(journey).stream()))
-                .flatMap(cost -> cost.problem().stream())
-                .findFirst()
-                .ifPresent(why -> {
-                    throw new IllegalStateException("a request of the wallet has failed: " + why);
-                });
         List<Result> results = new ArrayList<>();
-        for (Journey journey : EnumSet.range(Journey.FIRST_TIME, Journey.DISTURBED)) {
-            results.add(Result.ratio(
-                    journey.text(),
-                    spread(own, journey, cost -> cost.nanos() / passNanos),
-                    journey.passes(),
-                    detail(journey)));
-            if (journey.megabytes().isPresent()) {
-                results.add(new Result(
-                        "  its bytes",
-                        spread(own, journey, cost -> cost.bytes() / 1e6),
-                        Unit.MEGABYTES,
-                        journey.megabytes(),
-                        ""));
-            }
+        EnumSet.range(Journey.FIRST_START, Journey.EVM_TWO_THOUSAND).stream()
+                .filter(journey -> !costs(journey).isEmpty())
+                .forEach(journey -> results.addAll(rows(journey)));
+        if (!costs(Journey.SESSION).isEmpty()) {
+            results.addAll(session());
         }
         results.add(new Result(
-                Journey.REFRESH.text(),
-                spread(own, Journey.REFRESH, cost -> cost.nanos() / 1e9),
-                Unit.SECONDS,
-                Optional.of(Goal.atMost(0.3)),
-                detail(Journey.REFRESH)));
-        results.add(Result.ratio(
-                "the session: keys times rows scanned",
-                spread(own, Journey.HALF_HOUR, cost -> cost.work() / passBytes),
-                Optional.empty(),
-                detail(Journey.HALF_HOUR)));
-        results.add(Result.ratio(
-                "  the most keys a row for one of its refreshes",
-                Spread.of(List.of(own.of(Journey.REFRESH).stream()
-                        .mapToDouble(cost -> cost.work() / passBytes)
-                        .max()
-                        .orElseThrow())),
-                Optional.of(Goal.atMost(0)),
-                ""));
-        double withLists =
-                spread(withAccessLists, Journey.HALF_HOUR, Journey.Cost::work).median();
-        results.add(Result.ratio(
-                "  its keys over those with access lists",
-                spread(own, Journey.HALF_HOUR, cost -> cost.work() / withLists),
-                Optional.of(Goal.atMost(1.1)),
-                "with access lists: " + detail(withAccessLists, Journey.HALF_HOUR)));
-        other.ifPresent(costs -> {
-            results.add(share("  the other build's over this", costs, Journey.Cost::work, 20));
-            results.add(share("  the other build's bytes over these", costs, cost -> cost.bytes(), 5));
-        });
-        results.add(new Result(
                 "gateway and EVM, most resident memory",
-                Spread.of(List.of(own.peakBytes() / 1e6)),
+                Spread.of(List.of(Math.max(own.peakBytes(), withAccessLists.peakBytes()) / 1e6)),
                 Unit.MEGABYTES,
-                Optional.of(Goal.atMost(400)),
-                other.map(costs -> "the other build: " + costs.peakBytes() / 1_000_000 + " MB")
+                Optional.of(Goal.atMost(600)),
+                other.map(played -> "the other build: " + played.peakBytes() / 1_000_000 + " MB")
                         .orElse("")));
         return results;
     }
 
-    private Result share(String name, WalletBench.Costs costs, ToDoubleFunction<Journey.Cost> figure, double goal) {
-        double ours = spread(own, Journey.HALF_HOUR, figure).median();
-        return Result.ratio(
+    private List<Cost> costs(Journey journey) {
+        return own.loopback().of(journey);
+    }
+
+    private List<Result> rows(Journey journey) {
+        List<Cost> costs = costs(journey);
+        Journey.Goals goals = journey.goals();
+        String detail = detail(journey, Played::loopback);
+        List<Result> rows = new ArrayList<>();
+        rows.add(
+                goals.allowLookups()
+                        ? row(
+                                journey.text(),
+                                costs,
+                                cost -> cost.nanos() / passNanos,
+                                Unit.RATIO,
+                                goals.passes(),
+                                detail)
+                        : row(journey.text() + ": keys a row", costs, this::keys, Unit.RATIO, NO_LOOKUP, detail));
+        if (goals.megabytes().isPresent()) {
+            rows.add(row("  its bytes", costs, MEGABYTES, Unit.MEGABYTES, goals.megabytes(), ""));
+        }
+        comparison(journey).ifPresent(rows::add);
+        List<Cost> onLine = own.line().of(journey);
+        if (!onLine.isEmpty()) {
+            Optional<Goal> seconds = goals.seconds().filter(_ -> isHomeLine);
+            rows.add(row("  on the line", onLine, SECONDS, Unit.SECONDS, seconds, detail(journey, Played::line)));
+        }
+        return rows;
+    }
+
+    private Optional<Result> comparison(Journey journey) {
+        if (journey == Journey.NONCE_BESIDE) {
+            List<Cost> alone = costs(Journey.NONCE);
+            double nanos = median(alone, cost -> cost.nanos());
+            return Optional.of(row(
+                    "  more than alone",
+                    costs(journey),
+                    cost -> (cost.nanos() - nanos) / passNanos,
+                    Unit.RATIO,
+                    unlessFailed(alone, Optional.of(Goal.atMost(6))),
+                    ""));
+        }
+        if (journey == Journey.EVM_TWO_THOUSAND) {
+            return Optional.of(ratio(
+                    "  the EVM's processor time over that of 1,000",
+                    costs(journey),
+                    costs(Journey.EVM_THOUSAND),
+                    cost -> cost.evmNanos(),
+                    Goal.atMost(2.2),
+                    ""));
+        }
+        return Optional.empty();
+    }
+
+    private List<Result> session() {
+        List<Cost> refreshes = costs(Journey.REFRESH);
+        List<Cost> whole = costs(Journey.SESSION);
+        List<Cost> withLists = withAccessLists.of(Journey.SESSION);
+        double mostKeys = spread(refreshes, this::keys).most();
+        List<Result> rows = new ArrayList<>(List.of(
+                row(
+                        Journey.REFRESH.text(),
+                        refreshes,
+                        SECONDS,
+                        Unit.SECONDS,
+                        Optional.of(Goal.atMost(0.3)),
+                        detail(Journey.REFRESH, Played::loopback)),
+                row("  the most keys a row for one", refreshes, _ -> mostKeys, Unit.RATIO, NO_LOOKUP, ""),
+                row(
+                        "the session: keys a row",
+                        whole,
+                        this::keys,
+                        Unit.RATIO,
+                        Optional.empty(),
+                        detail(Journey.SESSION, Played::loopback)),
+                ratio(
+                        "  its keys over those with access lists",
+                        whole,
+                        withLists,
+                        WORK,
+                        Goal.atMost(1.1),
+                        "with access lists: " + detail(withLists))));
+        other.map(played -> played.loopback().of(Journey.SESSION)).ifPresent(theirs -> {
+            ToDoubleFunction<Cost> bytes =
+                    cost -> cost.usage().nodeBytes() + cost.usage().coordinatorBytes();
+            rows.add(ratio("  the other build's over this", theirs, whole, WORK, Goal.atLeast(20), ""));
+            rows.add(ratio("  the other build's bytes over these", theirs, whole, bytes, Goal.atLeast(5), ""));
+        });
+        return rows;
+    }
+
+    private double keys(Cost cost) {
+        return cost.usage().work() / passBytes;
+    }
+
+    private static Result ratio(
+            String name, List<Cost> costs, List<Cost> base, ToDoubleFunction<Cost> figure, Goal goal, String detail) {
+        double divisor = Math.max(1, median(base, figure));
+        return row(
                 name,
-                spread(costs, Journey.HALF_HOUR, cost -> figure.applyAsDouble(cost) / ours),
-                Optional.of(Goal.atLeast(goal)),
-                "");
+                costs,
+                cost -> figure.applyAsDouble(cost) / divisor,
+                Unit.RATIO,
+                unlessFailed(base, Optional.of(goal)),
+                detail);
     }
 
-    private static Spread spread(WalletBench.Costs costs, Journey journey, ToDoubleFunction<Journey.Cost> figure) {
-        return Spread.of(costs.of(journey).stream().map(figure::applyAsDouble).toList());
+    private static Result row(
+            String name,
+            List<Cost> costs,
+            ToDoubleFunction<Cost> figure,
+            Unit unit,
+            Optional<Goal> goal,
+            String detail) {
+        return new Result(name, spread(costs, figure), unit, unlessFailed(costs, goal), detail);
     }
 
-    private String detail(Journey journey) {
-        return detail(own, journey)
-                + other.map(costs -> "; the other build: " + detail(costs, journey))
+    private static Optional<Goal> unlessFailed(List<Cost> costs, Optional<Goal> goal) {
+        return goal.filter(_ -> problems(costs).findAny().isEmpty());
+    }
+
+    private static Stream<String> problems(List<Cost> costs) {
+        return costs.stream().flatMap(cost -> cost.problem().stream());
+    }
+
+    private static Spread spread(List<Cost> costs, ToDoubleFunction<Cost> figure) {
+        return Spread.of(costs.stream().map(figure::applyAsDouble).toList());
+    }
+
+    private static double median(List<Cost> costs, ToDoubleFunction<Cost> figure) {
+        return spread(costs, figure).median();
+    }
+
+    private String detail(Journey journey, Function<Played, Costs> way) {
+        return detail(way.apply(own).of(journey))
+                + other.map(played ->
+                                "; the other build: " + detail(way.apply(played).of(journey)))
                         .orElse("");
     }
 
-    private String detail(WalletBench.Costs costs, Journey journey) {
+    private String detail(List<Cost> costs) {
+        return String.format(Locale.ROOT, "%.0f keys a row, %s", median(costs, this::keys), brief(costs));
+    }
+
+    /** Returns the medians, and the first problem. */
+    static String brief(List<Cost> costs) {
         return String.format(
                 Locale.ROOT,
-                "%.2f s, %.1f MB, %.0f keys a row%s",
-                spread(costs, journey, cost -> cost.nanos() / 1e9).median(),
-                spread(costs, journey, cost -> cost.bytes() / 1e6).median(),
-                spread(costs, journey, cost -> cost.work() / passBytes).median(),
-                costs.of(journey).stream()
-                        .flatMap(cost -> cost.problem().stream())
-                        .findFirst()
-                        .map(why -> ", FAILED: " + why)
-                        .orElse(""));
+                "%.0f queries, %.2f s, %.1f MB and %.1f of coordinators, EVM %.2f s%s",
+                median(costs, cost -> cost.usage().queries()),
+                median(costs, SECONDS),
+                median(costs, MEGABYTES),
+                median(costs, cost -> cost.usage().coordinatorBytes() / 1e6),
+                median(costs, cost -> cost.evmNanos() / 1e9),
+                problems(costs).findFirst().map(why -> ", FAILED: " + why).orElse(""));
     }
 }

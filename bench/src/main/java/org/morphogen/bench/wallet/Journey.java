@@ -1,50 +1,108 @@
 package org.morphogen.bench.wallet;
 
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.morphogen.bench.measure.Goal;
+import org.morphogen.failure.FailureReason;
 
-/** What a wallet does, with the most passes and megabytes that it should take; 0 where there is no goal. */
+/** What a wallet does. Tokens are listed, and the gateway has read its list, unless the text says otherwise. */
 public enum Journey {
-    FIRST_TIME("3 x 20 by Multicall3, first time ever", 30, 65),
-    AFTER_RESTART("the same after a restart", 12, 16),
-    SEPARATE("60 known balanceOf calls at once, at a new block", 0, 0),
-    BATCH("a batch of 60 eth_getStorageAt", 12, 0),
-    PROXY("a token behind a proxy, first time", 14, 0),
-    QUOTE("a Uniswap V3 quote, first time", 36, 0),
-    BALANCE("one balance", 2.5, 0),
-    DISTURBED("the same beside 100 bad requests a second", 0, 0),
-    REFRESH("3 x 20 again, all changed", 0, 0),
-    HALF_HOUR("half an hour", 0, 0);
+    FIRST_START("listed", "list", "a list of 1,000 at the first start ever", Goals.noLookup(18, 15)),
+    LATER_START("listed", "list", "a list of 1,000 at a later start", Goals.noLookup(10, 6)),
+    PORTFOLIO("listed", "portfolio", "3 x 20 tokens by Multicall3", Goals.of(4, 14, 10)),
+    PORTFOLIO_AGAIN("listed", "portfolio", "3 x 20 again, all changed", Goals.noLookup(0, 0.3)),
+    CHECKER("listed", "checker", "200 tokens by checker", Goals.of(5, 25, 10)),
+    CHECKER_AGAIN("listed", "checker", "200 by checker again, all changed", Goals.noLookup(0, 0.6)),
+    MULTICALL("listed", "multicall", "200 tokens by Multicall3", Goals.of(5, 25, 10)),
+    MULTICALL_AGAIN("listed", "multicall", "200 by Multicall3 again, all changed", Goals.noLookup(0, 0.6)),
+    LENS("listed", "lens", "200 tokens, deployless", Goals.of(5, 25, 10)),
+    LENS_AGAIN("listed", "lens", "200 deployless again, all changed", Goals.noLookup(0, 0.6)),
+    THOUSAND("listed", "thousand", "1,000 tokens by checker", Goals.of(16, 85, 35)),
+    THOUSAND_AGAIN("listed", "thousand", "1,000 again, all changed", Goals.noLookup(0, 3)),
+    NONCE("listed", "nonce", "a nonce and an estimate", Goals.NONE),
+    NONCE_BESIDE("listed", "nonce", "the same while 1,000 tokens load", Goals.of(0, 0, 10)),
+    QUOTE("listed", "quote", "a Uniswap V3 quote", Goals.of(11, 11, 0)),
+    UNLISTED("unlisted", "unlisted-200", "200 tokens that are not listed, by checker", Goals.of(60, 200, 0)),
+    /** Takes many minutes, so only its own name picks it. */
+    UNLISTED_THOUSAND("unlisted-1000", "unlisted-1000", "1,000 tokens that are not listed, by checker", Goals.NONE),
+    BATCH("plain", "batch", "a batch of 60 eth_getStorageAt", Goals.of(12, 0, 0)),
+    BALANCE("plain", "balance", "one balance", Goals.of(2.5, 0, 0)),
+    DISTURBED("plain", "disturbed", "one balance beside 100 bad requests a second", Goals.NONE),
+    EVM_THOUSAND("evm", "evm", "1,000 tokens of a list of 2,000", Goals.NONE),
+    EVM_TWO_THOUSAND("evm", "evm", "2,000 tokens of that list", Goals.NONE),
+    REFRESH("session", "session", "the session's refreshes of 3 x 20, all changed", Goals.NONE),
+    SESSION("session", "session", "the session", Goals.NONE);
 
+    private static final String ALL = "all";
+
+    private final String group;
+    private final String option;
     private final String text;
-    private final double passes;
-    private final double megabytes;
+    private final Goals goals;
 
     /**
-     * What a journey took.
+     * The most that a journey should take.
      *
-     * @param nanos until the wallet had its answer
-     * @param bytes until the burst had ended
-     * @param work the bytes of rows that were scanned, times their keys
-     * @param problem the error that the wallet got instead, if any
+     * @param passes on loopback
+     * @param seconds on {@link Line#HOME}
      */
-    public record Cost(long nanos, long bytes, double work, Optional<String> problem) {}
+    public record Goals(boolean allowLookups, Optional<Goal> passes, Optional<Goal> megabytes, Optional<Goal> seconds) {
+        static final Goals NONE = of(0, 0, 0);
 
-    Journey(String text, double passes, double megabytes) {
+        /** 0 stands for no goal. */
+        static Goals of(double passes, double megabytes, double seconds) {
+            return new Goals(true, atMost(passes), atMost(megabytes), atMost(seconds));
+        }
+
+        static Goals noLookup(double megabytes, double seconds) {
+            return new Goals(false, Optional.empty(), atMost(megabytes), atMost(seconds));
+        }
+
+        private static Optional<Goal> atMost(double value) {
+            return value == 0 ? Optional.empty() : Optional.of(Goal.atMost(value));
+        }
+    }
+
+    /** Journeys that build on each other have the same {@code option}. */
+    Journey(String group, String option, String text, Goals goals) {
+        this.group = group;
+        this.option = option;
         this.text = text;
-        this.passes = passes;
-        this.megabytes = megabytes;
+        this.goals = goals;
+    }
+
+    /** Returns the journeys with these names or in these groups. */
+    public static Set<Journey> named(List<String> names) {
+        Set<Journey> found = EnumSet.noneOf(Journey.class);
+        for (String name : names) {
+            List<Journey> some =
+                    Stream.of(values()).filter(one -> one.isNamed(name)).toList();
+            if (some.isEmpty()) {
+                throw FailureReason.SETTINGS_INVALID.because("--journeys does not know \"" + name + "\"; it takes "
+                        + Stream.of(values())
+                                .flatMap(one -> Stream.of(ALL, one.group, one.option))
+                                .distinct()
+                                .collect(Collectors.joining(", "))
+                        + ".");
+            }
+            found.addAll(some);
+        }
+        return found;
+    }
+
+    private boolean isNamed(String name) {
+        return name.equals(option) || name.equals(group) || (name.equals(ALL) && this != UNLISTED_THOUSAND);
     }
 
     public String text() {
         return text;
     }
 
-    public Optional<Goal> passes() {
-        return passes == 0 ? Optional.empty() : Optional.of(Goal.atMost(passes));
-    }
-
-    public Optional<Goal> megabytes() {
-        return megabytes == 0 ? Optional.empty() : Optional.of(Goal.atMost(megabytes));
+    public Goals goals() {
+        return goals;
     }
 }

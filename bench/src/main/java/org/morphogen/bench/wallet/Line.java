@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.morphogen.failure.FailureReason;
 
 /**
  * A wallet's access line, which all its connections share. It has bandwidth and delay, but neither loss nor TCP's slow start.
@@ -14,11 +15,15 @@ public record Line(double downMegabits, double upMegabits, Duration roundTrip) {
     private static final String RATE = " *([0-9]{1,6}(?:\\.[0-9]{1,3})?) *,";
     private static final Pattern FORM = Pattern.compile(RATE + RATE + " *([0-9]{1,4}) *");
 
-    /** Reads DOWN,UP,RTT; fails with IllegalArgumentException. */
+    public static final String HOME_TEXT = "50,10,40";
+    /** The line for which the journeys have goals. */
+    public static final Line HOME = parse(HOME_TEXT);
+
+    /** Reads DOWN,UP,RTT. */
     public static Line parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches() || Double.parseDouble(parts.group(1)) * Double.parseDouble(parts.group(2)) == 0) {
-            throw new IllegalArgumentException(
+            throw FailureReason.SETTINGS_INVALID.because(
                     "--line must be Mbit/s down, Mbit/s up and the milliseconds of a round trip, such as 50,10,40.");
         }
         return new Line(

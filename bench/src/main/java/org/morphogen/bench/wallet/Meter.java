@@ -26,21 +26,29 @@ import org.morphogen.transport.Endpoint;
  */
 final class Meter implements AutoCloseable {
     private static final Pattern WORK = Pattern.compile("(?m)^morphogen_scanned_key_bytes_total(?:\\{.*})? (\\S+)$");
+    private static final Pattern QUERIES = Pattern.compile("(?m)^morphogen_queries_total\\{.*\"answered\".*} (\\S+)$");
 
-    private final LongAdder bytes = new LongAdder();
+    private final LongAdder nodeBytes = new LongAdder();
+    private final LongAdder coordinatorBytes = new LongAdder();
     private final List<ServerSocket> relays = new CopyOnWriteArrayList<>();
     private final List<Endpoint> coordinators = new CopyOnWriteArrayList<>();
     private final List<URI> metrics = new CopyOnWriteArrayList<>();
 
-    private final Duration roundTrip;
-    private final Optional<ShapedLink> down;
-    private final Optional<ShapedLink> up;
+    private volatile Optional<Links> links = Optional.empty();
 
-    Meter(Optional<Line> line) {
-        roundTrip = line.map(Line::roundTrip).orElse(Duration.ZERO);
-        down = line.map(
-                one -> new ShapedLink(one.downMegabits(), one.roundTrip().dividedBy(2), System.nanoTime()));
-        up = line.map(one -> new ShapedLink(one.upMegabits(), one.roundTrip().dividedBy(2), System.nanoTime()));
+    private record Links(Duration roundTrip, ShapedLink down, ShapedLink up) {
+        static Links of(Line line) {
+            Duration delay = line.roundTrip().dividedBy(2);
+            return new Links(
+                    line.roundTrip(),
+                    new ShapedLink(line.downMegabits(), delay, System.nanoTime()),
+                    new ShapedLink(line.upMegabits(), delay, System.nanoTime()));
+        }
+    }
+
+    /** Leads the connections that are opened from now on over a line, or over none. */
+    void use(Optional<Line> line) {
+        links = line.map(Links::of);
     }
 
     /** Puts relays before a party's coordinator and its one node. */
@@ -50,10 +58,10 @@ final class Meter implements AutoCloseable {
         Files.writeString(
                 party.nodeSettings(0),
                 "httpListen: %s%nclients:%n  listen: %s%n  advertise: %s%n"
-                        .formatted(monitoring, clients, relay(clients)),
+                        .formatted(monitoring, clients, relay(clients, nodeBytes)),
                 StandardOpenOption.APPEND);
         metrics.add(URI.create("http://" + monitoring + "/metrics"));
-        coordinators.add(relay(party.coordinator()));
+        coordinators.add(relay(party.coordinator(), coordinatorBytes));
     }
 
     /** Returns the text of client settings that lead through the relays. */
@@ -62,32 +70,31 @@ final class Meter implements AutoCloseable {
                 .formatted(coordinators.get(0), coordinators.get(1));
     }
 
-    /** Returns the bytes so far, of both parties and both directions. */
-    long bytes() {
-        return bytes.sum();
-    }
-
-    /** Returns the bytes of rows that the nodes have scanned so far, times the keys that they were scanned with. */
-    double work() throws IOException {
-        double sum = 0;
+    /** Returns what the parties have spent so far. */
+    Usage usage() throws IOException {
+        StringBuilder pages = new StringBuilder();
         for (URI node : metrics) {
             try (InputStream page = node.toURL().openStream()) {
-                sum += WORK.matcher(new String(page.readAllBytes(), StandardCharsets.UTF_8))
-                        .results()
-                        .mapToDouble(found -> Double.parseDouble(found.group(1)))
-                        .sum();
+                pages.append(new String(page.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
-        return sum;
+        return new Usage(nodeBytes.sum(), coordinatorBytes.sum(), sum(WORK, pages), Math.round(sum(QUERIES, pages)));
     }
 
-    private Endpoint relay(Endpoint to) throws IOException {
+    private static double sum(Pattern metric, CharSequence pages) {
+        return metric.matcher(pages)
+                .results()
+                .mapToDouble(found -> Double.parseDouble(found.group(1)))
+                .sum();
+    }
+
+    private Endpoint relay(Endpoint to, LongAdder bytes) throws IOException {
         ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         relays.add(server);
         Thread.ofPlatform().daemon().start(() -> {
             while (!server.isClosed()) {
                 try {
-                    connect(server.accept(), to);
+                    connect(server.accept(), to, bytes);
                 } catch (IOException e) {
                     // Closed, or the party is not there yet.
                 }
@@ -96,17 +103,19 @@ final class Meter implements AutoCloseable {
         return new Endpoint("127.0.0.1", server.getLocalPort());
     }
 
-    private void connect(Socket client, Endpoint to) throws IOException {
+    private void connect(Socket client, Endpoint to, LongAdder bytes) throws IOException {
         try {
             Socket party = new Socket(to.host(), to.port());
-            Thread.ofPlatform().daemon().start(() -> copy(client, party, up));
-            Thread.ofPlatform().daemon().start(() -> copy(party, client, down));
+            Optional<Links> line = links;
+            Duration roundTrip = line.map(Links::roundTrip).orElse(Duration.ZERO);
+            Thread.ofPlatform().daemon().start(() -> copy(client, party, roundTrip, line.map(Links::up), bytes));
+            Thread.ofPlatform().daemon().start(() -> copy(party, client, roundTrip, line.map(Links::down), bytes));
         } catch (IOException e) {
             client.close();
         }
     }
 
-    private void copy(Socket from, Socket to, Optional<ShapedLink> link) {
+    private static void copy(Socket from, Socket to, Duration roundTrip, Optional<ShapedLink> link, LongAdder bytes) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
@@ -115,7 +124,7 @@ final class Meter implements AutoCloseable {
             if (link.isPresent()) {
                 link.get().copy(from.getInputStream(), to.getOutputStream(), bytes::add);
             } else {
-                copyAtOnce(from.getInputStream(), to.getOutputStream());
+                copyAtOnce(from.getInputStream(), to.getOutputStream(), bytes);
             }
         } catch (IOException e) {
             // One side has hung up.
@@ -124,7 +133,7 @@ final class Meter implements AutoCloseable {
         }
     }
 
-    private void copyAtOnce(InputStream from, OutputStream to) throws IOException {
+    private static void copyAtOnce(InputStream from, OutputStream to, LongAdder bytes) throws IOException {
         byte[] piece = new byte[1 << 18];
         for (int count = from.read(piece); count >= 0; count = from.read(piece)) {
             bytes.add(count);

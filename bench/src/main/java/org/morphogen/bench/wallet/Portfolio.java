@@ -1,140 +1,126 @@
 package org.morphogen.bench.wallet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.morphogen.bench.follow.RealAccount;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
-import org.morphogen.coordinator.feed.account.AccountValue;
-import org.morphogen.coordinator.feed.account.ContractCode;
 import org.morphogen.coordinator.feed.account.SlotChange;
-import org.morphogen.deploy.cluster.ClusterPlan;
 import org.morphogen.gateway.rpc.Hex;
-import org.morphogen.hash.Bytes32;
 
-/** The contracts that a wallet calls, and its calls with their right results. Not thread-safe. */
+/** A wallet's requests, with the results that are right when they are made. Not thread-safe. */
 final class Portfolio {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String BALANCE_OF = Abi.selector("balanceOf(address)");
+    private static final String TRUE = Abi.word(1);
+    /** geth's search for an estimate stops within 1.5%, and anvil's addresses have other zero bytes. */
+    private static final double ESTIMATE_TOLERANCE = 0.02;
 
-    private final JsonNode world;
-    private int changes;
+    private final Contracts contracts;
+    private final Tokens tokens = new Tokens();
 
-    /**
-     * A request of a wallet.
-     *
-     * @param result how the right result begins
-     */
-    record Ask(String method, List<Object> parameters, String result) {}
-
-    /** Has Node.js deploy the contracts on anvil and write them to a file, unless that is there. */
-    Portfolio(Path file) throws IOException, InterruptedException {
-        if (Files.notExists(file)) {
-            Path scripts = ClusterPlan.ownLauncher().resolveSibling("deploy/src/test/javascript");
-            if (!Files.isDirectory(scripts.resolve("node_modules"))) {
-                install(scripts);
-            }
-            Process node = new ProcessBuilder("node", "wallets/portfolio.mjs")
-                    .directory(scripts.toFile())
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            byte[] printed = node.getInputStream().readAllBytes();
-            if (node.waitFor() != 0) {
-                throw new IllegalStateException("The contracts could not be deployed. What Node.js said stands above.");
-            }
-            Files.write(file, printed);
-        }
-        world = JSON.readTree(file.toFile());
+    Portfolio(Contracts contracts) {
+        this.contracts = contracts;
     }
 
-    private static void install(Path scripts) throws IOException, InterruptedException {
-        Process npm = new ProcessBuilder("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-                .directory(scripts.toFile())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        if (npm.waitFor() != 0) {
-            throw new IllegalStateException(
-                    "The packages of " + scripts + " could not be installed. What npm said stands above.");
-        }
-    }
-
-    List<RealAccount> accounts() {
-        return world.path("accounts").properties().stream()
-                .filter(entry -> entry.getValue().path("code").asText().length() > 2)
-                .map(entry -> account(entry.getKey(), entry.getValue()))
+    /** Returns a list of public contracts: Multicall3, the checkers, the quote's contracts, and the first so many tokens. */
+    List<String> list(int count) {
+        return Stream.of(
+                        Stream.of(contracts.multicall()),
+                        IntStream.range(0, Tokens.CHECKERS).mapToObj(Tokens::checker),
+                        contracts.ofQuote().stream(),
+                        IntStream.range(0, count).mapToObj(Tokens::token))
+                .flatMap(addresses -> addresses.map(AccountAddress::toString))
                 .toList();
     }
 
-    private static RealAccount account(String address, JsonNode fields) {
-        ContractCode code = ContractCode.of(Hex.bytes(fields.path("code")));
-        Map<Bytes32, Bytes32> words = new HashMap<>();
-        fields.path("storage")
-                .properties()
-                .forEach(entry ->
-                        words.put(word(entry.getKey(), 0), word(entry.getValue().asText(), 0)));
-        words.values().removeIf(Bytes32.ZERO::equals);
-        return new RealAccount(
-                address(address),
-                new AccountValue(
-                        Hex.number(fields.path("balance")), fields.path("nonce").asLong(), code.hash()),
-                code,
-                words);
+    /** The ether of a contract that every list has. */
+    Ask listedBalance() {
+        return Ask.of("eth_getBalance", Tokens.checker(0).toString(), Hex.of(Tokens.ETHER));
     }
 
-    private static AccountAddress address(String hex) {
-        return AccountAddress.of(HexFormat.of().parseHex(hex.substring(2)));
+    Ask byMulticall(Holdings holdings) {
+        List<String> calls = holdings.all().stream()
+                .map(one -> Abi.tuple(
+                        List.of(Abi.word(Tokens.token(one.token())), TRUE), List.of(Abi.bytes(balanceOf(one)))))
+                .toList();
+        List<String> results = holdings.all().stream()
+                .map(one -> Abi.tuple(List.of(TRUE), List.of(Abi.bytes(balance(one)))))
+                .toList();
+        return call(
+                contracts.multicall(),
+                Abi.selector("aggregate3((address,bool,bytes)[])") + Abi.dynamic(Abi.dynamicArray(calls)),
+                Abi.dynamic(Abi.dynamicArray(results)));
     }
 
-    private static Bytes32 word(String hex, int plus) {
-        return Bytes32.parse("%064x".formatted(new BigInteger(hex.substring(2), 16).add(BigInteger.valueOf(plus))));
+    Ask byChecker(int checker, Holdings holdings) {
+        return call(
+                Tokens.checker(checker),
+                Abi.selector("balances(address[],address[])") + usersAndTokens(holdings),
+                balances(holdings));
     }
 
-    /** The balances of 3 accounts in 20 tokens, by Multicall3. */
-    Ask multicall() {
-        return ask(world.path("portfolio"));
+    /** Creation code that returns the balances, in a call without {@code to}. */
+    Ask byLens(Holdings holdings) {
+        String data = "0x" + HexFormat.of().formatHex(contracts.code("lens")) + usersAndTokens(holdings);
+        return Ask.of("eth_call", Map.of("data", data), "0x" + balances(holdings));
     }
 
-    /** The same balances, a call each. */
-    List<Ask> separate() {
-        return world.path("separate").valueStream().map(this::ask).toList();
+    Ask byToken(Tokens.Holding holding) {
+        return call(Tokens.token(holding.token()), balanceOf(holding), balance(holding));
     }
 
-    /** A balance in a further token, which stands behind a proxy. */
-    Ask proxied() {
-        return ask(world.path("proxied"));
-    }
-
-    /** A quote of Uniswap V3 that crosses five ticks. */
     Ask quote() {
-        return ask(world.path("quote"));
+        return new Ask(
+                "eth_call", List.of(contracts.quote(), "latest"), result -> result.startsWith(contracts.quoted()));
     }
 
-    private Ask ask(JsonNode answered) {
-        String result = answered.path("result").asText();
-        for (JsonNode balance : world.path("balances")) {
-            String first = balance.path("value").asText();
-            result = result.replace(word(first, 0).hex(), word(first, changes).hex());
-        }
-        return new Ask("eth_call", List.of(answered.path("call"), "latest"), result);
+    /** The nonce and the estimate for a transfer of a token that has no proxy. */
+    List<Ask> beforeTransfer(int sender, int payee, int token) {
+        String from = Tokens.user(sender).toString();
+        String data = "0x" + Abi.selector("transfer(address,uint256)") + Abi.word(Tokens.user(payee)) + Abi.word(1);
+        Map<String, String> transfer =
+                Map.of("from", from, "to", Tokens.token(token).toString(), "data", data);
+        return List.of(
+                Ask.of("eth_getTransactionCount", from, Hex.of(Tokens.nonce(sender))),
+                new Ask("eth_estimateGas", List.of(transfer, "latest"), this::isTransferGas));
     }
 
-    /** Returns the writes that change all 60 balances; from now on, the results have them. */
-    List<SlotChange> changeBalances() {
-        changes++;
-        return world.path("balances")
-                .valueStream()
-                .map(one -> new SlotChange(
-                        address(one.path("address").asText()),
-                        word(one.path("slot").asText(), 0),
-                        Optional.of(word(one.path("value").asText(), changes))))
-                .toList();
+    private boolean isTransferGas(String result) {
+        return result.matches("0x[0-9a-f]+")
+                && Math.abs(new BigInteger(result.substring(2), 16).doubleValue() / contracts.transferGas() - 1)
+                        < ESTIMATE_TOLERANCE;
+    }
+
+    /** Returns the writes that change all these balances; from now on, the results have them. */
+    List<SlotChange> change(Holdings holdings) {
+        return holdings.all().stream().map(tokens::change).toList();
+    }
+
+    private static Ask call(AccountAddress to, String data, String result) {
+        return Ask.of("eth_call", Map.of("to", to.toString(), "data", "0x" + data), "0x" + result);
+    }
+
+    private static String balanceOf(Tokens.Holding holding) {
+        return BALANCE_OF + Abi.word(Tokens.user(holding.user()));
+    }
+
+    private static String usersAndTokens(Holdings holdings) {
+        return Abi.dynamic(
+                Abi.array(holdings.users().stream()
+                        .map(user -> Abi.word(Tokens.user(user)))
+                        .toList()),
+                Abi.array(holdings.tokens()
+                        .mapToObj(token -> Abi.word(Tokens.token(token)))
+                        .toList()));
+    }
+
+    private String balance(Tokens.Holding holding) {
+        return Abi.word(tokens.balance(holding));
+    }
+
+    private String balances(Holdings holdings) {
+        return Abi.dynamic(Abi.array(holdings.all().stream().map(this::balance).toList()));
     }
 }

@@ -133,10 +133,11 @@ class BenchCommandTest {
     @Test
     @Tag("long")
     void aWalletMakesItsJourneys() {
-        int code = run("wallet", "--leaves=100000", "--minutes=2", "--iterations=1");
+        int code = run("wallet", "--leaves=300000", "--minutes=2", "--line=1000,1000,2");
 
         assertThat(code).as(err.toString()).isZero();
-        assertThat(out.toString()).contains("goal at most 30").contains("most resident memory");
+        assertThat(out.toString())
+                .contains("1,000 tokens by checker", "on the line", "the session: keys a row", "most resident memory");
     }
 
     @Test
@@ -145,6 +146,8 @@ class BenchCommandTest {
         assertThat(err.toString()).contains("steam");
         assertThat(run("scan", "--memory=lots")).isNotZero();
         assertThat(err.toString()).contains("lots");
+        assertThat(run("wallet", "--journeys=listed,moon")).isEqualTo(2);
+        assertThat(err.toString()).contains("moon", "unlisted-1000");
     }
 
     private int run(String... arguments) {

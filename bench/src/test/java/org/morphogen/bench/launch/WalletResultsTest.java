@@ -1,0 +1,81 @@
+package org.morphogen.bench.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.wallet.Cost;
+import org.morphogen.bench.wallet.Costs;
+import org.morphogen.bench.wallet.Journey;
+import org.morphogen.bench.wallet.Usage;
+
+class WalletResultsTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final long PASS_NANOS = SECOND / 2;
+    private static final Usage USAGE = new Usage(80_000_000, 5_000_000, 0, 0);
+
+    private final Costs loopback = costs();
+    private final Costs line = costs();
+
+    @Test
+    void passesAreFromLoopbackSecondsFromTheLineAndBytesFromTheNodes() {
+        loopback.add(Journey.THOUSAND, cost(4, 1));
+        line.add(Journey.THOUSAND, cost(30, 1));
+
+        assertRow("1,000 tokens by checker", 8, 16);
+        assertRow("its bytes", 80, 85);
+        assertRow("on the line", 30, 35);
+        assertThat(results(true).hasFailures()).isFalse();
+        assertThat(row(results(false), "on the line").goal()).isEmpty();
+    }
+
+    @Test
+    void journeysAreComparedWithTheirBaselines() {
+        loopback.add(Journey.NONCE, cost(1, 1));
+        loopback.add(Journey.NONCE_BESIDE, cost(3, 1));
+        loopback.add(Journey.EVM_THOUSAND, cost(1, 2));
+        loopback.add(Journey.EVM_TWO_THOUSAND, cost(1, 6));
+
+        assertRow("more than alone", 4, 6);
+        assertRow("the EVM's processor time over that of 1,000", 3, 2.2);
+    }
+
+    @Test
+    void aFailedRequestIsNamedAndReachesNoGoal() {
+        loopback.add(Journey.THOUSAND, new Cost(SECOND, USAGE, 0, Optional.of("execution aborted")));
+
+        WalletResults results = results(true);
+        assertThat(results.hasFailures()).isTrue();
+        assertThat(row(results, "1,000 tokens by checker").detail()).contains("FAILED: execution aborted");
+        assertThat(row(results, "1,000 tokens by checker").goal()).isEmpty();
+        assertThat(row(results, "its bytes").goal()).isEmpty();
+    }
+
+    private void assertRow(String name, double figure, double goal) {
+        Result row = row(results(true), name);
+        assertThat(row.figure().median()).isEqualTo(figure);
+        assertThat(row.goal()).contains(Goal.atMost(goal));
+    }
+
+    private static Result row(WalletResults results, String name) {
+        return results.all().stream()
+                .filter(result -> result.name().strip().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private WalletResults results(boolean isHomeLine) {
+        return new WalletResults(
+                new WalletResults.Played(loopback, line), costs(), Optional.empty(), isHomeLine, PASS_NANOS, 1);
+    }
+
+    private static Cost cost(int seconds, int evmSeconds) {
+        return new Cost(seconds * SECOND, USAGE, evmSeconds * SECOND, Optional.empty());
+    }
+
+    private static Costs costs() {
+        return new Costs((_, _) -> {});
+    }
+}
