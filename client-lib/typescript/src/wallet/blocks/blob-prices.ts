@@ -1,16 +1,9 @@
 import type { BlockHeader } from '../../view/block-header.js';
 import { type BlobSchedule, isSameSchedule, type StatedChain } from '../../view/stated-chain.js';
-import { BLOB_FRACTIONS, blobPrice, SCHEDULES } from '../evm/forks.js';
+import { blobPrice, SCHEDULES } from '../evm/forks.js';
+import { BPO1, BPO2, CANCUN, GAS_PER_BLOB, nextExcess, PRAGUE } from '../evm/next-fees.js';
 import { HeaderJson } from './header-json.js';
 import { isQuantity } from './rlp-shape.js';
-
-export const GAS_PER_BLOB = 1n << 17n;
-/** The execution gas whose price is a blob's reserve price (EIP-7918). */
-const BLOB_BASE_COST = 1n << 13n;
-const CANCUN: BlobSchedule = { target: 3n, max: 6n, baseFeeUpdateFraction: BLOB_FRACTIONS.cancun };
-const PRAGUE: BlobSchedule = { target: 6n, max: 9n, baseFeeUpdateFraction: BLOB_FRACTIONS.prague };
-const BPO1: BlobSchedule = { target: 10n, max: 15n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo1 };
-const BPO2: BlobSchedule = { target: 14n, max: 21n, baseFeeUpdateFraction: BLOB_FRACTIONS.bpo2 };
 
 /**
  * The price of blob gas in a chain's blocks. It follows from the header's excess and a schedule that no header states
@@ -33,7 +26,10 @@ export class BlobPrices {
     return header.fields.excessBlobGas === undefined
       ? 0n
       : this.agreed(header, (schedule) =>
-          blobPrice(nextExcess(header, schedule, this.chainId), schedule.baseFeeUpdateFraction),
+          blobPrice(
+            nextExcess(header, schedule, hasReservePrice(header, this.chainId)),
+            schedule.baseFeeUpdateFraction,
+          ),
         );
   }
 
@@ -109,21 +105,8 @@ function isUsable({ target, max, baseFeeUpdateFraction }: BlobSchedule): boolean
 }
 
 /** Headers of Prague and Osaka look alike. On an unknown chain the newer rules count, as they do for calls. */
-function nextExcess(
-  header: BlockHeader,
-  { target, max, baseFeeUpdateFraction }: BlobSchedule,
-  chainId: number,
-): bigint {
-  const [excess, used] = [BigInt(header.fields.excessBlobGas!), BigInt(header.fields.blobGasUsed!)];
-  const beyondTarget = excess + used - target * GAS_PER_BLOB;
-  if (beyondTarget < 0n) {
-    return 0n;
-  }
-  const isBelowReserve =
-    header.fields.requestsHash !== undefined &&
-    header.timestamp >= (SCHEDULES[chainId]?.osaka ?? 0) &&
-    blobPrice(excess, baseFeeUpdateFraction) * GAS_PER_BLOB < HeaderJson.baseFee(header) * BLOB_BASE_COST;
-  return isBelowReserve ? excess + (used * (max - target)) / max : beyondTarget;
+function hasReservePrice({ fields, timestamp }: BlockHeader, chainId: number): boolean {
+  return fields.requestsHash !== undefined && timestamp >= (SCHEDULES[chainId]?.osaka ?? 0);
 }
 
 function statedPrice(stated: unknown): bigint | undefined {

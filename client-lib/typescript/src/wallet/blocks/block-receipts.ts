@@ -1,7 +1,8 @@
 import { bytesToBigInt } from '@ethereumjs/util';
 import type { BlockHeader } from '../../view/block-header.js';
 import { isAbsent, quantity } from '../rpc/parameters.js';
-import { type BlobPrices, GAS_PER_BLOB } from './blob-prices.js';
+import { GAS_PER_BLOB } from '../evm/next-fees.js';
+import type { BlobPrices } from './blob-prices.js';
 import { rlpItems } from './rlp-items.js';
 import { type Json, ListOf, Scalar, Struct } from './rlp-shape.js';
 import { Transaction } from './transaction.js';

@@ -2,6 +2,7 @@ import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
 import type { BlockHeader } from '../../view/block-header.js';
+import { nextBaseFee } from '../evm/next-fees.js';
 import { quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { BlobPrices } from './blob-prices.js';
@@ -14,8 +15,6 @@ import type { Json } from './rlp-shape.js';
 import { rewards, suggestedTip, TIP_BLOCKS } from './tips.js';
 import { UpstreamFees } from './upstream-fees.js';
 import type { Upstream } from './upstream.js';
-
-const BASE_FEE_CHANGE = 8n;
 
 /** Fees: computed from the parties' blocks, or else the upstream's word. What headers state comes from them. */
 export class Fees {
@@ -114,13 +113,4 @@ export class Fees {
     }
     return this.upstreamFees;
   }
-}
-
-/** EIP-1559. */
-function nextBaseFee(header: BlockHeader): bigint {
-  const baseFee = HeaderJson.baseFee(header);
-  const target = BigInt(header.fields.gasLimit!) / 2n || 1n;
-  const above = BigInt(header.fields.gasUsed!) - target;
-  const change = (baseFee * above) / target / BASE_FEE_CHANGE;
-  return baseFee + (above > 0n ? change || 1n : change);
 }

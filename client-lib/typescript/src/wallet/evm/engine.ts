@@ -24,13 +24,15 @@ export function rulesOf(fork: Fork, chainId: number): Common {
   return createCustomCommon({ chainId }, Mainnet, { hardfork: fork, customCrypto: { kzg: POINT_EVALUATION } });
 }
 
+/** Stands around each frame. */
+export type Around = (call: EVMRunCallOpts, run: () => Promise<EVMResult>) => Promise<EVMResult>;
+
 export interface EvmOptions {
   readonly state: RunState;
   readonly meter: Meter;
   readonly hashOf: (number: number) => Hex;
   readonly watch?: Watch | undefined;
-  /** Stands around each frame. */
-  readonly around?: (call: EVMRunCallOpts, run: () => Promise<EVMResult>) => Promise<EVMResult>;
+  readonly around?: Around;
 }
 
 /** Makes the library's objects for one fork. Building them takes milliseconds, so each run gets a copy of a pattern. */

@@ -9,8 +9,8 @@ import type { BlockOverrides, Message } from './request.js';
 import type { ChainState } from './state.js';
 
 /** The contract that keeps the hashes of so many blocks (EIP-2935). */
-const HISTORY: Hex = '0x0000f90827f1c53a10cb7a02335b175320002935';
-const HISTORY_BLOCKS = 8191;
+export const HISTORY: Hex = '0x0000f90827f1c53a10cb7a02335b175320002935';
+export const HISTORY_BLOCKS = 8191;
 
 /** The block after which a call runs. */
 export interface CallBlock {
@@ -41,7 +41,7 @@ export class Environment {
   }
 
   /** Returns as much of a block as the EVM reads. A call that offers no fee sees no base fee. */
-  blockFor({ feeCap, blobFeeCap }: Pick<Message, 'feeCap' | 'blobFeeCap'>): NonNullable<RunTxOpts['block']> {
+  blockFor({ feeCap, blobFeeCap }: Partial<Message> = {}): NonNullable<RunTxOpts['block']> {
     const { overrides } = this;
     const { number = 0, timestamp = 0, difficulty = 0, mixHash = 0, slotNumber = 0, miner } = this.block.header.fields;
     const header = {

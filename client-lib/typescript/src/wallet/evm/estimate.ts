@@ -4,9 +4,10 @@ import { failed } from '../rpc/rpc-error.js';
 import { quantity } from '../rpc/parameters.js';
 import { errorOf, OUT_OF_GAS } from './failures.js';
 import { GAS_CAP, type Machine, type Outcome } from './machine.js';
+import { GAS_PER_BLOB } from './next-fees.js';
 import { EnoughGuesses } from './reads.js';
 import type { Message } from './request.js';
-import { BLOB_GAS, InvalidMessage, MAX_TRANSACTION_GAS } from './validation.js';
+import { InvalidMessage, MAX_TRANSACTION_GAS } from './validation.js';
 
 const TRANSFER_GAS = 21_000n;
 const CALL_STIPEND = 2300n;
@@ -71,7 +72,7 @@ function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, b
   }
   if (feeCap > 0n) {
     const funds = (machine.state().held(from)?.balance ?? 0n) - value;
-    const forBlobs = BigInt(blobHashes?.length ?? 0) * BLOB_GAS * blobFeeCap;
+    const forBlobs = BigInt(blobHashes?.length ?? 0) * GAS_PER_BLOB * blobFeeCap;
     if (funds <= forBlobs) {
       throw failed(funds <= 0n ? 'insufficient funds for transfer' : 'insufficient funds for gas * price + value');
     }

@@ -13,6 +13,8 @@ import { MAX_PRECOMPILE_GAS, PrecompileTooLong } from './precompile-bound.js';
 import { Reads } from './reads.js';
 import { RequestText } from './request-text.js';
 import { type Message, NO_BLOCK_OVERRIDES, readRequest } from './request.js';
+import { Simulation } from './simulate.js';
+import { readSimulation } from './simulation-request.js';
 import { TimeSlices, Turns } from './time-slices.js';
 import { WarmUps } from './warm-up.js';
 
@@ -32,10 +34,16 @@ function ofOneMessage(answer: (machine: Machine, message: Message, chainId: numb
   };
 }
 
+const simulate: Method = (parameters, chainId) => {
+  const request = readSimulation(parameters, BigInt(chainId));
+  return (attempt, fork, block) => new Simulation(request, attempt, fork, chainId).after(block);
+};
+
 const METHODS = {
   eth_call: ofOneMessage(call),
   eth_estimateGas: ofOneMessage(estimate),
   eth_createAccessList: ofOneMessage(createAccessList),
+  eth_simulateV1: simulate,
 } as const;
 
 export type EvmMethod = keyof typeof METHODS;

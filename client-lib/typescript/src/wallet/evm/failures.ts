@@ -1,5 +1,5 @@
 // Says how a run has failed in geth's codes and words, since libraries match on them.
-import type { ExecResult } from '@ethereumjs/evm';
+import { EVMError, type ExecResult } from '@ethereumjs/evm';
 import { bytesToBigInt, bytesToHex } from '@ethereumjs/util';
 import { CODE, failed, ProviderError } from '../rpc/rpc-error.js';
 
@@ -34,6 +34,11 @@ const PANICS: Readonly<Record<string, string>> = {
 const RETURNDATACOPY = 0x3e;
 const INVALID = 0xfe;
 const WORD = 32;
+
+/** Returns what ends the running frame alone when it is thrown. The library's class is no Error, so it has no stack to build. */
+export function endOfFrame(why: EVMError['error']): Error {
+  return new EVMError(why) as unknown as Error;
+}
 
 /** Returns why the execution has ended early, if it has. */
 export function haltOf({ exceptionError, runState }: ExecResult): string | undefined {

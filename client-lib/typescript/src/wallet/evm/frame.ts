@@ -2,6 +2,7 @@
 // frame. This one does pushes, jumps and words of memory itself, and leaves the meaning of all others to the library.
 import type { Common } from '@ethereumjs/common';
 import { type EVM, EVMError, type EVMOpts } from '@ethereumjs/evm';
+import { endOfFrame } from './failures.js';
 import type { Meter } from './meter.js';
 
 type Custom = Extract<NonNullable<EVMOpts['customOpcodes']>[number], { logicFunction: unknown }>;
@@ -88,7 +89,7 @@ function runPlain(frame: Frame, common: Common, opcodes: readonly Opcode[], mete
       gas -= opcodeInfo.fee;
       if (gas < 0) {
         gas = 0;
-        throw new EVMError(OUT_OF_GAS);
+        throw endOfFrame(OUT_OF_GAS);
       }
       frame.programCounter++;
       if (opCode >= PUSH1 && opCode <= PUSH32) {
@@ -155,7 +156,7 @@ const destinations = new WeakMap<Uint8Array, Uint8Array>();
 function checkedDestination(code: Uint8Array, at: number): number {
   const bits = destinations.get(code) ?? destinationsOf(code);
   if (at >= code.length || (bits[at >> 3] & (1 << (at & 7))) === 0) {
-    throw new EVMError(INVALID_JUMP);
+    throw endOfFrame(INVALID_JUMP);
   }
   return at;
 }

@@ -1,9 +1,9 @@
-import type { EVM } from '@ethereumjs/evm';
+import type { EVM, Log } from '@ethereumjs/evm';
 import { createBlob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, type TypedTransaction } from '@ethereumjs/tx';
 import { createAddressFromString } from '@ethereumjs/util';
 import { runTx } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
-import type { Engine } from './engine.js';
+import type { Around, Engine } from './engine.js';
 import type { Environment } from './environment.js';
 import { haltOf } from './failures.js';
 import type { Watch } from './frame.js';
@@ -27,14 +27,21 @@ export interface Outcome {
   readonly gasUsed: bigint;
   /** The gas used before refunds. */
   readonly peakGas: bigint;
+  /** What counts towards a block's limit. State gas came with Amsterdam. */
+  readonly executionGas: bigint;
+  readonly stateGas: bigint;
+  readonly logs: readonly Log[];
 }
 
 export interface RunOptions {
   /** Whether execution may take all the gas, not only what a transaction's may. */
   readonly isCall?: boolean;
+  /** Whether the code sees the block's fees even if the message offers none. */
+  readonly seesFees?: boolean;
   /** Gets the EVM before it runs. */
   readonly observe?: (evm: EVM) => void;
   readonly watch?: Watch;
+  readonly around?: Around;
 }
 
 /** What all runs of one attempt share. */
@@ -44,7 +51,7 @@ export interface Attempt {
   readonly meter: Meter;
 }
 
-/** Runs messages as transactions, each on the state after the same block. */
+/** Runs messages as transactions: each on the state after the same block, or all on one state that they change. */
 export class Machine {
   readonly reads: Reads;
 
@@ -52,19 +59,24 @@ export class Machine {
     private readonly attempt: Attempt,
     readonly environment: Environment,
     private readonly overrides: ReadonlyMap<Hex, AccountOverride>,
+    private readonly shared?: RunState,
   ) {
     this.reads = attempt.reads;
   }
 
   /** Returns the state before a run. */
   state(): RunState {
+    if (this.shared !== undefined) {
+      return this.shared;
+    }
     const state = new RunState(this.reads);
     state.override(this.overrides);
     return state;
   }
 
   /** Fails with InvalidMessage if the message cannot begin. */
-  async run(message: Message, gas: bigint, { isCall = false, observe, watch }: RunOptions = {}): Promise<Outcome> {
+  async run(message: Message, gas: bigint, options: RunOptions = {}): Promise<Outcome> {
+    const { isCall = false, seesFees = false, observe, watch, around } = options;
     const { engine, meter, reads } = this.attempt;
     const state = this.state();
     meter.instructions += WORK_OF_A_RUN + message.data.length;
@@ -77,8 +89,11 @@ export class Machine {
       meter,
       watch,
       hashOf: (number) => this.environment.hashOf(number, reads),
-      async around(call, run) {
-        const result = await reads.within(call, run);
+      around: async (call, run) => {
+        if (seesFees && call.message === undefined) {
+          call.block = this.environment.blockFor();
+        }
+        const result = await reads.within(call, around ? () => around(call, run) : run);
         if (call.message === undefined) {
           state.endExecution();
         }
@@ -88,7 +103,7 @@ export class Machine {
     movePrecompiles(evm.precompiles, this.overrides);
     observe?.(evm);
     state.beginTransaction();
-    const { execResult, totalGasSpent, blockGasSpent } = await runTx(engine.newVm(evm), {
+    const { execResult, totalGasSpent, blockGasSpent, txRegularGas, txStateGas } = await runTx(engine.newVm(evm), {
       tx,
       block: this.environment.blockFor(message),
       skipNonce: true,
@@ -101,6 +116,9 @@ export class Machine {
       returned: execResult.returnValue,
       gasUsed: totalGasSpent,
       peakGas: peakGas > floor ? peakGas : floor,
+      executionGas: txRegularGas ?? totalGasSpent,
+      stateGas: txStateGas ?? 0n,
+      logs: execResult.logs ?? [],
     };
   }
 

@@ -2,6 +2,7 @@ import { EVMError, type EVMResult, type EVMRunCallOpts } from '@ethereumjs/evm';
 import type { Hex } from '../../hex.js';
 import { word } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
+import { endOfFrame } from './failures.js';
 import { Lacks, RANK, type Rank } from './lacks.js';
 import { type AccountLeaf, CODE_OF, type Leaf, type Leaves, type Value, type WarmUp } from './leaves.js';
 import type { RequestText } from './request-text.js';
@@ -101,8 +102,7 @@ export class Reads implements ChainState {
       path.unread = address;
     }
     if (path.guessedSlots >= Math.max(MAX_GUESSES_OF_A_FRAME, path.provenSlots)) {
-      // This ends the frame alone.
-      throw new EVMError(EVMError.errorMessages.REVERT);
+      throw endOfFrame(EVMError.errorMessages.REVERT);
     }
     return 0n;
   }

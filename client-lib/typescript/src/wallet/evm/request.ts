@@ -63,15 +63,15 @@ export const NO_BLOCK_OVERRIDES = blockOverridesOf({});
 
 /** The second parameter, the block, is the caller's to read. */
 export function readRequest([call, , accounts, block]: readonly unknown[], chainId: bigint): CallRequest {
-  const overrides = Object.entries(optional('state overrides', accounts, fieldsOf) ?? {});
+  const overrides = optional('state overrides', accounts, fieldsOf) ?? {};
   return {
     message: messageOf(fieldsOf('call', call), chainId),
-    accounts: new Map(overrides.map(([address, one]) => [addressOf('overridden account', address), overrideOf(one)])),
+    accounts: accountOverridesOf(overrides),
     block: blockOverridesOf(optional('block overrides', block, fieldsOf) ?? {}),
   };
 }
 
-function messageOf(call: Fields, chainId: bigint): Message {
+export function messageOf(call: Fields, chainId: bigint): Message {
   const price = optional('gasPrice', call.gasPrice, numberOf);
   const feeCap = optional('maxFeePerGas', call.maxFeePerGas, numberOf);
   const tip = optional('maxPriorityFeePerGas', call.maxPriorityFeePerGas, numberOf);
@@ -130,6 +130,12 @@ function authorizationOf(entry: unknown): Authorization {
   };
 }
 
+export function accountOverridesOf(overrides: Fields): Map<Hex, AccountOverride> {
+  return new Map(
+    Object.entries(overrides).map(([address, one]) => [addressOf('overridden account', address), overrideOf(one)]),
+  );
+}
+
 function overrideOf(entry: unknown): AccountOverride {
   const { nonce, balance, code, state, stateDiff, movePrecompileToAddress } = fieldsOf('state override', entry ?? {});
   if (!isAbsent(state) && !isAbsent(stateDiff)) {
@@ -146,7 +152,7 @@ function overrideOf(entry: unknown): AccountOverride {
   };
 }
 
-function blockOverridesOf(block: Fields): BlockOverrides {
+export function blockOverridesOf(block: Fields): BlockOverrides {
   for (const name of ['beaconRoot', 'withdrawals']) {
     if (!isAbsent(block[name])) {
       throw failed(`block override "${name}" is not supported for this RPC method`);

@@ -1,13 +1,14 @@
 // What a node checks before it runs a call. Its words are geth's, without the sender's address and balance.
 import { getCalldataFloorGas, type TypedTransaction } from '@ethereumjs/tx';
 import type { Environment } from './environment.js';
+import { GAS_PER_BLOB } from './next-fees.js';
 import type { Message } from './request.js';
 
-export const BLOB_GAS = 131_072n;
 /** The most that a transaction may spend on execution (EIP-7825). */
 export const MAX_TRANSACTION_GAS = 1n << 24n;
 
 const MAX_BLOBS = 6;
+const BLOB_FEE_TOO_LOW = 'max fee per blob gas less than block blob gas fee';
 
 /** A message that no block could include. */
 export class InvalidMessage extends Error {
@@ -27,10 +28,9 @@ function require(condition: boolean, otherwise: string): void {
 
 export function requireValid(message: Message, gas: bigint, balance: bigint, environment: Environment): void {
   const { feeCap, tip, blobHashes, blobFeeCap = 0n, authorizations } = message;
-  require(tip <= feeCap, 'max priority fee per gas higher than max fee per gas');
-  require(feeCap === 0n ||
-    feeCap >=
-      environment.baseFee, `max fee per gas less than block base fee: maxFeePerGas: ${feeCap}, baseFee: ${environment.baseFee}`);
+  if (feeCap > 0n || tip > 0n) {
+    requireGasFee(message, environment);
+  }
   if (blobHashes !== undefined) {
     requireValidBlobs(blobHashes, blobFeeCap, environment);
   }
@@ -42,7 +42,7 @@ export function requireValid(message: Message, gas: bigint, balance: bigint, env
   require(message.to !== undefined ||
     size <= limit ||
     !environment.has('shanghai'), `max initcode size exceeded: code size ${size} limit ${limit}`);
-  const cost = gas * feeCap + message.value + BigInt(blobHashes?.length ?? 0) * BLOB_GAS * blobFeeCap;
+  const cost = gas * feeCap + message.value + BigInt(blobHashes?.length ?? 0) * GAS_PER_BLOB * blobFeeCap;
   require(cost <= balance, 'insufficient funds for gas * price + value');
 }
 
@@ -51,7 +51,18 @@ function requireValidBlobs(hashes: readonly string[], feeCap: bigint, environmen
   require(hashes.length > 0, 'blob transaction missing blob hashes');
   require(hashes.length <= MAX_BLOBS, 'blob transaction has too many blobs');
   hashes.forEach((hash, i) => require(hash.startsWith('0x01'), `blob ${i} has invalid hash version`));
-  require(feeCap === 0n || feeCap >= environment.blobBaseFee, 'max fee per blob gas less than block blob gas fee');
+  require(feeCap === 0n || feeCap >= environment.blobBaseFee, BLOB_FEE_TOO_LOW);
+}
+
+/** What a call that offers no fee is spared, but a transaction is not. */
+export function requireFeesCovered(message: Message, environment: Environment): void {
+  requireGasFee(message, environment);
+  require(message.blobHashes === undefined || (message.blobFeeCap ?? 0n) >= environment.blobBaseFee, BLOB_FEE_TOO_LOW);
+}
+
+function requireGasFee({ feeCap, tip }: Message, { baseFee }: Environment): void {
+  require(tip <= feeCap, 'max priority fee per gas higher than max fee per gas');
+  require(feeCap >= baseFee, `max fee per gas less than block base fee: maxFeePerGas: ${feeCap}, baseFee: ${baseFee}`);
 }
 
 /** Returns the least that the transaction costs. */

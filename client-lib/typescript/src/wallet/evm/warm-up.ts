@@ -105,7 +105,7 @@ export class WarmUps {
       meter: new Meter(() => this.turns.pace()),
       hashOf: (number) => this.environment.hashOf(number, chain),
     });
-    const block = this.environment.blockFor({ feeCap: 0n, blobFeeCap: undefined });
+    const block = this.environment.blockFor({ feeCap: 0n });
     const to = createAddressFromString(contract);
     await this.turns.pace();
     const [{ status }] = await Promise.allSettled([

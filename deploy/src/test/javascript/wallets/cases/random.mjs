@@ -5,9 +5,9 @@ import { accountOf, ask, hex, rpc, show } from '../lib/util.mjs';
 import { ABSENT, balanceSlot, built, HOLDING, MULTICALL, PAYEE, TOKENS } from '../lib/world.mjs';
 import { authorizationOf, safeTransfer } from './calls.mjs';
 
-const SEED = process.env.SEED ?? '1';
+export const SEED = process.env.SEED ?? '1';
 
-class Random {
+export class Random {
   #count = 0;
 
   constructor(name) {
@@ -27,7 +27,7 @@ class Random {
   }
 }
 
-function contractCall(c, random, from) {
+export function contractCall(c, random, from) {
   const anybody = () =>
     random.oneOf(from, PAYEE, accountOf(1).address, c.safe, pad(hex(0xa00 + random.below(9)), { size: 20 }));
   const amount = () => random.oneOf(0n, 1n, 1000n, HOLDING / 7n, HOLDING, HOLDING * 2n);
@@ -81,7 +81,7 @@ function contractCall(c, random, from) {
 }
 
 /** Returns code that stores, calls, creates and destroys, and then returns the gas that is left. */
-function program(c, random, self, depth = 0) {
+export function program(c, random, self, depth = 0) {
   const push = (value) => {
     const digits = toHex(toBytes(BigInt(value))).slice(2);
     return `${(0x5f + digits.length / 2).toString(16)}${digits}`;
@@ -107,7 +107,7 @@ function program(c, random, self, depth = 0) {
   return `0x${random.some(7, step).join('')}${end}`;
 }
 
-async function decorated(c, random, call, sender) {
+export async function decorated(c, random, call, sender) {
   const more = random.oneOf(
     {},
     {},

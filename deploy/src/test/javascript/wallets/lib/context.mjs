@@ -31,7 +31,7 @@ export function expectError(what, { result, error }, words, code = -32000) {
 }
 
 /** Leaves out the details in geth's words that we do not give: the sender and its balance, some sizes, later forks' opcodes. */
-function essence(text) {
+export function essence(text) {
   return text
     ?.replace(/: address 0x\w{40}(, (?=maxFeePerGas))?/, (_, more) => (more ? ': ' : ''))
     .replace(/(price \+ value) have \d+ want \d+|(than max fee per gas), maxPriority.*?\d+, maxFeePerGas: \d+/, '$1$2')

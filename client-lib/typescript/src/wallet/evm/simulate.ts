@@ -1,0 +1,176 @@
+import type { Hex } from '../../hex.js';
+import type { BlockHeader } from '../../view/block-header.js';
+import { type Fields, word } from '../rpc/parameters.js';
+import { CODE, ProviderError } from '../rpc/rpc-error.js';
+import { BlockGas } from './block-gas.js';
+import { type CallBlock, Environment, HISTORY, HISTORY_BLOCKS } from './environment.js';
+import type { Fork } from './forks.js';
+import { type Attempt, GAS_CAP, Machine, type Outcome } from './machine.js';
+import { type AccountOverride, NO_BLOCK_OVERRIDES } from './request.js';
+import { type Included, SimulatedBlock } from './simulated-block.js';
+import {
+  type BlockPlan,
+  requireWithin,
+  type SimulatedCall,
+  SIMULATION_CODE,
+  type SimulationRequest,
+  withoutGaps,
+} from './simulation-request.js';
+import { RunState } from './state.js';
+import { TransferLogs } from './transfer-logs.js';
+import { InvalidMessage, requireFeesCovered } from './validation.js';
+
+/** The contract that keeps the beacon chain's roots, in a ring as long as that of HISTORY (EIP-4788). */
+const BEACON_ROOTS: Hex = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
+/** EIP-2681. */
+const MAX_NONCE = (1n << 64n) - 1n;
+const GWEI = 10n ** 9n;
+/** Of all results and logs. */
+const MAX_OUTPUT_BYTES = 8 << 20;
+const BYTES_OF_A_LOG = 256;
+/** In plain instructions. */
+const WORK_OF_A_BLOCK = 50_000;
+
+/** How the words of an invalid message begin, and their code. */
+const CODES: readonly (readonly [string, number])[] = [
+  ['nonce too low', SIMULATION_CODE.nonceTooLow],
+  ['nonce too high', SIMULATION_CODE.nonceTooHigh],
+  ['max priority fee', CODE.invalidParameters],
+  ['max fee per gas less', SIMULATION_CODE.feeTooLow],
+  ['intrinsic gas', SIMULATION_CODE.intrinsicGas],
+  ['insufficient funds', SIMULATION_CODE.funds],
+  ['max initcode size', SIMULATION_CODE.initcodeSize],
+];
+
+const NO_CHANGE: AccountOverride = {
+  nonce: undefined,
+  balance: undefined,
+  code: undefined,
+  slots: new Map(),
+  replacesStorage: false,
+  movePrecompileTo: undefined,
+};
+
+/** One attempt at eth_simulateV1: blocks of calls, each on the state that those before have left. Used once. */
+export class Simulation {
+  private readonly state: RunState;
+  /** Of all blocks together. */
+  private gasLeft = GAS_CAP;
+  private outputBytes = 0;
+
+  constructor(
+    private readonly request: SimulationRequest,
+    private readonly attempt: Attempt,
+    private readonly fork: Fork,
+    private readonly chainId: number,
+  ) {
+    this.state = new RunState(attempt.reads);
+  }
+
+  async after(base: CallBlock): Promise<Fields[]> {
+    const results = [];
+    let parent = base.header;
+    let ancestors = [parent.parentHash, ...base.ancestors.slice(1)];
+    for (const plan of withoutGaps(this.request.blocks, parent)) {
+      ancestors = [parent.hash, ...ancestors];
+      const { header, json } = await this.runBlock(plan, parent, ancestors);
+      results.push(json);
+      parent = header;
+    }
+    return results;
+  }
+
+  private async runBlock(plan: BlockPlan, parent: BlockHeader, ancestors: readonly Hex[]) {
+    const { attempt, state, fork, request } = this;
+    attempt.meter.instructions += WORK_OF_A_BLOCK;
+    await attempt.meter.pace();
+    const block = new SimulatedBlock(plan, parent, fork, this.chainId, request);
+    const overrides = { ...NO_BLOCK_OVERRIDES, blobBaseFee: plan.overrides.blobBaseFee };
+    const environment = new Environment(fork, { header: block.draft, ancestors }, overrides);
+    const machine = new Machine(attempt, environment, plan.accounts, state);
+    const gas = new BlockGas(environment.gasLimit, request.validation && environment.has('amsterdam'));
+    state.override(plan.accounts);
+    state.override(systemWrites(block.draft));
+    for (const call of plan.calls) {
+      const included = await this.runCall(machine, call, gas.available, block.draft.fields.miner!);
+      gas.charge(included.outcome);
+      block.add(included);
+    }
+    for (const { address, amount } of environment.has('shanghai') ? plan.withdrawals : []) {
+      const balance = (state.held(address)?.balance ?? 0n) + amount * GWEI;
+      state.override(new Map(amount > 0n ? [[address, { ...NO_CHANGE, balance }]] : []));
+    }
+    return block.finish(gas.used);
+  }
+
+  private async runCall(machine: Machine, call: SimulatedCall, available: bigint, miner: Hex): Promise<Included> {
+    const { validation, traceTransfers } = this.request;
+    const wanted = call.gas ?? available;
+    if (wanted > available) {
+      const why = `block gas limit reached: remaining: ${available}, required: ${wanted}`;
+      throw new ProviderError(SIMULATION_CODE.blockIsFull, why);
+    }
+    const gas = wanted < this.gasLeft ? wanted : this.gasLeft;
+    const nonce = this.state.held(call.from)?.nonce ?? 0n;
+    if (nonce === MAX_NONCE && !validation) {
+      throw new ProviderError(SIMULATION_CODE.other, `nonce has max value, nonce: ${nonce}`);
+    }
+    if (call.tip > 0n) {
+      // Later calls may see what it gets.
+      this.state.held(miner);
+    }
+    try {
+      if (validation) {
+        this.requireNonce(call.nonce ?? nonce, nonce);
+        requireFeesCovered(call, machine.environment);
+      }
+      // From Amsterdam on, the protocol logs transfers itself (EIP-7708).
+      const tracer = traceTransfers && !machine.environment.has('amsterdam') ? new TransferLogs() : {};
+      const outcome = await machine.run(call, gas, { isCall: !validation, seesFees: true, ...tracer });
+      this.charge(outcome);
+      return { call, nonce: call.nonce ?? nonce, gas, isCapped: gas < wanted, outcome };
+    } catch (error) {
+      throw error instanceof InvalidMessage ? refusal(error, gas) : error;
+    }
+  }
+
+  /** An attempt on a guessed nonce goes on, to find what else it lacks. */
+  private requireNonce(stated: bigint, held: bigint): void {
+    if (stated !== held && this.attempt.reads.isProven) {
+      throw new InvalidMessage(`nonce too ${stated < held ? 'low' : 'high'}, tx: ${stated} state: ${held}`);
+    }
+    if (held === MAX_NONCE) {
+      throw new InvalidMessage(`nonce has max value, nonce: ${held}`);
+    }
+  }
+
+  private charge({ gasUsed, returned, logs }: Outcome): void {
+    this.gasLeft -= gasUsed;
+    this.outputBytes += logs.reduce((sum, [, , data]) => sum + BYTES_OF_A_LOG + data.length, returned.length);
+    requireWithin(
+      this.outputBytes,
+      MAX_OUTPUT_BYTES,
+      `results and logs exceed ${MAX_OUTPUT_BYTES >> 20} MiB. Split the simulation.`,
+    );
+  }
+}
+
+function refusal({ message }: InvalidMessage, gas: bigint): ProviderError {
+  const code = CODES.find(([words]) => message.startsWith(words))?.[1] ?? SIMULATION_CODE.other;
+  return new ProviderError(code, `err: ${message} (supplied gas ${gas})`);
+}
+
+/** What the system's calls write at a block's start. As overrides they need no lookup unless a call reads them. */
+function systemWrites({ fields, number, parentHash }: BlockHeader): Map<Hex, AccountOverride> {
+  const [writes, ring] = [new Map<Hex, AccountOverride>(), BigInt(HISTORY_BLOCKS)];
+  const write = (address: Hex, ...slots: [bigint, bigint][]): unknown =>
+    writes.set(address, { ...NO_CHANGE, slots: new Map(slots.map(([slot, value]) => [word(slot), value])) });
+  if (fields.parentBeaconBlockRoot !== undefined) {
+    const time = BigInt(fields.timestamp!);
+    write(BEACON_ROOTS, [time % ring, time], [ring + (time % ring), BigInt(fields.parentBeaconBlockRoot)]);
+  }
+  if (fields.requestsHash !== undefined) {
+    write(HISTORY, [BigInt(number - 1) % ring, BigInt(parentHash)]);
+  }
+  return writes;
+}

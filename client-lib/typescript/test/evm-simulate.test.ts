@@ -1,0 +1,71 @@
+// What is our own in eth_simulateV1. That the rest is geth's is shown by deploy/src/test/javascript/wallets.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Hex } from '../src/hex.js';
+import { HeaderJson } from '../src/wallet/blocks/header-json.js';
+import { Evm } from '../src/wallet/evm/evm.js';
+import { word } from '../src/wallet/rpc/parameters.js';
+import { addressOf, blockOf, HOLDER, RETURN_WORD, TokenChain, Wallet, wordOf } from './token-chain.js';
+
+interface Simulated {
+  readonly hash: Hex;
+  readonly stateRoot: Hex;
+  readonly calls: { returnData: Hex; logs: { topics: Hex[]; data: Hex; blockHash: Hex }[] }[];
+}
+
+const blockOverrides = { gasLimit: '0x3000000' };
+
+async function simulate(chain: TokenChain, payload: object): Promise<{ blocks: Simulated[]; wallet: Wallet }> {
+  const wallet = new Wallet(chain, { accounts: 16, slots: 32, codes: 8 });
+  const blocks = await new Evm({ chainId: 1 }).answer('eth_simulateV1', [payload], blockOf(5), wallet);
+  return { blocks: blocks as Simulated[], wallet };
+}
+
+test('calls see what earlier ones have written, and nothing is looked up that none of them reads', async () => {
+  const chain = new TokenChain();
+  const to = chain.put(addressOf('counter'), `60095460010180600955${RETURN_WORD}`, { [word(9n)]: word(40n) });
+  const stateOverrides = { [addressOf('untouched')]: { balance: '0x1' } };
+  const calls = [{ from: HOLDER, to }];
+
+  const { blocks, wallet } = await simulate(chain, {
+    blockStateCalls: [{ blockOverrides, stateOverrides, calls: [...calls, ...calls] }, { calls }],
+  });
+
+  assert.deepEqual(
+    blocks.map((block) => block.calls.map(({ returnData }) => Number(returnData))),
+    [[41, 42], [43]],
+  );
+  assert.deepEqual(wallet.lastRead, [HOLDER, to, `code ${to}`, to + word(9n)]);
+});
+
+test("a block's hash is that of its header with a state root of zero, and later blocks and logs have it", async () => {
+  const chain = new TokenChain();
+  const to = chain.put(addressOf('hash of 6'), `600640${RETURN_WORD}`);
+
+  const { blocks } = await simulate(chain, {
+    traceTransfers: true,
+    blockStateCalls: [
+      { blockOverrides, stateOverrides: { [HOLDER]: { balance: '0x9' } }, calls: [{ from: HOLDER, to, value: '0x2' }] },
+      { blockOverrides: { number: '0x9' }, calls: [{ to }] },
+    ],
+  });
+
+  const [{ hash, stateRoot, calls }] = blocks;
+  assert.deepEqual([blocks.length, stateRoot, hash], [4, word(0n), HeaderJson.parse(blocks[0])?.hash]);
+  assert.equal(blocks[3].calls[0].returnData, hash);
+  assert.deepEqual(
+    calls[0].logs.map(({ topics, data, blockHash }) => [...topics.slice(1), data, blockHash]),
+    [[wordOf(HOLDER), wordOf(to), word(2n), hash]],
+  );
+});
+
+test('results and transient storage are bounded', async () => {
+  const chain = new TokenChain();
+  const of = (code: string, count: number) => {
+    const calls = Array.from({ length: count }, () => ({ to: chain.put(addressOf(code), code) }));
+    return simulate(chain, { blockStateCalls: [{ blockOverrides, calls }] });
+  };
+
+  await assert.rejects(of('621000005ff3', 9), { code: -38026, message: /8 MiB/ });
+  await assert.rejects(of('5b5f5f5d5f56', 1), { code: -32000, message: /65536 transient/ });
+});
