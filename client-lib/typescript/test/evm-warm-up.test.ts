@@ -161,3 +161,15 @@ test("code behind a warm-up's account lacks by its address if it is not at hand"
   assert.deepEqual(lacksOf(wallet).filter(isCode).map(accountOf), [proxy, addressOf('implementation 3')]);
   assert.ok(!lacksOf(wallet).includes(addressOf('implementation 3')));
 });
+
+test('code that a warm-up has read spares no lookup outside its contract', async () => {
+  const [evm, chain] = [newEvm(), new TokenChain()];
+  const guessed = chain.put(addressOf('a wallet'), `${TOKEN}77`);
+  const spy = chain.put(addressOf('spy'), `73${guessed.slice(2)}3b50${TOKEN}`);
+  const read = await evm.warmUp([CHECKER, spy], BLOCK, chain.read);
+  const wallet = new Wallet(chain, SHAPE, { ...(await chain.listed(read)), ...(await chain.read([guessed])) });
+
+  await evm.answer('eth_call', checkOf([guessed]), BLOCK, wallet);
+  assert.ok(read[spy].filter(isCode).map(accountOf).includes(guessed));
+  assert.deepEqual(lacksOf(wallet).filter(isCode).map(accountOf), [guessed]);
+});

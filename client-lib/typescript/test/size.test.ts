@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 
 for (const [entry, most] of [
   ['src/index.ts', 60_000],
-  ['src/wallet/index.ts', 240_000],
+  ['src/wallet/index.ts', 250_000],
 ] as const)
   test(`${entry} takes less than ${most} bytes, compressed`, async (t) => {
     const { outputFiles } = await build({

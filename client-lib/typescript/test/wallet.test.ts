@@ -24,7 +24,7 @@ test("the fallback gets what is the wallet's, and what the application lists", a
   for (const method of passed) {
     assert.equal(await ethereum.request({ method }), '0x2a');
   }
-  for (const method of ['eth_simulateV1', 'debug_traceCall', 'alchemy_getTokenBalances', 'constructor']) {
+  for (const method of ['trace_call', 'debug_traceCall', 'alchemy_getTokenBalances', 'constructor']) {
     await assert.rejects(ethereum.request({ method, params: [contract] }), { code: -32601, message: /does not exist/ });
   }
   await ethereum.request(CALL);

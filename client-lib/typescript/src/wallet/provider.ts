@@ -1,6 +1,7 @@
 import { type Client, connect } from '../client.js';
 import type { Events } from '../provider.js';
 import { usualNotes } from '../read/corruption.js';
+import { plainReader } from '../read/plain-reader.js';
 import type { Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
@@ -67,7 +68,7 @@ class Provider implements WalletProvider {
   ) {
     this.fallback = requestsOf(settings.fallback);
     const peers: Peers = {
-      parties: partiesOf(client),
+      parties: { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) },
       headers: settings.headers,
       upstream: requestsOf(settings.upstream) ?? this.fallback,
       fallback: this.fallback,

@@ -10,7 +10,7 @@ import type { Evm } from './evm/evm.js';
 import { ChainHead, type HeadSettings } from './head/chain-head.js';
 import { HeaderTrust } from './head/header-trust.js';
 import { NamedBlocks } from './head/named-blocks.js';
-import type { Parties } from './head/parties.js';
+import type { PartiesWithPlainReads } from './head/parties.js';
 import { Usage } from './head/usage.js';
 import { History } from './history/history.js';
 import { logContractsOf } from './history/log-contract.js';
@@ -34,7 +34,7 @@ const SENDING = /^eth_send(Raw)?Transaction$/;
 
 /** Whom the wallet asks, and whom it tells. */
 export interface Peers {
-  readonly parties: Parties;
+  readonly parties: PartiesWithPlainReads;
   readonly headers: Headers | undefined;
   readonly upstream: Requests | undefined;
   readonly fallback: Requests | undefined;

@@ -4,6 +4,9 @@ import type { CallState } from '../../src/wallet/evm/evm.js';
 import { CODE_OF, type Found, WARM_UP_OF } from '../../src/wallet/evm/leaves.js';
 import { addressOf, word } from '../../src/wallet/rpc/parameters.js';
 
+/** The codes that warm-ups have read, by their hashes. */
+const publicCodes = new Map<string, string>();
+
 const isProxy = (address: string) => /^0x(e\d){20}$/.test(address);
 const implementationIn = (slot: any) => `0x${slot.slice(-2).repeat(20)}`;
 
@@ -25,8 +28,9 @@ async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], _b
     await get(to);
     const inside = async (leaf: string) => found[WARM_UP_OF + to]?.[leaf] ?? (await get(leaf));
     const implementation = implementationIn(await inside(to + word(0n)));
-    await inside(implementation);
-    result = await get(CODE_OF + implementation);
+    const { codeHash } = await inside(implementation);
+    result = found[WARM_UP_OF + to]?.[implementation] ? publicCodes.get(codeHash) : await get(CODE_OF + implementation);
+    read.push(CODE_OF + implementation);
     await get(to + word(1n));
   } else if (to === `0x${'cc'.repeat(20)}`) {
     const tokens = data
@@ -48,7 +52,8 @@ async function warmUp(contracts: readonly Hex[], _block: unknown, read: (lacks: 
   for (const proxy of contracts.filter(isProxy)) {
     const slot = proxy + word(0n);
     const implementation = implementationIn((await read([slot]))[slot]);
-    await read([CODE_OF + implementation]);
+    const found: any = await read([implementation, CODE_OF + implementation]);
+    publicCodes.set(found[implementation].codeHash, found[CODE_OF + implementation]);
     leaves[proxy].push(slot, implementation, CODE_OF + implementation);
   }
   return leaves;

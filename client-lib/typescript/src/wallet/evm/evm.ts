@@ -132,7 +132,7 @@ export class Evm {
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
     const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns());
     const leaves = await warmUps.run(contracts, read);
-    warmUps.codes.forEach((code, hash) => this.remembered.codes.set(hash, code));
+    warmUps.codes.forEach((code, hash) => this.remembered.publicCodes.set(hash, code));
     return leaves;
   }
 

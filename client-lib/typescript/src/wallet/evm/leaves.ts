@@ -38,12 +38,15 @@ export interface Known {
 }
 
 const REMEMBERED_LEAVES = 32_768;
-const REMEMBERED_CODE_BYTES = 48 << 20;
+const REMEMBERED_CODE_BYTES = 16 << 20;
+const PUBLIC_CODE_BYTES = 48 << 20;
 
 /** What earlier calls have read: proven at the same block, and a good guess at any other. Secret. */
 export class RememberedLeaves {
   readonly values = new Recent<Leaf, Known>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
+  /** What warm-ups have read. Like their other leaves, it serves only calls into listed contracts. */
+  readonly publicCodes = new Recent<Hex, Uint8Array>(PUBLIC_CODE_BYTES, (code) => code.length);
 }
 
 /** The leaves that one request has at hand. It keeps what was proven for it, whatever other requests do. Secret. */
@@ -80,12 +83,13 @@ export class Leaves {
     return known;
   }
 
-  code(hash: Hex): Uint8Array | undefined {
+  /** @param isPublic whether its account is listed, or has come from a warm-up */
+  code(hash: Hex, isPublic = false): Uint8Array | undefined {
     const code = this.codes.get(hash) ?? this.remembered.codes.get(hash);
     if (code !== undefined) {
       this.codes.set(hash, code);
     }
-    return code;
+    return code ?? (isPublic ? this.remembered.publicCodes.get(hash) : undefined);
   }
 
   /** The wallet has checked the code against its account, so the hash that stands there spares computing it. */

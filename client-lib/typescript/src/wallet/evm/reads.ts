@@ -108,7 +108,8 @@ export class Reads implements ChainState {
   }
 
   code(address: Hex, hash: Hex): Uint8Array {
-    const code = this.leaves.code(hash);
+    const isPublic = this.leaves.find(address)?.warmUp !== undefined || this.served(address, address) !== undefined;
+    const code = this.leaves.code(hash, isPublic);
     if (code !== undefined && !this.codes.has(code)) {
       this.codes.add(code);
       this.codeBytes += code.length;

@@ -21,6 +21,10 @@ export interface Parties extends PartyHistory {
   changeList(block: Block): Promise<Uint8Array | undefined>;
   /** Sends a wave; fails if an answer is missing. */
   wave(block: Block, wave: Wave): Promise<ProvenWave>;
+}
+
+/** The parties of a wallet with an EVM. The smaller bundle has no plain reads. */
+export interface PartiesWithPlainReads extends Parties {
   /** Returns a reader that tells the parties what it reads. It is for public contracts alone. */
   inTheClear(block: Block): PlainReader;
 }

@@ -1,6 +1,5 @@
 import type { Client } from '../../client.js';
 import type { Block } from '../../read/account.js';
-import { plainReader } from '../../read/plain-reader.js';
 import type { Agreement } from '../../view/agreement.js';
 import type { CommonView } from '../../view/common.js';
 import { statedByBoth } from '../../view/stated-chain.js';
@@ -27,7 +26,6 @@ export function partiesOf(client: Client): Parties {
       return zero !== undefined && zero === one ? client.blockParts.changeList(block.hash, `0x${zero}`) : undefined;
     },
     accessList: (header) => client.accessList(header),
-    inTheClear: (block) => plainReader(client, block),
     wave(block, wave) {
       // The source has vouched for it on a clock. Asking again now would tell the source that the wallet reads.
       client.vouching.accept(block);

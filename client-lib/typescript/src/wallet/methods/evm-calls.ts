@@ -39,12 +39,7 @@ async function callState(reading: Reading): Promise<CallState> {
   // What the call will probably need, and has not got.
   const likely = new Set(remembered.length > 0 ? [] : reading.named);
   const read = async (needs: readonly Leaf[], guesses: readonly Leaf[]): Promise<Found> => {
-    const code = reading.publicCode(guesses);
-    const isOpen = (leaf: Leaf): boolean => !code.has(leaf);
-    const found = new Map([
-      ...code,
-      ...(await reading.read(needs.filter(isOpen), [...guesses, ...likely].filter(isOpen))),
-    ]);
+    const found = await reading.read(needs, [...guesses, ...likely]);
     found.forEach((_, leaf) => likely.delete(leaf));
     return { ...foundOf(found), ...warmUpsOf([...found.keys()], reading) };
   };

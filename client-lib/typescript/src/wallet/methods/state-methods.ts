@@ -105,5 +105,6 @@ export function stateMethods(
     eth_call: run('eth_call'),
     eth_estimateGas: run('eth_estimateGas'),
     eth_createAccessList: run('eth_createAccessList'),
+    eth_simulateV1: run('eth_simulateV1'),
   };
 }

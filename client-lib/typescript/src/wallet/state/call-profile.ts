@@ -39,7 +39,11 @@ export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile 
     key: keyOf(leaves.join('')),
     targets: codes,
     named: [],
-    size: { dataBytes: 32 * leaves.length, targets: leaves.length, listed: leaves.filter(ofListed).length },
+    size: {
+      dataBytes: 32 * leaves.length,
+      targets: leaves.filter((leaf) => leaf !== accountOf(leaf)).length,
+      listed: leaves.filter(ofListed).length,
+    },
     isListed: codes.every(ofListed),
   };
 }

@@ -5,7 +5,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
-import type { Parties } from '../head/parties.js';
+import type { PartiesWithPlainReads } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { BackOff } from './back-off.js';
 import { profileOf, profileOfCalls } from './call-profile.js';
@@ -36,7 +36,7 @@ export class PrivateState {
 
   /** @param wrongAnswer hears what the user should know of a party's answers */
   constructor(
-    parties: Parties,
+    parties: PartiesWithPlainReads,
     head: ChainHead,
     chain: HeaderChain,
     usage: Usage,
@@ -53,6 +53,7 @@ export class PrivateState {
     const cache = new StateCache(
       new CodeStore(secret('morphogen-code')),
       new CodeStore(secret('morphogen-public-code')),
+      new Set(list.contracts),
     );
     this.lists = new ListFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
     const contracts = new PublicContracts(list, parties, head, this.lists, cache, usage);

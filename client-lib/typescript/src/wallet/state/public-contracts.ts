@@ -4,7 +4,7 @@ import { Turns } from '../../turns.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { ChainHead } from '../head/chain-head.js';
 import { isSame } from '../head/head.js';
-import type { Parties } from '../head/parties.js';
+import type { PartiesWithPlainReads } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { isCode } from './leaf.js';
 import type { ListFollower } from './list-follower.js';
@@ -51,7 +51,7 @@ export class PublicContracts {
 
   constructor(
     private readonly setup: ListSetup,
-    private readonly parties: Parties,
+    private readonly parties: PartiesWithPlainReads,
     private readonly head: ChainHead,
     private readonly lists: ListFollower,
     private readonly cache: StateCache,
@@ -89,12 +89,14 @@ export class PublicContracts {
    * whether anything had to be read.
    */
   async readRoots(block: Block): Promise<boolean> {
-    const known = this.cache.publicLeaves(block);
-    if (known?.withoutRoot.length === 0) {
-      return false;
-    }
-    await this.attempt(block, () => (known ? this.withRoots(known, block) : this.current(block)));
-    return true;
+    return this.updating.run(async () => {
+      const known = this.cache.publicLeaves(block);
+      if (known?.withoutRoot.length === 0) {
+        return false;
+      }
+      await this.attempt(block, () => (known ? this.withRoots(known, block) : this.current(block)));
+      return true;
+    });
   }
 
   /** Returns the latest block, if something is to be read at it. */

@@ -1,12 +1,13 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
-import type { AccountLeaf, Leaf } from '../evm/leaves.js';
+import type { Leaf } from '../evm/leaves.js';
+import { failed } from '../rpc/rpc-error.js';
 import type { CallProfile } from './call-profile.js';
+import { MAX_ORDINARY } from './call-size.js';
 import { accountOf, isCode } from './leaf.js';
 import type { ListFollower } from './list-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
-import type { PublicLeaves } from './public-leaves.js';
 import type { RememberedReads } from './remembered-reads.js';
 import type { Proof, StateCache, Value } from './state-cache.js';
 import type { WaveStream } from './wave-stream.js';
@@ -31,11 +32,14 @@ export class Reading {
     readonly signal: AbortSignal | undefined,
   ) {}
 
-  private readonly abandon = (): void => this.sources.stream.abandon(this.pending!);
-
-  private get publicLeaves(): PublicLeaves | undefined {
-    return this.sources.cache.publicLeaves(this.pending!.block);
-  }
+  private readonly abandon = (): void => {
+    const read = this.pending!;
+    this.sources.stream.abandon(read);
+    // Libraries ask again after their timeout, and each new try would add all its waves to the burst.
+    if (this.profile.isListed && read.call.size.listed > MAX_ORDINARY) {
+      this.done(this.remembered);
+    }
+  };
 
   /** The accounts and codes that the request names. The EVM has the code of public contracts already. */
   get named(): readonly Leaf[] {
@@ -56,6 +60,9 @@ export class Reading {
     const { stream, lists, contracts, remembered } = this.sources;
     await lists.follow(block);
     await contracts.update();
+    if (this.signal?.aborted) {
+      throw failed('The client has left.');
+    }
     if (this.pending !== undefined) {
       stream.restart(this.pending, block);
       return;
@@ -65,27 +72,11 @@ export class Reading {
     const owed = remembered.isNew(this.profile) ? ofNew : 'nothing';
     this.pending = stream.open(block, namesLatest, owed, contracts.isInForce ? size : { ...size, listed: 0 });
     this.signal?.addEventListener('abort', this.abandon);
-    if (this.signal?.aborted) {
-      this.abandon();
-    }
   }
 
   /** Returns the accounts and slots that a public contract's warm-up has read. They may serve only calls into that contract. */
   warmUpOf(contract: Hex): ReadonlyMap<Leaf, Value> | undefined {
-    return this.publicLeaves?.warmUpOf(contract)?.values;
-  }
-
-  /** Returns those of these leaves that are code which a warm-up has reached. Code spares no lookup of its account. */
-  publicCode(leaves: readonly Leaf[]): Map<Leaf, Value> {
-    const codes = leaves.filter(isCode);
-    const accounts = codes.length > 0 ? this.publicLeaves?.all() : undefined;
-    return new Map(
-      codes.flatMap((leaf) => {
-        const account = accounts?.get(accountOf(leaf)) as AccountLeaf | undefined;
-        const code = account && this.sources.cache.code(account.codeHash);
-        return code === undefined ? [] : [[leaf, code]];
-      }),
-    );
+    return this.sources.cache.publicLeaves(this.pending!.block)?.warmUpOf(contract)?.values;
   }
 
   /**

@@ -69,6 +69,7 @@ export class StateCache {
   constructor(
     readonly codes: CodeStore,
     readonly publicCodes: CodeStore,
+    private readonly listed: ReadonlySet<Hex>,
   ) {}
 
   /** Returns whether a block was read at or followed. */
@@ -169,7 +170,9 @@ export class StateCache {
   find(block: Block, leaf: Leaf): Value | undefined {
     if (isCode(leaf)) {
       const account = this.find(block, accountOf(leaf)) as AccountLeaf | undefined;
-      return account && this.code(account.codeHash);
+      // Other code that a warm-up has read spares no lookup: a listed contract could test guessed addresses by it.
+      const listed = account && this.listed.has(accountOf(leaf)) ? this.publicCodes.find(account.codeHash) : undefined;
+      return listed ?? (account && this.codes.find(account.codeHash));
     }
     const known = this.known(block);
     return this.listedAccount(block, leaf) ?? (known && this.findIn(known, leaf));
@@ -180,10 +183,6 @@ export class StateCache {
     return this.publicLeaves(block)
       ?.warmUpOf(leaf as Hex)
       ?.values.get(leaf) as AccountLeaf | undefined;
-  }
-
-  code(hash: Hex): Hex | undefined {
-    return this.publicCodes.find(hash) ?? this.codes.find(hash);
   }
 
   private known(block: Block): Known | undefined {

@@ -75,9 +75,11 @@ export class Track {
     [...this.outside].filter(({ namesLatest }) => namesLatest).forEach((call) => (call.block = latest));
   }
 
-  /** Gives up the calls that are in no burst, if together they are a portfolio. */
+  /** Gives up the calls that are in no burst, if together they are a portfolio. A nonce or a balance among them stays. */
   takePortfolio(): ScheduledCall[] {
-    const calls = this.outside.size > MAX_ORDINARY ? [...this.outside] : [];
+    const open =
+      this.outside.size > MAX_ORDINARY ? [...this.outside].filter((call) => call.isOpen && call.size.targets > 0) : [];
+    const calls = open.length > MAX_ORDINARY ? open : [];
     calls.forEach((call) => this.outside.delete(call));
     return calls;
   }

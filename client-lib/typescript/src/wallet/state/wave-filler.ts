@@ -60,7 +60,7 @@ export class WaveFiller {
       leaves,
       codes: [...this.codes],
       known: [...known.values()],
-      hasCode: (hash) => cache.code(hash) !== undefined,
+      hasCode: (hash) => cache.codes.find(hash) !== undefined,
       replica,
       begin: this.begin,
     };

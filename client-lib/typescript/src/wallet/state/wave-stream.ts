@@ -58,6 +58,7 @@ export class WaveStream {
   private cancelTimer = (): void => {};
   /** The tracks that have a wave on its way. */
   private readonly sending = new Set<TrackKind>();
+  private hasBurstEnded = false;
   private isClosed = false;
   private answeredAt = -Infinity;
 
@@ -206,6 +207,7 @@ export class WaveStream {
   }
 
   private ended(burst: Burst): void {
+    this.hasBurstEnded = true;
     if (burst.isDamaged) {
       // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
       this.replica++;
@@ -220,18 +222,20 @@ export class WaveStream {
     if (this.isClosed) {
       return;
     }
-    // The end of a portfolio's burst may be what the other track has waited for.
-    const now = this.clock.now();
-    const [, ...dues] = [...TRACKS, TRACKS[0]].map((track) => this.advanceOn(track, now));
-    const due = Math.min(...dues);
+    let due: number;
+    // The end of a burst may be what the other track has waited for.
+    do {
+      this.hasBurstEnded = false;
+      due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
+    } while (this.hasBurstEnded);
     if (due < Infinity) {
       this.cancelTimer = this.clock.after(due - this.clock.now(), () => this.advance());
     }
   }
 
   /** Sends a track's wave if one is due. Returns when to look again. */
-  private advanceOn(track: TrackKind, now: number): number {
-    const next = this.sending.has(track) ? Infinity : this.schedule.next(track, now);
+  private advanceOn(track: TrackKind): number {
+    const next = this.sending.has(track) ? Infinity : this.schedule.next(track, this.clock.now());
     if (typeof next === 'number') {
       return next;
     }

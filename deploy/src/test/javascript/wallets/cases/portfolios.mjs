@@ -86,7 +86,7 @@ export const alone = {
         user,
         isUpgrade
           ? callOf(tokens[0], world.Proxy, 'upgrade', 5000 + block + (c.kind === 'gateway' ? 0 : 100))
-          : callOf(tokens[block % tokens.length], world.Token, 'give', HOLDER, 1),
+          : callOf(tokens[3 * (block % 20)], world.Token, 'give', HOLDER, 1),
       );
       await c.settled(endpoint.url);
       expect(`waves at block ${block}`, await wavesOf(c, endpoint, ...call), 0);

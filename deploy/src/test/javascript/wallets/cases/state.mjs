@@ -57,7 +57,6 @@ export const reads = {
   },
   async 'refused-methods'(c) {
     for (const method of [
-      'eth_simulateV1',
       'eth_fillTransaction',
       'debug_traceCall',
       'eth_newPendingTransactionFilter',

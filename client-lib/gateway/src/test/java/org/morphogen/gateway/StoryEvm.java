@@ -16,20 +16,23 @@ final class StoryEvm implements Evm {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String PROXY = "0x(e\\d){20}";
 
+    /** The codes that warm-ups have read, by their hashes. */
+    private final ObjectNode publicCodes = JSON.objectNode();
+
     @Override
     public JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
             throws InterruptedException {
         if (method.equals("warmUp")) {
             return warmUp(parameters.valueStream().map(JsonNode::asText).toList(), state);
         }
-        Run run = new Run(state, state.first(), JSON.arrayNode());
+        Run run = new Run(state, state.first(), JSON.arrayNode(), publicCodes);
         JsonNode result = run.call(
                 parameters.at("/0/to").asText(), parameters.at("/0/data").asText());
         state.done(run.read());
         return result;
     }
 
-    private record Run(State state, ObjectNode found, ArrayNode read) {
+    private record Run(State state, ObjectNode found, ArrayNode read, ObjectNode publicCodes) {
         JsonNode call(String to, String data) throws InterruptedException {
             JsonNode result = JSON.textNode("0x");
             if (to.matches("0x(d[1-9]){20}")) {
@@ -39,8 +42,11 @@ final class StoryEvm implements Evm {
             } else if (to.matches(PROXY)) {
                 get(List.of(to));
                 String implementation = implementationIn(inside(to, to + Story.word(0)));
-                inside(to, implementation);
-                result = get(List.of("code " + implementation));
+                String hash = inside(to, implementation).path("codeHash").asText();
+                result = found.path("warm-up " + to).has(implementation)
+                        ? publicCodes.path(hash)
+                        : get(List.of("code " + implementation));
+                read.add("code " + implementation);
                 get(List.of(to + Story.word(1)));
             } else if (to.equals("0x" + "cc".repeat(20))) {
                 List<String> tokens = IntStream.range(0, (data.length() - 10) / 64)
@@ -71,7 +77,7 @@ final class StoryEvm implements Evm {
         }
     }
 
-    private static JsonNode warmUp(List<String> contracts, State state) throws InterruptedException {
+    private JsonNode warmUp(List<String> contracts, State state) throws InterruptedException {
         ask(state, contracts.stream().map(one -> "code " + one).toList());
         ObjectNode leaves = JSON.objectNode();
         for (String contract : contracts) {
@@ -80,7 +86,9 @@ final class StoryEvm implements Evm {
                 String slot = contract + Story.word(0);
                 String implementation =
                         implementationIn(ask(state, List.of(slot)).path(slot));
-                ask(state, List.of("code " + implementation));
+                ObjectNode found = ask(state, List.of(implementation, "code " + implementation));
+                publicCodes.set(
+                        found.path(implementation).path("codeHash").asText(), found.path("code " + implementation));
                 own.add(slot).add(implementation).add("code " + implementation);
             }
         }

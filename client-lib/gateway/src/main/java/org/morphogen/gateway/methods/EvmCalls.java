@@ -85,16 +85,9 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         @Override
         public ObjectNode read(JsonNode lacks, int needed) throws InterruptedException {
             List<Leaf> leaves = leaves(lacks);
-            Map<Leaf, Value> found = new HashMap<>(reading.publicCode(leaves));
-            found.putAll(reading.read(
-                    leaves.stream()
-                            .limit(needed)
-                            .filter(leaf -> !found.containsKey(leaf))
-                            .toList(),
-                    Stream.concat(leaves.stream(), likely.stream())
-                            .filter(leaf -> !found.containsKey(leaf))
-                            .toList()));
-            return json(found);
+            return json(reading.read(
+                    leaves.subList(0, needed),
+                    Stream.concat(leaves.stream(), likely.stream()).toList()));
         }
 
         /** Hands each public contract's warm-up over with its account. */

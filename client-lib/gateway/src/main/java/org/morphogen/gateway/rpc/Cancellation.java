@@ -23,6 +23,10 @@ public final class Cancellation {
         listener.run();
     }
 
+    public synchronized boolean isCancelled() {
+        return isCancelled;
+    }
+
     public synchronized void forget(Runnable listener) {
         listeners.remove(listener);
     }

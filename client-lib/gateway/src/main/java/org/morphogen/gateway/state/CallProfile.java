@@ -33,12 +33,14 @@ record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, CallSiz
     static CallProfile of(List<Leaf> leaves, Predicate<Address> listed) {
         List<Leaf> codes =
                 leaves.stream().filter(leaf -> leaf.kind() == Leaf.Kind.CODE).toList();
+        int targets = (int)
+                leaves.stream().filter(leaf -> leaf.kind() != Leaf.Kind.ACCOUNT).count();
         int ofListed = (int) leaves.stream().map(Leaf::account).filter(listed).count();
         return new CallProfile(
                 hash(leaves.stream().map(Leaf::name).collect(Collectors.joining())),
                 codes.stream().map(leaf -> hash(leaf.name())).toList(),
                 List.of(),
-                new CallSize(Bytes32.LENGTH * leaves.size(), leaves.size(), ofListed),
+                new CallSize(Bytes32.LENGTH * leaves.size(), targets, ofListed),
                 codes.stream().map(Leaf::account).allMatch(listed));
     }
 

@@ -55,7 +55,7 @@ public final class PrivateState implements AutoCloseable {
         this.clock = () -> TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - origin);
         this.wallClock = wallClock;
         CodeStore codes = new CodeStore(files.code());
-        StateCache cache = new StateCache(codes, new CodeStore(files.publicCode()));
+        StateCache cache = new StateCache(codes, new CodeStore(files.publicCode()), Set.copyOf(list.contracts()));
         this.remembered = new RememberedReads(files.reads());
         this.lists = new ListFollower(parties, chain, cache, codes, usage, trustsChangeLists);
         this.contracts = new PublicContracts(list, parties, head, lists, cache, usage);

@@ -124,12 +124,17 @@ public final class PublicContracts {
      * anything had to be read.
      */
     boolean readRoots(BlockInfo block) throws InterruptedException {
-        Optional<PublicLeaves> known = cache.publicLeaves(block);
-        if (known.filter(leaves -> leaves.withoutRoot().isEmpty()).isPresent()) {
-            return false;
+        updating.lockInterruptibly();
+        try {
+            Optional<PublicLeaves> known = cache.publicLeaves(block);
+            if (known.filter(leaves -> leaves.withoutRoot().isEmpty()).isPresent()) {
+                return false;
+            }
+            attempt(block, () -> known.isEmpty() ? current(block) : withRoots(known.get(), block));
+            return true;
+        } finally {
+            updating.unlock();
         }
-        attempt(block, () -> known.isEmpty() ? current(block) : withRoots(known.get(), block));
-        return true;
     }
 
     private PublicLeaves withRoots(PublicLeaves known, BlockInfo block) {

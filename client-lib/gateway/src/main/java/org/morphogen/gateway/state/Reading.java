@@ -1,11 +1,11 @@
 package org.morphogen.gateway.state;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
+import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.state.ScheduledCall.Owed;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -39,6 +39,9 @@ public final class Reading implements AutoCloseable {
     public void begin(BlockInfo block, boolean namesLatest) throws InterruptedException {
         sources.lists().follow(block);
         sources.contracts().update();
+        if (cancellation.isCancelled()) {
+            throw RpcError.failed("The client has left.");
+        }
         if (pending.isPresent()) {
             sources.stream().restart(pending.get(), block);
             return;
@@ -52,7 +55,12 @@ public final class Reading implements AutoCloseable {
     }
 
     private void abandon() {
-        pending.ifPresent(sources.stream()::abandon);
+        PendingRead read = pending.orElseThrow();
+        // Libraries ask again after their timeout, and each new try would add all its waves to the burst.
+        if (profile.isListed() && read.call.size.listed() > CallSize.MAX_ORDINARY) {
+            done(remembered());
+        }
+        sources.stream().abandon(read);
     }
 
     public Cancellation cancellation() {
@@ -74,28 +82,10 @@ public final class Reading implements AutoCloseable {
 
     /** Returns the accounts and slots that a public contract's warm-up has read. They may serve only calls into that contract. */
     public Optional<Map<Leaf, Value>> warmUpOf(Address contract) {
-        return publicLeaves().flatMap(leaves -> leaves.warmUpOf(contract)).map(PublicLeaves.WarmUp::values);
-    }
-
-    /** Returns those of these leaves that are code which a warm-up has reached. Code spares no lookup of its account. */
-    public Map<Leaf, Value> publicCode(List<Leaf> leaves) {
-        List<Leaf> codes =
-                leaves.stream().filter(leaf -> leaf.kind() == Leaf.Kind.CODE).toList();
-        Map<Leaf, Value> accounts = publicLeaves()
-                .filter(_ -> !codes.isEmpty())
-                .map(PublicLeaves::all)
-                .orElse(Map.of());
-        Map<Leaf, Value> found = new HashMap<>();
-        for (Leaf code : codes) {
-            Optional.ofNullable(accounts.get(Leaf.account(code.account())))
-                    .flatMap(account -> sources.cache().code(account.account().codeHash()))
-                    .ifPresent(bytes -> found.put(code, new Value(bytes)));
-        }
-        return found;
-    }
-
-    private Optional<PublicLeaves> publicLeaves() {
-        return sources.cache().publicLeaves(pending.orElseThrow().block);
+        return sources.cache()
+                .publicLeaves(pending.orElseThrow().block)
+                .flatMap(leaves -> leaves.warmUpOf(contract))
+                .map(PublicLeaves.WarmUp::values);
     }
 
     /**

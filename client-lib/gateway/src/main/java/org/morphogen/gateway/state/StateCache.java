@@ -7,6 +7,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.morphogen.client.lookup.AccountSlots;
+import org.morphogen.client.lookup.Address;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
@@ -27,6 +28,7 @@ final class StateCache {
     private static final int MAX_PROOFS = 4096;
     private final CodeStore codes;
     private final CodeStore publicCodes;
+    private final Set<Address> listed;
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
     private final Recent<Place, Value> proofs = new Recent<>(MAX_PROOFS);
     /** Asking again at that block would tell a party that lies that its guess was right. */
@@ -51,7 +53,8 @@ final class StateCache {
         }
     }
 
-    StateCache(CodeStore codes, CodeStore publicCodes) {
+    StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed) {
+        this.listed = listed;
         this.publicCodes = publicCodes;
         this.codes = codes;
     }
@@ -204,7 +207,7 @@ final class StateCache {
     synchronized Optional<Value> find(BlockInfo info, Leaf leaf) {
         if (leaf.kind() == Leaf.Kind.CODE) {
             return find(info, Leaf.account(leaf.account()))
-                    .flatMap(account -> code(account.account().codeHash()))
+                    .flatMap(account -> code(leaf.account(), account.account().codeHash()))
                     .map(Value::new);
         }
         return listedAccount(info, leaf).or(() -> known(info).flatMap(block -> find(block, leaf)));
@@ -225,11 +228,13 @@ final class StateCache {
                         find(link.parent(), leaf).map(before -> link.writes().after(leaf, before))));
     }
 
-    Optional<byte[]> code(Bytes32 hash) {
-        return publicCodes.find(hash).or(() -> codes.find(hash));
+    /** Other code that a warm-up has read spares no lookup: a listed contract could test guessed addresses by it. */
+    private Optional<byte[]> code(Address account, Bytes32 hash) {
+        return (listed.contains(account) ? publicCodes.find(hash) : Optional.<byte[]>empty())
+                .or(() -> codes.find(hash));
     }
 
     boolean hasCode(Bytes32 hash) {
-        return code(hash).isPresent();
+        return codes.find(hash).isPresent();
     }
 }

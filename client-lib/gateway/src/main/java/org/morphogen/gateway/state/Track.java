@@ -84,9 +84,14 @@ final class Track {
         outside.stream().filter(call -> call.namesLatest).forEach(call -> call.block = latest);
     }
 
-    /** Gives up the calls that are in no burst, if together they are a portfolio. */
+    /** Gives up the calls that are in no burst, if together they are a portfolio. A nonce or a balance among them stays. */
     List<ScheduledCall> takePortfolio() {
-        List<ScheduledCall> calls = outside.size() > CallSize.MAX_ORDINARY ? List.copyOf(outside) : List.of();
+        List<ScheduledCall> open = outside.size() > CallSize.MAX_ORDINARY
+                ? outside.stream()
+                        .filter(call -> call.isOpen && call.size.targets() > 0)
+                        .toList()
+                : List.of();
+        List<ScheduledCall> calls = open.size() > CallSize.MAX_ORDINARY ? open : List.of();
         calls.forEach(outside::remove);
         return calls;
     }
