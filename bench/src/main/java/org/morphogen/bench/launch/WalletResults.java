@@ -30,9 +30,6 @@ record WalletResults(
         boolean isHomeLine,
         double passNanos,
         long passBytes) {
-    private static final ToDoubleFunction<Cost> SECONDS = cost -> cost.nanos() / 1e9;
-    private static final ToDoubleFunction<Cost> MEGABYTES = cost -> cost.usage().nodeBytes() / 1e6;
-    private static final ToDoubleFunction<Cost> WORK = cost -> cost.usage().work();
     private static final Optional<Goal> NO_LOOKUP = Optional.of(Goal.atMost(0));
 
     /** What one build took, both ways. */
@@ -85,13 +82,19 @@ record WalletResults(
                                 detail)
                         : row(journey.text() + ": keys a row", costs, this::keys, Unit.RATIO, NO_LOOKUP, detail));
         if (goals.megabytes().isPresent()) {
-            rows.add(row("  its bytes", costs, MEGABYTES, Unit.MEGABYTES, goals.megabytes(), ""));
+            rows.add(row("  its bytes", costs, WalletResults::megabytesOf, Unit.MEGABYTES, goals.megabytes(), ""));
         }
         comparison(journey).ifPresent(rows::add);
         List<Cost> onLine = own.line().of(journey);
         if (!onLine.isEmpty()) {
             Optional<Goal> seconds = goals.seconds().filter(_ -> isHomeLine);
-            rows.add(row("  on the line", onLine, SECONDS, Unit.SECONDS, seconds, detail(journey, Played::line)));
+            rows.add(row(
+                    "  on the line",
+                    onLine,
+                    WalletResults::secondsOf,
+                    Unit.SECONDS,
+                    seconds,
+                    detail(journey, Played::line)));
         }
         return rows;
     }
@@ -129,7 +132,7 @@ record WalletResults(
                 row(
                         Journey.REFRESH.text(),
                         refreshes,
-                        SECONDS,
+                        WalletResults::secondsOf,
                         Unit.SECONDS,
                         Optional.of(Goal.atMost(0.3)),
                         detail(Journey.REFRESH, Played::loopback)),
@@ -145,13 +148,14 @@ record WalletResults(
                         "  its keys over those with access lists",
                         whole,
                         withLists,
-                        WORK,
+                        WalletResults::workOf,
                         Goal.atMost(1.1),
                         "with access lists: " + detail(withLists))));
         other.map(played -> played.loopback().of(Journey.SESSION)).ifPresent(theirs -> {
             ToDoubleFunction<Cost> bytes =
                     cost -> cost.usage().nodeBytes() + cost.usage().coordinatorBytes();
-            rows.add(ratio("  the other build's over this", theirs, whole, WORK, Goal.atLeast(20), ""));
+            rows.add(
+                    ratio("  the other build's over this", theirs, whole, WalletResults::workOf, Goal.atLeast(20), ""));
             rows.add(ratio("  the other build's bytes over these", theirs, whole, bytes, Goal.atLeast(5), ""));
         });
         return rows;
@@ -216,10 +220,22 @@ record WalletResults(
                 Locale.ROOT,
                 "%.0f queries, %.2f s, %.1f MB and %.1f of coordinators, EVM %.2f s%s",
                 median(costs, cost -> cost.usage().queries()),
-                median(costs, SECONDS),
-                median(costs, MEGABYTES),
+                median(costs, WalletResults::secondsOf),
+                median(costs, WalletResults::megabytesOf),
                 median(costs, cost -> cost.usage().coordinatorBytes() / 1e6),
                 median(costs, cost -> cost.evmNanos() / 1e9),
                 problems(costs).findFirst().map(why -> ", FAILED: " + why).orElse(""));
+    }
+
+    private static double secondsOf(Cost cost) {
+        return cost.nanos() / 1e9;
+    }
+
+    private static double megabytesOf(Cost cost) {
+        return cost.usage().nodeBytes() / 1e6;
+    }
+
+    private static double workOf(Cost cost) {
+        return cost.usage().work();
     }
 }

@@ -42,6 +42,8 @@ public enum Journey {
     private final String group;
     private final String option;
     private final String text;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
     private final Goals goals;
 
     /**

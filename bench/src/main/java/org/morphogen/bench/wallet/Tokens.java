@@ -59,7 +59,7 @@ final class Tokens {
     }
 
     static long nonce(int user) {
-        return 1 + user;
+        return 1L + user;
     }
 
     private static AccountAddress address(String name) {
