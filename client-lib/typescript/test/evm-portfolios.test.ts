@@ -43,6 +43,20 @@ test('listed tokens take two runs, of which the first needs all their slots', as
   assert.deepEqual([needed, later, wallet.waves], [lacks.length, [], 2]);
 });
 
+test('so does a deployless lens, which need not wait for the account that it creates', async () => {
+  const [evm, chain] = [newEvm(), new TokenChain()];
+  const tokens = chain.tokens(3);
+  const wallet = new Wallet(chain, PORTFOLIO, await chain.listed(await evm.warmUp(tokens, BLOCK, chain.read)));
+  const calls = tokens.map((token) => `5f5f60245f73${token.slice(2)}5afa50`).join('');
+  const data = `0x6370a0823160e01b5f5273${HOLDER.slice(2)}600452${calls}00`;
+
+  assert.equal(await evm.answer('eth_call', [{ data }], BLOCK, wallet), '0x');
+  assert.deepEqual(
+    wallet.asked.map(({ lacks }) => lacks.filter(slotOf)),
+    [tokens.map((token) => token + wordOf(HOLDER))],
+  );
+});
+
 test('of tokens that are not listed, slots and implementations come while other code arrives', async () => {
   const chain = new TokenChain();
   const wallet = new Wallet(chain, WITH_CODE);

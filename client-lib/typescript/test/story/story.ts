@@ -96,7 +96,7 @@ export class Story {
       evm: STORY_EVM,
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
-      tell: ({ failure }: { failure?: string }) => void (failure && this.problems.push(failure)),
+      tell: ({ failure }: { failure?: string }) => void this.problems.push(failure ?? ''),
       report: ({ message }: Error) => void this.problems.push(message),
     };
     return new WalletNode(

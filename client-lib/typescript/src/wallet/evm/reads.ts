@@ -31,6 +31,7 @@ interface Path {
   /** Whether it would probably not have begun on the real values. */
   readonly isDoubtful: boolean;
   readonly isDelegated: boolean;
+  readonly isCreation: boolean;
   /** Those of the listed contracts that it runs within. */
   readonly warmUps: readonly WarmUp[];
   provenSlots: number;
@@ -50,7 +51,7 @@ export class Reads implements ChainState {
   /** Without the accounts and slots that a warm-up has served. */
   readonly all = new Set<Leaf>();
   readonly lacks = new Lacks();
-  private path: Path = { isDoubtful: false, isDelegated: false, warmUps: [], ...untouched() };
+  private path: Path = { isDoubtful: false, isDelegated: false, isCreation: false, warmUps: [], ...untouched() };
   private readonly codes = new Set<Uint8Array>();
   private codeBytes = 0;
   private provenUntil = 0;
@@ -75,7 +76,11 @@ export class Reads implements ChainState {
     if (!isProven) {
       this.lack(address, address);
     }
-    return known === undefined ? UNKNOWN_ACCOUNT : (known.value as AccountLeaf | null);
+    if (known !== undefined) {
+      return known.value as AccountLeaf | null;
+    }
+    // With a stand-in's code at the address that it is to get, a deployless lens would not begin.
+    return this.path.isCreation && address !== NOBODY && !this.text.names(address) ? null : UNKNOWN_ACCOUNT;
   }
 
   slot(address: Hex, slot: Hex): bigint {
@@ -166,6 +171,7 @@ export class Reads implements ChainState {
     return {
       isDoubtful: isDoubtful || guessedSlots > 0 || (hasGuessedResult && !isIndependent()),
       isDelegated,
+      isCreation: to === undefined,
       warmUps: own === undefined || warmUps.includes(own) ? warmUps : [...warmUps, own],
       ...untouched(),
     };

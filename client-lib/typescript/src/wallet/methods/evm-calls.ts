@@ -48,7 +48,7 @@ async function callState(reading: Reading): Promise<CallState> {
       remembered.filter((leaf) => !isCode(leaf)),
       [],
     ),
-    read: (lacks, needed = 1) => read(lacks.slice(0, needed), lacks),
+    read: (lacks, needed) => read(lacks.slice(0, needed), lacks),
     done: (all) => reading.done(all),
     ...(signal && { signal }),
   };

@@ -47,20 +47,36 @@ export function innerCalls(data: string): Target[] {
 
 /**
  * Returns what looks like an address, at any offset, since arguments may follow creation code: 20 bytes with fewer than
- * half their digits zero, right after 12 or more zero bytes. An address that begins with a zero byte is missed.
+ * half their digits zero, right after 12 or more zero bytes. Of those that begin with zero bytes, only listed
+ * ones are found.
  */
-export function addressesIn(data: string): Set<string> {
+export function addressesIn(data: string, isListed: (address: string) => boolean): Set<string> {
   const found = new Set<string>();
   let zeros = 0;
-  for (let at = 0; at + ADDRESS <= data.length && found.size < MAX_ADDRESSES; at += 2) {
+  for (let at = 0; at < data.length && found.size < MAX_ADDRESSES; at += 2) {
     const isZero = data.startsWith('00', at);
-    if (!isZero && zeros >= WORD - ADDRESS) {
-      const address = data.slice(at, at + ADDRESS);
-      if (address.replaceAll('0', '').length > ADDRESS / 2) {
-        found.add(address);
-      }
+    const maxBefore = Math.min(zeros - (WORD - ADDRESS), ADDRESS / 2);
+    const address = isZero || maxBefore < 0 ? undefined : addressAround(data, at, maxBefore, isListed);
+    if (address !== undefined) {
+      found.add(address);
     }
     zeros = isZero ? zeros + 2 : 0;
   }
   return found;
+}
+
+/** Returns the address that begins at a digit, or a listed one that begins up to so many digits before. */
+function addressAround(
+  data: string,
+  at: number,
+  maxBefore: number,
+  isListed: (address: string) => boolean,
+): string | undefined {
+  for (let begin = at - maxBefore; begin <= at && begin + ADDRESS <= data.length; begin += 2) {
+    const address = data.slice(begin, begin + ADDRESS);
+    if (isListed(address) || (begin === at && address.replaceAll('0', '').length > ADDRESS / 2)) {
+      return address;
+    }
+  }
+  return undefined;
 }

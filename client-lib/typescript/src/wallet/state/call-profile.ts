@@ -60,7 +60,7 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
   const targets = calls.flatMap(({ outer, inner }) => [outer, ...inner]);
   const called = [...new Set(targets.map(({ contract }) => contract))];
   const innermost = calls.flatMap(({ outer, inner }) => (inner.length > 0 ? inner : [outer]));
-  const inData = [...new Set(calls.flatMap(({ data }) => [...addressesIn(data)]))];
+  const inData = [...new Set(calls.flatMap(({ data }) => [...addressesIn(data, isListed)]))];
   const listedInData = inData.filter(isListed);
   const named = [
     ...calls.map(({ from }) => `0x${from || '0'.repeat(ADDRESS)}`),

@@ -23,7 +23,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
             List.of("london", "paris", "shanghai", "cancun", "prague", "osaka", "bpo1", "bpo2", "amsterdam");
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final String HEAP_LIMIT = "--max-old-space-size=768";
+    private static final String HEAP_LIMIT = "--max-old-space-size=256";
     /** A call that runs for long sends signs of life; calls that loop take turns. */
     private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 

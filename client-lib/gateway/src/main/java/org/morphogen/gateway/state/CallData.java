@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -76,22 +77,31 @@ final class CallData {
 
     /**
      * Returns what looks like an address, at any offset, since arguments may follow creation code: 20 bytes with fewer than half
-     * their digits zero, right after 12 or more zero bytes. An address that begins with a zero byte is missed.
+     * their digits zero, right after 12 or more zero bytes. Of those that begin with zero bytes, only listed ones are found.
      */
-    SequencedSet<String> addresses() {
+    SequencedSet<String> addresses(Predicate<String> listed) {
         SequencedSet<String> found = new LinkedHashSet<>();
         int zeros = 0;
-        for (int at = 0; at + Hex.ADDRESS_DIGITS <= digits.length() && found.size() < MAX_ADDRESSES; at += 2) {
+        for (int at = 0; at < digits.length() && found.size() < MAX_ADDRESSES; at += 2) {
             boolean isZero = digits.startsWith("00", at);
             if (!isZero && zeros >= PADDING_DIGITS) {
-                String address = digits.substring(at, at + Hex.ADDRESS_DIGITS);
-                if (address.chars().filter(digit -> digit == '0').count() < Hex.ADDRESS_DIGITS / 2) {
-                    found.add(address);
-                }
+                addressAround(at, Math.min(zeros - PADDING_DIGITS, Hex.ADDRESS_DIGITS / 2), listed)
+                        .ifPresent(found::add);
             }
             zeros = isZero ? zeros + 2 : 0;
         }
         return found;
+    }
+
+    /** Returns the address that begins at a digit, or a listed one that begins up to so many digits before. */
+    private Optional<String> addressAround(int at, int maxBefore, Predicate<String> listed) {
+        for (int begin = at - maxBefore; begin <= at && begin + Hex.ADDRESS_DIGITS <= digits.length(); begin += 2) {
+            String address = digits.substring(begin, begin + Hex.ADDRESS_DIGITS);
+            if (listed.test(address) || (begin == at && address.replace("0", "").length() > Hex.ADDRESS_DIGITS / 2)) {
+                return Optional.of(address);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Reads a word that is an offset in bytes, as one in digits. */

@@ -95,7 +95,7 @@ record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, CallSiz
                     inner.isEmpty()
                             ? List.of(to)
                             : inner.stream().map(Target::contract).toList());
-            inData.addAll(data.addresses());
+            inData.addAll(data.addresses(listed));
             dataBytes += digits.length() / 2;
         }
 
