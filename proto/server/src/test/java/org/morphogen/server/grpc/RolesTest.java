@@ -65,6 +65,7 @@ final class RolesTest {
             BlockArchive/Fetch      x        x       x       x      x      x    x           x
             Query/Query             x        x       x       x      x      x    x           x
             Query/Overflow          x        x       x       x      x      x    x           x
+            Query/ReadPlain         x        x       x       x      x      x    x           x
             Query/RoundTable        x        x       x       x      x      x    x           x
             Round/Start             x        x       x       x      x      x    x           x
             Round/Publish           x        x       x       x      x      x    x           x
