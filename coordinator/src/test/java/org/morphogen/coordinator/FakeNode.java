@@ -347,11 +347,12 @@ public final class FakeNode implements AutoCloseable {
         return drops.stream().map(DropRequest::getGeneration).toList();
     }
 
-    /** Returns the generations that this node has dropped because their publication had failed. */
+    /** Returns the generations that this node has dropped because their publication had failed. A command may come twice. */
     public List<Long> failedDrops() {
         return drops.stream()
                 .filter(DropRequest::getFailed)
                 .map(DropRequest::getGeneration)
+                .distinct()
                 .toList();
     }
 
