@@ -32,7 +32,12 @@ final class CallData {
     private final String digits;
 
     /** A contract and a selector, as digits. */
-    record Target(String contract, String selector) {}
+    record Target(String contract, String selector) {
+        @Override
+        public String toString() {
+            return "Target[hidden]";
+        }
+    }
 
     private record Layout(int argument, int field) {}
 
