@@ -31,6 +31,7 @@ public record LaneChoice(int lookups, int stripes, int lanes, int keysPerLane) {
             new LaneChoice(256, 350, 12, 22),
             new LaneChoice(256, 53, 28, 10),
             new LaneChoice(256, 16, 60, 5),
+            new LaneChoice(256, 13, 64, 5),
             new LaneChoice(264, 750, 10, 27),
             new LaneChoice(264, 53, 28, 10));
 
