@@ -129,6 +129,7 @@ final class WalletCommand implements Callable<Integer> {
         WalletResults results;
         try (WalletBench bench =
                 new WalletBench(folder, keep.orElse(folder), leaves, Duration.ofSeconds(patienceSeconds))) {
+            bench.warmUp(own.build());
             progress("the parties are ready");
             double pass = journeys(bench, journeys, line, own, other);
             if (journeys.contains(Journey.SESSION)) {

@@ -56,6 +56,11 @@ public final class WalletBench implements AutoCloseable {
         return stage.parties().trieBytes();
     }
 
+    /** Has the parties answer waves of several shapes, unmeasured: real ones have long compiled their code. */
+    public void warmUp(GatewayBuild build) throws IOException, InterruptedException {
+        new Itinerary(stage, build, Set.of(Journey.PORTFOLIO, Journey.CHECKER), new Costs((_, _) -> {})).withTraffic();
+    }
+
     /** Plays journeys on loopback, other than the session. */
     public void play(GatewayBuild build, Set<Journey> journeys, Costs costs) throws IOException, InterruptedException {
         Itinerary itinerary = new Itinerary(stage, build, journeys, costs);
