@@ -69,8 +69,9 @@ async function detected(c, url, { checker, tokens }) {
 
 export const alone = {
   async 'portfolio-follows-upgrades'(c) {
-    const world = await portfolioWorld(c);
-    const { tokens, user } = world;
+    const world = portfolioWorld(c);
+    const { tokens } = world;
+    const user = await c.user();
     // Each answer of party 0 is falsified.
     const ReadPlain = ({ keys }, { party }) =>
       keys.flatMap(({ items }) => items).forEach((item) => (item[item.length - 1] ^= 1 - party));
@@ -95,7 +96,7 @@ export const alone = {
   },
 
   async 'portfolio-plain-reads-are-alike'(c) {
-    const world = await portfolioWorld(c);
+    const world = portfolioWorld(c);
     const list = world.list.slice(0, 70);
     const seen = [];
     for (const [holder, first] of [
@@ -115,33 +116,31 @@ export const alone = {
   },
 
   async 'portfolio-not-listed'(c) {
-    const world = await portfolioWorld(c);
+    const world = portfolioWorld(c);
     const { url } = await c.another({ publicContracts: 'none' });
     await c.settled(url);
-    let isLoaded = false;
-    const loading = c.sameAt(url, 'eth_call', world.balances(HOLDER), 'latest').finally(() => (isLoaded = true));
-    await c.sameAt(url, 'eth_getTransactionCount', GUESSED, 'latest');
-    await c.sameAt(url, 'eth_estimateGas', { ...c.tokenCall('transfer', GUESSED, 1n), from: HOLDER }, 'latest');
-    expect('the portfolio was faster', isLoaded, false);
-    await loading;
+    // Which of them ends first is a race here. The bursts' traces show the order, and the benchmark the times.
+    await Promise.all([
+      c.sameAt(url, 'eth_call', world.balances(HOLDER), 'latest'),
+      c.sameAt(url, 'eth_getTransactionCount', GUESSED, 'latest'),
+      c.sameAt(url, 'eth_estimateGas', { ...c.tokenCall('transfer', GUESSED, 1n), from: HOLDER }, 'latest'),
+    ]);
   },
 
   async 'portfolio-metamask-detects'(c) {
-    const world = await portfolioWorld(c);
+    const world = portfolioWorld(c);
     const { url } = await c.another({ publicContracts: world.list });
     await c.settled(url);
     const data = await rpc(c.node, 'eth_call', world.balances(HOLDER), 'latest');
     const held = decodeFunctionResult({ abi: world.Checker.abi, functionName: 'balances', data });
-    expect(
-      'tokens',
-      await detected(c, url, world),
-      world.tokens.filter((_, i) => held[i] > 0n),
-    );
+    const right = world.tokens.filter((_, i) => held[i] > 0n);
+    expect('held tokens', right.length, Math.ceil(world.tokens.length / 3));
+    expect('tokens', await detected(c, url, world), right);
   },
 
   async 'provider-portfolio-in-chromium'(c) {
     if (!existsSync(BROWSER)) throw new Error('needs chromium; BROWSER_PATH says where it is');
-    const world = await portfolioWorld(c);
+    const world = portfolioWorld(c);
     const call = world.balances(HOLDER, world.tokens.slice(0, 200));
     const script = await browserBundle("export * from './wallet/index.js';");
     const site = createServer((_, response) => response.writeHead(200, { 'content-type': 'text/html' }).end());

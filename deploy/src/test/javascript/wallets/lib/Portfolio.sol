@@ -14,7 +14,6 @@ contract Token {
 contract Proxy {
     uint256 internal unused;
     address internal implementation;
-    constructor(address first) { implementation = first; }
     function upgrade(uint256 factor) external { implementation = address(new Token(factor)); }
     fallback(bytes calldata data) external returns (bytes memory result) {
         (, result) = implementation.delegatecall(data);
@@ -26,20 +25,6 @@ contract Spy {
     address internal immutable guess;
     constructor(address guessed) { guess = guessed; }
     function decimals() external view returns (uint256) { return guess.balance; }
-}
-
-contract Factory {
-    event Made(address token);
-
-    /// Every fourth token stands behind a proxy, and the holder has every third.
-    function make(uint256 first, uint256 count, address holder) external {
-        for (uint256 i = first; i < first + count; i++) {
-            address token = address(new Token(i + 1));
-            if (i % 4 == 0) token = address(new Proxy(token));
-            if (i % 3 == 0) Token(token).give(holder, 1000);
-            emit Made(token);
-        }
-    }
 }
 
 /// Has the interface of MetaMask's balance checker.

@@ -1,15 +1,15 @@
-// Deploys many tokens, a balance checker and a spy, once for all cases that need them.
-import { encodeFunctionData } from 'viem';
+// Many tokens, a balance checker and a spy. They are in the genesis: deployed later, they would overfill the parties' tables.
+import { encodeFunctionData, pad } from 'viem';
 import { accountOf, rpc } from './util.mjs';
-import { compile } from './world.mjs';
+import { addressOf, balanceSlot, compile, word } from './world.mjs';
 
 export const HOLDER = accountOf(0).address;
 /** The address that the spy reads. */
 export const GUESSED = accountOf(2).address;
-const AT_ONCE = 14;
+const [CHECKER, SPY] = ['portfolio checker', 'portfolio spy'].map(addressOf);
 const FEES = { chainId: 1, gas: 16_000_000n, maxFeePerGas: 10n ** 11n, maxPriorityFeePerGas: 10n ** 8n };
 
-let deployed;
+let compiled;
 
 /** Has a user's transaction in the next block, and returns its receipt. */
 export async function sent(c, user, fields) {
@@ -25,30 +25,39 @@ export const callOf = (to, { abi }, functionName, ...args) => ({
   data: encodeFunctionData({ abi, functionName, args }),
 });
 
-async function deploy(c, count) {
-  const own = compile(new URL('Portfolio.sol', import.meta.url));
-  const user = await c.user();
-  const create = async (data) => (await sent(c, user, { data })).contractAddress;
-  const [factory, checker] = [await create(own.Factory.bytecode), await create(own.Checker.bytecode)];
-  const spy = await create(own.Spy.bytecode + GUESSED.slice(2).padStart(64, '0'));
-  const tokens = [];
-  while (tokens.length < count) {
-    const more = Math.min(AT_ONCE, count - tokens.length);
-    const { logs } = await sent(c, user, callOf(factory, own.Factory, 'make', tokens.length, more, HOLDER));
-    tokens.push(...logs.map(({ data }) => `0x${data.slice(-40)}`));
-  }
-  return {
-    ...own,
-    user,
-    checker,
-    spy,
-    tokens,
-    list: [checker, spy, ...tokens],
-    balances: (holder, some = tokens) => callOf(checker, own.Checker, 'balances', [holder], some),
-  };
+const contracts = () => (compiled ??= compile(new URL('Portfolio.sol', import.meta.url)));
+const tokensOf = (isShort) => Array.from({ length: isShort ? 70 : 1000 }, (_, i) => addressOf(`portfolio token ${i}`));
+
+/** solc leaves a PUSH32 of zeros for an immutable. */
+const withImmutable = ({ runtime }, value) => runtime.replace(`7f${'00'.repeat(32)}`, `7f${value.slice(2)}`);
+
+/** Every fourth token stands behind a proxy, and the holder has every third. */
+export function portfolioAllocation(isShort) {
+  const { Checker, Proxy: proxy, Spy, Token } = contracts();
+  const contract = (code, storage = {}) => ({ balance: '0x0', nonce: '0x1', code, storage });
+  const alloc = { [CHECKER]: contract(Checker.runtime), [SPY]: contract(withImmutable(Spy, pad(GUESSED))) };
+  tokensOf(isShort).forEach((token, i) => {
+    const code = withImmutable(Token, word(i + 1));
+    const storage = i % 3 === 0 ? { [balanceSlot(HOLDER)]: word(1000) } : {};
+    alloc[token] = contract(code, storage);
+    if (i % 4 === 0) {
+      const behind = addressOf(`portfolio implementation ${i}`);
+      alloc[token] = contract(proxy.runtime, { ...storage, [word(1)]: pad(behind) });
+      alloc[behind] = contract(code);
+    }
+  });
+  return alloc;
 }
 
 /** Returns the contracts: 1,000 tokens, or 70 in the short form. */
 export function portfolioWorld(c) {
-  return (deployed ??= deploy(c, c.stack.isShort ? 70 : 1000));
+  const tokens = tokensOf(c.stack.isShort);
+  return {
+    ...contracts(),
+    checker: CHECKER,
+    spy: SPY,
+    tokens,
+    list: [CHECKER, SPY, ...tokens],
+    balances: (holder, some = tokens) => callOf(CHECKER, contracts().Checker, 'balances', [holder], some),
+  };
 }

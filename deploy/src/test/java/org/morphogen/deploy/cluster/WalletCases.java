@@ -25,28 +25,41 @@ final class WalletCases implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path OWN_CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
+    private final Form form;
     private final Path scripts;
     private final GethParties parties;
     private final Path stack;
     private final HttpServer control;
 
+    /** One case of each kind on a small chain, or all. */
+    enum Form {
+        SHORT,
+        LONG;
+
+        Stream<String> flags() {
+            return this == SHORT ? Stream.of("--short") : Stream.empty();
+        }
+    }
+
     /** @param fork "osaka" or "amsterdam" */
-    WalletCases(Path folder, String fork) throws IOException, InterruptedException {
-        this(folder, fork, Optional.empty(), Optional.empty());
+    WalletCases(Path folder, String fork, Form form) throws IOException, InterruptedException {
+        this(folder, fork, form, Optional.empty(), Optional.empty());
     }
 
     /**
      * @param wallets another checkout, whose gateway, provider and cases run
      * @param secondParty another checkout, whose servers are party 1
      */
-    WalletCases(Path folder, String fork, Optional<Path> wallets, Optional<Path> secondParty)
+    WalletCases(Path folder, String fork, Form form, Optional<Path> wallets, Optional<Path> secondParty)
             throws IOException, InterruptedException {
         NpmPrograms.require();
+        this.form = form;
         scripts = wallets.orElse(OWN_CHECKOUT).resolve("deploy/src/test/javascript/wallets");
         // With mainnet's id, libraries and Helios behave as they do there. Cases about age have days to choose from.
         GethGenesis genesis = new GethGenesis(Instant.now().minus(Duration.ofDays(10)))
                 .chainId(1)
-                .accounts((ObjectNode) JSON.readTree(node(folder, "genesis.mjs")));
+                .accounts((ObjectNode)
+                        JSON.readTree(node(folder, Stream.concat(Stream.of("genesis.mjs"), form.flags()))));
         if (!fork.equals("osaka")) {
             genesis.fork(fork, 0);
         }
@@ -96,10 +109,10 @@ final class WalletCases implements AutoCloseable {
         return checkout.resolve("morphogen");
     }
 
-    /** Runs cases, and fails with the lines of those that did. {@code run.mjs} tells the arguments. */
-    void run(String... arguments) throws IOException, InterruptedException {
-        String[] all = Stream.concat(Stream.of("run.mjs", stack.toString()), Stream.of(arguments))
-                .toArray(String[]::new);
+    /** Runs the cases whose names begin so, or all, and fails with the lines of those that did. */
+    void run(String... names) throws IOException, InterruptedException {
+        Stream<String> all =
+                Stream.concat(Stream.of("run.mjs", stack.toString()), Stream.concat(form.flags(), Stream.of(names)));
         String report = node(stack.resolveSibling(""), all);
         System.out.println(report);
         assertThat(report).containsPattern("[1-9][0-9]* passed, 0 failed");
@@ -109,15 +122,16 @@ final class WalletCases implements AutoCloseable {
     void record(Path file) throws IOException, InterruptedException {
         node(
                 stack.resolveSibling(""),
-                "record-release.mjs",
-                stack.toString(),
-                file.toAbsolutePath().toString());
+                Stream.of(
+                        "record-release.mjs",
+                        stack.toString(),
+                        file.toAbsolutePath().toString()));
     }
 
-    private String node(Path folder, String... arguments) throws IOException, InterruptedException {
+    private String node(Path folder, Stream<String> arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile(Files.createDirectories(folder), "node", ".out");
         Process node = new ProcessBuilder(
-                        Stream.concat(Stream.of("node"), Stream.of(arguments)).toList())
+                        Stream.concat(Stream.of("node"), arguments).toList())
                 .directory(scripts.toFile())
                 .redirectOutput(out.toFile())
                 .redirectErrorStream(true)

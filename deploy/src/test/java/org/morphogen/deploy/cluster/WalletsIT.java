@@ -11,13 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.morphogen.deploy.cluster.WalletCases.Form;
 
 /** Asks the gateway, the provider and a real geth the same, with the libraries that wallets use, and compares. */
 class WalletsIT {
     @Test
     void oneCaseOfEachKind(@TempDir Path folder) throws Exception {
-        try (WalletCases cases = new WalletCases(folder, "osaka")) {
-            cases.run("--short");
+        try (WalletCases cases = new WalletCases(folder, "osaka", Form.SHORT)) {
+            cases.run();
         }
     }
 
@@ -30,7 +31,7 @@ class WalletsIT {
     @MethodSource("forks")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void allCases(String fork, @TempDir Path folder) throws Exception {
-        try (WalletCases cases = new WalletCases(folder, fork)) {
+        try (WalletCases cases = new WalletCases(folder, fork, Form.LONG)) {
             cases.run(System.getProperty("cases", "").split(",", -1));
         }
     }
@@ -41,8 +42,8 @@ class WalletsIT {
     @EnabledIfSystemProperty(named = "released", matches = ".+")
     void besideARelease(boolean wallets, boolean party, @TempDir Path folder) throws Exception {
         Optional<Path> checkout = Optional.of(Path.of(System.getProperty("released")));
-        try (WalletCases cases =
-                new WalletCases(folder, "osaka", checkout.filter(_ -> wallets), checkout.filter(_ -> party))) {
+        try (WalletCases cases = new WalletCases(
+                folder, "osaka", Form.LONG, checkout.filter(_ -> wallets), checkout.filter(_ -> party))) {
             cases.run(
                     "state-accounts",
                     "call-reverts",
@@ -59,7 +60,7 @@ class WalletsIT {
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
     @Tag("long")
     void record(@TempDir Path folder) throws Exception {
-        try (WalletCases cases = new WalletCases(folder, "amsterdam")) {
+        try (WalletCases cases = new WalletCases(folder, "amsterdam", Form.LONG)) {
             cases.record(Path.of(
                     "../proto/src/test/resources/releases", System.getProperty("record.release") + "-wallets.json"));
         }
