@@ -30,7 +30,7 @@ export class StoryParties implements Parties {
   /** Whether they serve blocks and change lists. */
   serve = false;
   behaviour: any = {};
-  /** What happens during each wave. */
+  /** What happens during each wave, and during plain reads. */
   events: any = {};
 
   constructor(
@@ -136,20 +136,23 @@ export class StoryParties implements Parties {
   inTheClear({ hash }: Block): PlainReader {
     const block = this.blocks.byHash.get(hash)!;
     const codes = andAncestors(block).flatMap(({ plan }) => Object.values<any>(plan.writes ?? {}));
-    const see = (what: string[]) => {
+    const see = async (what: string[]) => {
       this.clear.push(`${what.length > 8 ? `${what.length} leaves` : what.join(' ')} at ${block.label}`);
+      for (const step of this.events.plain?.steps ?? []) {
+        await this.play(step);
+      }
       if (this.withholds('plain reads')) {
         throw new MorphogenError('UNAVAILABLE', 'Withheld.');
       }
     };
     return {
       accounts: async (wanted) => {
-        see(wanted.map(({ address, slots = [] }) => [address.slice(-2), ...slots.map(BigInt)].join('/')));
+        await see(wanted.map(({ address, slots = [] }) => [address.slice(-2), ...slots.map(BigInt)].join('/')));
         return wanted.map(({ address, slots }) => this.account(block, address, slots));
       },
       codes: async (hashes) => {
         const all = new Map<Hex, Hex>(codes.map(({ code = '0x' }) => [hashOfBytes(hexToBytes(code)), code]));
-        see(hashes.map((one) => all.get(one)!));
+        await see(hashes.map((one) => all.get(one)!));
         return new Map(hashes.map((one) => [one, all.get(one)!]));
       },
     };

@@ -63,7 +63,7 @@ final class StoryParties implements Parties {
     volatile boolean serve;
 
     volatile JsonNode behaviour = MissingNode.getInstance();
-    /** What happens during each wave. */
+    /** What happens during each wave, and during plain reads. */
     volatile JsonNode events = MissingNode.getInstance();
 
     private final StoryChain chain;
@@ -267,6 +267,7 @@ final class StoryParties implements Parties {
 
             private void see(List<String> what) {
                 clear.add((what.size() > 8 ? what.size() + " leaves" : String.join(" ", what)) + " at " + block.label);
+                events.at("/plain/steps").forEach(play);
                 if (withholds("plain reads")) {
                     throw FailureReason.UNAVAILABLE.because("Withheld.");
                 }
