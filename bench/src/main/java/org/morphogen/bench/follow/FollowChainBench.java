@@ -209,6 +209,10 @@ public final class FollowChainBench implements AutoCloseable {
         }
     }
 
+    public LocalCluster cluster() {
+        return cluster;
+    }
+
     /** Returns how large the state is, and how long it took to build and publish it. */
     public String size() {
         return size;
@@ -406,7 +410,8 @@ public final class FollowChainBench implements AutoCloseable {
         }
     }
 
-    private void awaitHead(long number) throws InterruptedException {
+    /** Waits until a block that was just added is party 0's head. */
+    public void awaitHead(long number) throws InterruptedException {
         while (true) {
             Long head = heads.poll(HEAD_SECONDS, TimeUnit.SECONDS);
             if (head == null) {

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             FollowChainCommand.class,
             GethCommand.class,
             WalletCommand.class,
+            CrowdCommand.class,
             BrowserCommand.class,
             TransportCommand.class,
             RoundsCommand.class,

@@ -25,32 +25,37 @@ final class LanesCommand implements Callable<Integer> {
     /** So many queries keep the processors busy with arithmetic, with lanes too. */
     private static final int SATURATING_KEYS = 256;
 
+    private static final int ROUNDS = 3;
+
     private static final List<Case> CASES =
             List.of(new Case(32, 4096, 5, 9, 4.5), new Case(128, 4096, 8, 17, 11), new Case(256, 560, 12, 22, 12));
 
-    private record Case(int rows, int rowBytes, int lanes, int keysPerLane, double goal) {}
+    private record Case(int rows, int rowBytes, int lanes, int keysPerLane, double goal) {
+        CarouselBench.Load load(long bytes, int rounds) {
+            return new CarouselBench.Load(
+                    1, rowBytes, rows, bytes, Runtime.getRuntime().availableProcessors(), rounds);
+        }
+
+        int saturatingQueries() {
+            return SATURATING_KEYS / lanes / 2;
+        }
+    }
 
     @Option(names = "--memory", defaultValue = "2GiB", description = "Matrix size (${DEFAULT-VALUE}).")
     private String memory = "";
 
     @Mixin
-    private ReportOptions report = new ReportOptions(3);
+    private ReportOptions report = new ReportOptions(ROUNDS);
 
     @Override
     public Integer call() throws Exception {
         ScanEngine engine = EngineChoice.AUTO.open(0);
         List<Result> results = new ArrayList<>();
         for (Case one : CASES) {
-            CarouselBench.Load load = new CarouselBench.Load(
-                    1,
-                    one.rowBytes(),
-                    one.rows(),
-                    ByteSize.parse(memory).bytes(),
-                    Runtime.getRuntime().availableProcessors(),
-                    report.rounds());
+            CarouselBench.Load load = one.load(ByteSize.parse(memory).bytes(), report.rounds());
             String name =
                     one.rows() + " rows of " + one.rowBytes() + " B at " + one.lanes() + " x " + one.keysPerLane();
-            int queries = SATURATING_KEYS / one.lanes() / 2;
+            int queries = one.saturatingQueries();
             Iterations many = CarouselBench.lanes(load, queries, one.lanes(), one.keysPerLane(), engine);
             results.add(Result.ratio(
                     name + ", throughput",
@@ -63,6 +68,15 @@ final class LanesCommand implements Callable<Integer> {
         }
         report.show("the same queries with plain keys, on the engine " + engine.name(), results);
         return 0;
+    }
+
+    /** Returns the bytes times keys that a saturated node scans in a second, in the first case. */
+    static double saturatedWork(long bytes) throws Exception {
+        Case one = CASES.getFirst();
+        int queries = one.saturatingQueries();
+        Iterations times = CarouselBench.lanes(
+                one.load(bytes, ROUNDS), queries, one.lanes(), one.keysPerLane(), EngineChoice.AUTO.open(0));
+        return 1e3 * bytes * queries * one.lanes() / times.subjectMillis().median();
     }
 
     private static String detail(Iterations times) {

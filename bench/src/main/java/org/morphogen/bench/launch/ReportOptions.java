@@ -3,7 +3,9 @@ package org.morphogen.bench.launch;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.morphogen.bench.measure.Machine;
 import org.morphogen.bench.measure.Report;
@@ -32,6 +34,8 @@ final class ReportOptions {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec command;
 
+    private final long begin = System.nanoTime();
+
     ReportOptions() {
         this(FEW_ROUNDS);
     }
@@ -44,6 +48,15 @@ final class ReportOptions {
     /** Returns the number of measured iterations, at least 1. */
     int rounds() {
         return Math.max(1, rounds);
+    }
+
+    /** Tells how far a long benchmark has got, and when. */
+    void progress(String text) {
+        Duration spent = Duration.ofNanos(System.nanoTime() - begin);
+        command.commandLine()
+                .getErr()
+                .printf(Locale.ROOT, "%d:%02d %s%n", spent.toMinutes(), spent.toSecondsPart(), text)
+                .flush();
     }
 
     void show(String baseline, List<Result> results) throws IOException {

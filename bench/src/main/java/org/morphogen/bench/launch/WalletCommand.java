@@ -18,9 +18,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen bench wallet}: measures how long a wallet waits, and what it costs the parties. */
 @Command(
@@ -35,7 +33,6 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class WalletCommand implements Callable<Integer> {
-    private static final int LEAST_LEAVES = 100_000;
     private static final int MAX_MINUTES = 600;
     private static final String NO_LINE = "none";
 
@@ -52,12 +49,6 @@ final class WalletCommand implements Callable<Integer> {
                 "unlisted-1000, which takes many minutes and is not among all."
             })
     private List<String> names = List.of();
-
-    @Option(
-            names = "--leaves",
-            defaultValue = "100000000",
-            description = "Accounts and slots in the state, the tokens' holders included (${DEFAULT-VALUE}).")
-    private int leaves;
 
     @Option(
             names = "--minutes",
@@ -94,29 +85,21 @@ final class WalletCommand implements Callable<Integer> {
             description = "Stop the other build's session after N minutes, and count its last refresh for the rest.")
     private int againstMinutes = MAX_MINUTES;
 
-    @Option(
-            names = "--keep",
-            paramLabel = "DIR",
-            description = "Keep the state there for later runs; on the file system of temporary files.")
-    private Optional<Path> keep = Optional.empty();
+    @Mixin
+    private StateOptions state = new StateOptions();
 
     @Mixin
     private ReportOptions report = new ReportOptions(1);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec command;
-
-    private final long begin = System.nanoTime();
 
     /** A build, and what its journeys have taken. */
     private record Player(GatewayBuild build, WalletResults.Played played) {}
 
     @Override
     public Integer call() throws Exception {
-        if (leaves < LEAST_LEAVES || minutes < 1 || minutes > MAX_MINUTES || patienceSeconds < 1) {
-            throw FailureReason.SETTINGS_INVALID.because("--leaves must be at least " + LEAST_LEAVES
-                    + ", --minutes 1 to " + MAX_MINUTES + ", and --patience at least 1.");
+        int leaves = state.leaves();
+        if (minutes < 1 || minutes > MAX_MINUTES || patienceSeconds < 1) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--minutes must be 1 to " + MAX_MINUTES + ", and --patience at least 1.");
         }
         Set<Journey> journeys = Journey.named(names);
         Optional<Line> line = lineText.equals(NO_LINE) ? Optional.empty() : Optional.of(Line.parse(lineText));
@@ -127,10 +110,14 @@ final class WalletCommand implements Callable<Integer> {
         Costs withAccessLists = costs(", with access lists");
         Path folder = Files.createTempDirectory("morphogen-bench-");
         WalletResults results;
-        try (WalletBench bench =
-                new WalletBench(folder, keep.orElse(folder), leaves, Duration.ofSeconds(patienceSeconds))) {
+        try (WalletBench bench = new WalletBench(
+                folder,
+                state.keep().orElse(folder),
+                leaves,
+                Duration.ofSeconds(patienceSeconds),
+                WalletBench.Nodes.ONE)) {
             bench.warmUp(own.build());
-            progress("the parties are ready");
+            report.progress("the parties are ready");
             double pass = journeys(bench, journeys, line, own, other);
             if (journeys.contains(Journey.SESSION)) {
                 sessions(bench, own, other, withAccessLists);
@@ -147,7 +134,7 @@ final class WalletCommand implements Callable<Integer> {
         }
         report.show(baseline(results, line, own.build()), results.all());
         if (results.hasFailures()) {
-            progress("requests have failed; their rows say why");
+            report.progress("requests have failed; their rows say why");
         }
         return results.hasFailures() ? 1 : 0;
     }
@@ -162,17 +149,9 @@ final class WalletCommand implements Callable<Integer> {
             if (journey != Journey.REFRESH
                     || cost.usage().queries() > 0
                     || cost.problem().isPresent()) {
-                progress(journey.text() + suffix + ": " + WalletResults.brief(List.of(cost)));
+                report.progress(journey.text() + suffix + ": " + WalletResults.brief(List.of(cost)));
             }
         });
-    }
-
-    private void progress(String text) {
-        Duration spent = Duration.ofNanos(System.nanoTime() - begin);
-        command.commandLine()
-                .getErr()
-                .printf(Locale.ROOT, "%d:%02d %s%n", spent.toMinutes(), spent.toSecondsPart(), text)
-                .flush();
     }
 
     /** Returns the nanoseconds of a pass. */

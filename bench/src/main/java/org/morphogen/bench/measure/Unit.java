@@ -4,6 +4,7 @@ package org.morphogen.bench.measure;
 public enum Unit {
     /** A multiple of the baseline. */
     RATIO(""),
+    COUNT(""),
     MICROS(" µs"),
     MILLIS(" ms"),
     SECONDS(" s"),

@@ -6,8 +6,6 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -15,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.regex.Pattern;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
 import org.morphogen.transport.Endpoint;
@@ -25,14 +22,11 @@ import org.morphogen.transport.Endpoint;
  * nodes. Thread-safe.
  */
 final class Meter implements AutoCloseable {
-    private static final Pattern WORK = Pattern.compile("(?m)^morphogen_scanned_key_bytes_total(?:\\{.*})? (\\S+)$");
-    private static final Pattern QUERIES = Pattern.compile("(?m)^morphogen_queries_total\\{.*\"answered\".*} (\\S+)$");
-
     private final LongAdder nodeBytes = new LongAdder();
     private final LongAdder coordinatorBytes = new LongAdder();
     private final List<ServerSocket> relays = new CopyOnWriteArrayList<>();
     private final List<Endpoint> coordinators = new CopyOnWriteArrayList<>();
-    private final List<URI> metrics = new CopyOnWriteArrayList<>();
+    private final List<MeteredNode> nodes = new CopyOnWriteArrayList<>();
 
     private volatile Optional<Links> links = Optional.empty();
 
@@ -51,16 +45,18 @@ final class Meter implements AutoCloseable {
         links = line.map(Links::of);
     }
 
-    /** Puts relays before a party's coordinator and its one node. */
-    void prepare(LocalCluster cluster, LocalParty party) throws IOException {
-        Endpoint clients = cluster.freeEndpoint();
-        Endpoint monitoring = cluster.freeEndpoint();
-        Files.writeString(
-                party.nodeSettings(0),
-                "httpListen: %s%nclients:%n  listen: %s%n  advertise: %s%n"
-                        .formatted(monitoring, clients, relay(clients, nodeBytes)),
-                StandardOpenOption.APPEND);
-        metrics.add(URI.create("http://" + monitoring + "/metrics"));
+    /** Puts relays before a party's coordinator and its nodes. */
+    void prepare(LocalCluster cluster, LocalParty party, WalletBench.Nodes layout) throws IOException {
+        for (int index = 0; index < layout.count(); index++) {
+            MeteredNode node = new MeteredNode(party.number(), cluster.freeEndpoint(), cluster.freeEndpoint());
+            Endpoint advertised = relay(layout.front().before(cluster, node), nodeBytes);
+            Files.writeString(
+                    party.nodeSettings(index),
+                    "httpListen: %s%nclients:%n  listen: %s%n  advertise: %s%n"
+                            .formatted(node.monitoring(), node.clients(), advertised),
+                    StandardOpenOption.APPEND);
+            nodes.add(node);
+        }
         coordinators.add(relay(party.coordinator(), coordinatorBytes));
     }
 
@@ -72,20 +68,11 @@ final class Meter implements AutoCloseable {
 
     /** Returns what the parties have spent so far. */
     Usage usage() throws IOException {
-        StringBuilder pages = new StringBuilder();
-        for (URI node : metrics) {
-            try (InputStream page = node.toURL().openStream()) {
-                pages.append(new String(page.readAllBytes(), StandardCharsets.UTF_8));
-            }
+        Usage all = new Usage(nodeBytes.sum(), coordinatorBytes.sum(), 0, 0);
+        for (MeteredNode node : nodes) {
+            all = all.plus(1, node.usage());
         }
-        return new Usage(nodeBytes.sum(), coordinatorBytes.sum(), sum(WORK, pages), Math.round(sum(QUERIES, pages)));
-    }
-
-    private static double sum(Pattern metric, CharSequence pages) {
-        return metric.matcher(pages)
-                .results()
-                .mapToDouble(found -> Double.parseDouble(found.group(1)))
-                .sum();
+        return all;
     }
 
     private Endpoint relay(Endpoint to, LongAdder bytes) throws IOException {

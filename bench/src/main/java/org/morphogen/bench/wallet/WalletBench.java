@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.morphogen.bench.follow.FollowChainBench;
 import org.morphogen.bench.follow.RealAccount;
+import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.transport.Endpoint;
 
 /** Runs a wallet's journeys through a gateway and two parties of real processes. Every result is checked. Not thread-safe. */
 public final class WalletBench implements AutoCloseable {
@@ -23,6 +26,16 @@ public final class WalletBench implements AutoCloseable {
 
     private final Stage stage;
 
+    /** How many nodes each party has, one for each shard, and what stands before them. */
+    public record Nodes(int count, Front front) {
+        public static final Nodes ONE = new Nodes(1, (_, node) -> node.clients());
+    }
+
+    /** Returns where a gateway's requests for a node are to go. */
+    public interface Front {
+        Endpoint before(LocalCluster cluster, MeteredNode node) throws IOException;
+    }
+
     /**
      * Starts both parties.
      *
@@ -30,7 +43,8 @@ public final class WalletBench implements AutoCloseable {
      * @param kept where the state is kept for later runs
      * @param patience how long a request may take before it counts as failed
      */
-    public WalletBench(Path folder, Path kept, int leaves, Duration patience) throws IOException, InterruptedException {
+    public WalletBench(Path folder, Path kept, int leaves, Duration patience, Nodes nodes)
+            throws IOException, InterruptedException {
         Contracts contracts = Contracts.deploy();
         List<RealAccount> real = Tokens.accounts(contracts, leaves);
         Path state = Files.createDirectories(kept).resolve("state-" + leaves + "-" + RealAccount.digest(real));
@@ -44,11 +58,17 @@ public final class WalletBench implements AutoCloseable {
                 accounts,
                 slots,
                 0,
-                1,
+                nodes.count(),
                 true,
-                new FollowChainBench.Additions(real, Optional.of(state), meter::prepare));
+                new FollowChainBench.Additions(
+                        real, Optional.of(state), (cluster, party) -> meter.prepare(cluster, party, nodes)));
         Path settings = Files.writeString(folder.resolve("client.yaml"), meter.clientSettings());
         stage = new Stage(folder, settings, parties, meter, new Portfolio(contracts), patience);
+    }
+
+    /** Returns the parties, and the chain that they follow. */
+    public FollowChainBench chain() {
+        return stage.parties();
     }
 
     /** Returns how many bytes a pass scans. */
@@ -85,6 +105,18 @@ public final class WalletBench implements AutoCloseable {
      */
     public void session(GatewayBuild build, int minutes, int unplayed, boolean withAccessLists, Costs costs)
             throws IOException, InterruptedException {
+        session(build, minutes, unplayed, withAccessLists, _ -> {}, costs);
+    }
+
+    /** Runs that wallet under Osaka's rules, and tells when it comes to each minute's requests, from 1. */
+    public void session(GatewayBuild build, int minutes, IntConsumer clock, Costs costs)
+            throws IOException, InterruptedException {
+        session(build, minutes, 0, false, clock, costs);
+    }
+
+    private void session(
+            GatewayBuild build, int minutes, int unplayed, boolean withAccessLists, IntConsumer clock, Costs costs)
+            throws IOException, InterruptedException {
         Portfolio portfolio = stage.portfolio();
         try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, withAccessLists)) {
             Usage before = stage.meter().usage();
@@ -93,6 +125,7 @@ public final class WalletBench implements AutoCloseable {
                 for (int block = 1; block <= BLOCKS_A_MINUTE; block++) {
                     visit.nextBlock(block == BLOCKS_A_MINUTE ? portfolio.change(OF_SESSION) : List.of());
                 }
+                clock.accept(minute);
                 all.add(visit.ask(portfolio.byMulticall(OF_SESSION)));
                 costs.add(Journey.REFRESH, all.getLast());
                 if (minute == Math.ceilDiv(minutes, 2)) {

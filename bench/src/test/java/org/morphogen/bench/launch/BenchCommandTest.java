@@ -141,7 +141,19 @@ class BenchCommandTest {
     }
 
     @Test
+    @Tag("long")
+    void aCrowdReplaysAWallet() {
+        int code = run("crowd", "--leaves=300000", "--shards=2", "--wallets=600", "--seconds=15", "--iterations=1");
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("2 shards: wallets carried", "16 answers checked", "the busiest node's work over the mean");
+    }
+
+    @Test
     void wrongOptionsAreWrongUsage() {
+        assertThat(run("crowd", "--shards=0")).isEqualTo(2);
+        assertThat(err.toString()).contains("--shards 1 to 8");
         assertThat(run("scan", "--engine=steam")).isEqualTo(2);
         assertThat(err.toString()).contains("steam");
         assertThat(run("scan", "--memory=lots")).isNotZero();

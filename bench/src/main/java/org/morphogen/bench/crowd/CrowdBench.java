@@ -1,0 +1,219 @@
+package org.morphogen.bench.crowd;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.morphogen.bench.crowd.Script.Action;
+import org.morphogen.bench.crowd.Tally.TimedWave;
+import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.wallet.Costs;
+import org.morphogen.bench.wallet.GatewayBuild;
+import org.morphogen.bench.wallet.Journey;
+import org.morphogen.bench.wallet.MeteredNode;
+import org.morphogen.bench.wallet.WalletBench;
+import org.morphogen.deploy.cluster.ChildProcess;
+import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.deploy.cluster.LocalCluster;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.Endpoint;
+
+/** Records a real gateway's half hour at two parties, stops party 1, and has crowds replay it at party 0. Not thread-safe. */
+public final class CrowdBench implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration BLOCK_TIME = Duration.ofSeconds(12);
+    /** A block changes as much as one of mainnet. */
+    private static final int CHANGED_ACCOUNTS = 500;
+
+    private static final int CHANGED_SLOTS = 1000;
+    /** The session's refreshes need no lookup, so a short one has all its queries. */
+    private static final int RECORDED_MINUTES = 2;
+
+    private static final int LONE_PLAYS = 2;
+    /** The first eighth of a trial fills the party, and is not measured. */
+    private static final int LEAD_IN_SHARE = 8;
+
+    private final Recorder recorder = new Recorder(System::nanoTime);
+    private final List<RecordingNode> relays = new ArrayList<>();
+    private final List<MeteredNode> nodes = new ArrayList<>();
+    private final WalletBench parties;
+    private final Target target;
+    private final Script script;
+    private final Map<String, Double> loneNanos;
+
+    /**
+     * Starts the party, and measures lone waves.
+     *
+     * @param folder must be new
+     * @param kept where the state is kept for later runs
+     */
+    public CrowdBench(Path folder, Path kept, int leaves, int shards) throws IOException, InterruptedException {
+        parties = new WalletBench(folder, kept, leaves, PATIENCE, new WalletBench.Nodes(shards, this::before));
+        try {
+            LocalCluster cluster = parties.chain().cluster();
+            script = record();
+            cluster.party(1).processes().forEach(ChildProcess::kill);
+            target = new Target(
+                    cluster.party(0).coordinator(),
+                    nodes.stream().map(MeteredNode::clients).toList());
+            loneNanos = loneWaves();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Endpoint before(LocalCluster cluster, MeteredNode node) throws IOException {
+        if (node.party() != 0) {
+            return node.clients();
+        }
+        Endpoint listen = cluster.freeEndpoint();
+        relays.add(new RecordingNode(nodes.size(), node.clients(), listen, recorder));
+        nodes.add(node);
+        return listen;
+    }
+
+    private Script record() throws IOException, InterruptedException {
+        Costs costs = new Costs((_, _) -> {});
+        parties.session(
+                GatewayBuild.of(ClusterPlan.ownLauncher()),
+                RECORDED_MINUTES,
+                minute -> recorder.beginAt(Script.LENGTH.multipliedBy(minute).dividedBy(RECORDED_MINUTES)),
+                costs);
+        costs.of(Journey.SESSION).getFirst().problem().ifPresent(why -> {
+            throw new IllegalStateException("the recorded wallet has failed: " + why);
+        });
+        if (costs.of(Journey.REFRESH).stream().anyMatch(cost -> cost.usage().queries() > 0)) {
+            throw new IllegalStateException(
+                    "a refresh took a lookup, so a short session does not stand for half an hour");
+        }
+        return recorder.script();
+    }
+
+    private Map<String, Double> loneWaves() throws InterruptedException {
+        Tally tally = new Tally();
+        try (ReplayingWallet wallet = new ReplayingWallet(0, target, tally)) {
+            for (int play = 0; play < LONE_PLAYS; play++) {
+                for (Action action : script.actions()) {
+                    wallet.play(action, () -> true);
+                }
+            }
+        }
+        tally.troubles().firstFailure().ifPresent(why -> {
+            throw new IllegalStateException("a lone wallet has failed: " + why);
+        });
+        return tally.waves().stream()
+                .collect(Collectors.groupingBy(
+                        TimedWave::shape,
+                        Collectors.mapping(
+                                TimedWave::nanos,
+                                Collectors.collectingAndThen(
+                                        Collectors.toList(),
+                                        all -> Spread.of(all).median()))));
+    }
+
+    /** Returns how many waves a wallet sends in its half hour. */
+    public int waves() {
+        return script.actions().stream().mapToInt(one -> one.waves().size()).sum();
+    }
+
+    /** Returns the milliseconds of a lone wave of each shape, ascending. */
+    public List<Long> loneMillis() {
+        return loneNanos.values().stream()
+                .map(nanos -> Math.round(nanos / 1e6))
+                .sorted()
+                .toList();
+    }
+
+    /** Puts a crowd on the party while blocks arrive. Fails if a sampled answer is wrong. */
+    public Trial trial(int wallets, Duration length) throws IOException, InterruptedException, ExecutionException {
+        Tally tally = new Tally();
+        try (Crowd crowd = new Crowd(wallets, target, tally)) {
+            crowd.awaitViews();
+            crowd.start(script, length);
+            long end = System.nanoTime() + length.toNanos();
+            Thread.sleep(length.dividedBy(LEAD_IN_SHARE));
+            Counters first = counters();
+            Duration headDelay = addBlocksUntil(end);
+            Counters last = counters();
+            crowd.awaitEnd();
+            double seconds = (last.nanos() - first.nanos()) / 1e9;
+            return new Trial(
+                    wallets,
+                    slowdowns(tally, first.nanos()),
+                    IntStream.range(0, nodes.size())
+                            .mapToObj(i -> (last.work().get(i) - first.work().get(i)) / seconds)
+                            .toList(),
+                    headDelay,
+                    last.ownCpu().minus(first.ownCpu()).toMillis() / 1e3 / seconds,
+                    check(tally.samples()),
+                    tally.troubles());
+        }
+    }
+
+    private record Counters(long nanos, List<Double> work, Duration ownCpu) {}
+
+    private Counters counters() throws IOException {
+        List<Double> work = new ArrayList<>();
+        for (MeteredNode node : nodes) {
+            work.add(node.usage().work());
+        }
+        return new Counters(
+                System.nanoTime(),
+                work,
+                ProcessHandle.current().info().totalCpuDuration().orElseThrow());
+    }
+
+    /** Returns the longest time that one took to become the head. */
+    private Duration addBlocksUntil(long end) throws InterruptedException {
+        long longest = 0;
+        while (System.nanoTime() - end < 0) {
+            long block = parties.chain().addBlock(CHANGED_ACCOUNTS, CHANGED_SLOTS, List.of(), false);
+            long begin = System.nanoTime();
+            parties.chain().awaitHead(block);
+            long now = System.nanoTime();
+            longest = Math.max(longest, now - begin);
+            TimeUnit.NANOSECONDS.sleep(Math.min(end - now, begin + BLOCK_TIME.toNanos() - now));
+        }
+        return Duration.ofNanos(longest);
+    }
+
+    private List<Double> slowdowns(Tally tally, long from) {
+        List<Double> slowdowns = tally.waves().stream()
+                .filter(wave -> wave.begin() - from >= 0)
+                .map(wave -> wave.nanos() / Objects.requireNonNull(loneNanos.get(wave.shape())))
+                .sorted()
+                .toList();
+        if (slowdowns.isEmpty()) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "No wallet sent a wave in that time. Raise --seconds or --wallets.");
+        }
+        return slowdowns;
+    }
+
+    /** One party's answer proves nothing, but it must not depend on who shared its pass. */
+    private int check(List<Tally.Sample> samples) {
+        try (ReplayingWallet wallet = new ReplayingWallet(0, target, new Tally())) {
+            for (Tally.Sample sample : samples) {
+                if (!wallet.send(sample.query()).join().getRows().equals(sample.rows())) {
+                    throw new IllegalStateException(
+                            "the idle party answers a query otherwise than it did in the crowd");
+                }
+            }
+        }
+        return samples.size();
+    }
+
+    @Override
+    public void close() throws IOException {
+        relays.forEach(RecordingNode::close);
+        parties.close();
+    }
+}

@@ -1,0 +1,130 @@
+package org.morphogen.bench.crowd;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.morphogen.bench.crowd.Script.Action;
+import org.morphogen.bench.crowd.Script.RoundTrip;
+import org.morphogen.bench.crowd.Script.Sent;
+import org.morphogen.bench.crowd.Script.Wave;
+import org.morphogen.epoch.Epoch;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.Failure;
+import org.morphogen.protocol.v1.PlainRequest;
+import org.morphogen.protocol.v1.QueryAnswer;
+import org.morphogen.protocol.v1.QueryRequest;
+
+/** Sends a script's requests from an address of its own, at the party's newest epoch. One thread plays it. */
+final class ReplayingWallet implements AutoCloseable {
+    private static final int MAX_TRIES = 3;
+
+    private final BlockFollower blocks;
+    private final List<NodeConnection> nodes;
+    private final Tally tally;
+
+    ReplayingWallet(int number, Target target, Tally tally) {
+        this.tally = tally;
+        blocks = new BlockFollower(number, target, tally);
+        nodes = target.nodes().stream()
+                .map(node -> new NodeConnection(Target.channel(number, node)))
+                .toList();
+    }
+
+    void awaitView() throws InterruptedException {
+        var _ = blocks.head();
+    }
+
+    /** Plays an action at one epoch, as a burst does, up to a wave that fails or comes too late. */
+    void play(Action action, BooleanSupplier goesOn) throws InterruptedException {
+        EpochBinding at = blocks.head();
+        ByteString mark = at.getDigest().substring(0, Epoch.MARK_BYTES);
+        for (Sent<PlainRequest> read : action.plainReads()) {
+            try {
+                nodes.get(read.node())
+                        .readPlain(read.request().toBuilder()
+                                .setEpoch(at.getEpoch())
+                                .setEpochMark(mark)
+                                .build());
+            } catch (StatusRuntimeException e) {
+                tally.failed(String.valueOf(e.getMessage()));
+                break;
+            }
+        }
+        for (Wave wave : action.waves()) {
+            if (!goesOn.getAsBoolean() || !play(wave, at.getEpoch(), mark)) {
+                return;
+            }
+        }
+    }
+
+    /** The wave's time is without the client's own pauses, which would flatter every ratio. */
+    private boolean play(Wave wave, long epoch, ByteString mark) throws InterruptedException {
+        long begin = System.nanoTime();
+        long nanos = 0;
+        for (RoundTrip trip : wave.roundTrips()) {
+            Thread.sleep(trip.pause());
+            long sent = System.nanoTime();
+            Optional<Failure> failure = ask(trip.queries().stream()
+                    .map(one -> new Sent<>(
+                            one.node(),
+                            one.request().toBuilder()
+                                    .setEpoch(epoch)
+                                    .setEpochMark(mark)
+                                    .build()))
+                    .toList());
+            if (failure.isPresent()) {
+                tally.failed(failure.get().getMessage());
+                tally.wave(wave.shape(), begin, Double.POSITIVE_INFINITY);
+                return false;
+            }
+            nanos += System.nanoTime() - sent;
+        }
+        tally.wave(wave.shape(), begin, nanos);
+        return true;
+    }
+
+    /** Sends queries at once, and those that a busy node refuses again when it says. Returns why one has no rows. */
+    private Optional<Failure> ask(List<Sent<QueryRequest>> queries) throws InterruptedException {
+        List<Sent<QueryRequest>> open = queries;
+        for (int tries = 1; ; tries++) {
+            List<CompletableFuture<QueryAnswer>> answers =
+                    open.stream().map(this::send).toList();
+            List<Sent<QueryRequest>> refused = new ArrayList<>();
+            long waitMillis = 0;
+            for (int i = 0; i < open.size(); i++) {
+                QueryAnswer answer = answers.get(i).join();
+                Failure why = answer.getFailure();
+                if (answer.hasRows()) {
+                    tally.answered(open.get(i), answer.getRows());
+                } else if (tries < MAX_TRIES && why.getReason().equals(FailureReason.BUSY.name())) {
+                    tally.refused();
+                    refused.add(open.get(i));
+                    waitMillis = Math.max(waitMillis, Long.parseLong(why.getFactsOrDefault("retryAfterMillis", "0")));
+                } else {
+                    return Optional.of(why);
+                }
+            }
+            if (refused.isEmpty()) {
+                return Optional.empty();
+            }
+            Thread.sleep(Duration.ofMillis(waitMillis));
+            open = refused;
+        }
+    }
+
+    CompletableFuture<QueryAnswer> send(Sent<QueryRequest> query) {
+        return nodes.get(query.node()).send(query.request());
+    }
+
+    @Override
+    public void close() {
+        blocks.close();
+        nodes.forEach(NodeConnection::close);
+    }
+}
