@@ -38,6 +38,8 @@ export interface RunOptions {
   readonly isCall?: boolean;
   /** Whether the code sees the block's fees even if the message offers none. */
   readonly seesFees?: boolean;
+  /** Without it, logs are dropped as the run goes on: its gas would pay for 35 MB of them. */
+  readonly keepsLogs?: boolean;
   /** Gets the EVM before it runs. */
   readonly observe?: (evm: EVM) => void;
   readonly watch?: Watch;
@@ -76,7 +78,7 @@ export class Machine {
 
   /** Fails with InvalidMessage if the message cannot begin. */
   async run(message: Message, gas: bigint, options: RunOptions = {}): Promise<Outcome> {
-    const { isCall = false, seesFees = false, observe, watch, around } = options;
+    const { isCall = false, seesFees = false, keepsLogs = false, observe, watch, around } = options;
     const { engine, meter, reads } = this.attempt;
     const state = this.state();
     meter.instructions += WORK_OF_A_RUN + message.data.length;
@@ -87,7 +89,12 @@ export class Machine {
     const evm = engine.newEvm({
       state,
       meter,
-      watch,
+      watch: (frame) => {
+        if (!keepsLogs) {
+          frame.interpreter._result.logs.length = 0;
+        }
+        watch?.(frame);
+      },
       hashOf: (number) => this.environment.hashOf(number, reads),
       around: async (call, run) => {
         if (seesFees && call.message === undefined) {

@@ -126,7 +126,7 @@ export class Simulation {
       }
       // From Amsterdam on, the protocol logs transfers itself (EIP-7708).
       const tracer = traceTransfers && !machine.environment.has('amsterdam') ? new TransferLogs() : {};
-      const outcome = await machine.run(call, gas, { isCall: !validation, seesFees: true, ...tracer });
+      const outcome = await machine.run(call, gas, { isCall: !validation, seesFees: true, keepsLogs: true, ...tracer });
       this.charge(outcome);
       return { call, nonce: call.nonce ?? nonce, gas, isCapped: gas < wanted, outcome };
     } catch (error) {
