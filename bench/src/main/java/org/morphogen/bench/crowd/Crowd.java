@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.morphogen.bench.crowd.Script.Action;
 
-/** Wallets that repeat a script, each from a random point of it. One thread uses it. */
+/** Wallets that are at all points of a script. One thread uses it. */
 final class Crowd implements AutoCloseable {
     private final List<ReplayingWallet> wallets;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -33,16 +33,16 @@ final class Crowd implements AutoCloseable {
     }
 
     /**
-     * Returns a wallet's actions within some time, each at its time from now. A wallet has the same in every crowd, so a larger
-     * crowd only adds load.
+     * Returns a wallet's actions within some time, each at a random time from now. Every so many wallets have one, so that a short
+     * trial has the load of its crowd, and not by chance a tenth less. A wallet has the same in every crowd.
      */
     static List<Action> actionsOf(int wallet, Script script, Duration length) {
         long period = Script.LENGTH.toNanos();
-        long shift = new SplittableRandom(wallet).nextLong(period);
+        SplittableRandom random = new SplittableRandom(wallet);
         return script.actions().stream()
-                .map(one -> new Action(
-                        Duration.ofNanos((one.at().toNanos() + shift) % period), one.plainReads(), one.waves()))
-                .filter(one -> one.at().compareTo(length) < 0)
+                .filter(one -> (one.at().toNanos() + wallet * length.toNanos()) % period < length.toNanos())
+                .map(one ->
+                        new Action(Duration.ofNanos(random.nextLong(length.toNanos())), one.plainReads(), one.waves()))
                 .sorted(Comparator.comparing(Action::at))
                 .toList();
     }

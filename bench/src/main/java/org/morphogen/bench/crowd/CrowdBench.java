@@ -28,7 +28,6 @@ import org.morphogen.transport.Endpoint;
 /** Records a real gateway's half hour at two parties, stops party 1, and has crowds replay it at party 0. Not thread-safe. */
 public final class CrowdBench implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-    private static final Duration BLOCK_TIME = Duration.ofSeconds(12);
     /** A block changes as much as one of mainnet. */
     private static final int CHANGED_ACCOUNTS = 500;
 
@@ -36,7 +35,6 @@ public final class CrowdBench implements AutoCloseable {
     /** The session's refreshes need no lookup, so a short one has all its queries. */
     private static final int RECORDED_MINUTES = 2;
 
-    private static final int LONE_PLAYS = 2;
     /** The first eighth of a trial fills the party, and is not measured. */
     private static final int LEAD_IN_SHARE = 8;
 
@@ -46,10 +44,11 @@ public final class CrowdBench implements AutoCloseable {
     private final WalletBench parties;
     private final Target target;
     private final Script script;
-    private final Map<String, Double> loneNanos;
+    /** One more half hour joins it after each trial, so that the baseline is as warm as the trials. */
+    private final Tally lone = new Tally();
 
     /**
-     * Starts the party, and measures lone waves.
+     * Starts the party, and warms it up.
      *
      * @param folder must be new
      * @param kept where the state is kept for later runs
@@ -63,7 +62,7 @@ public final class CrowdBench implements AutoCloseable {
             target = new Target(
                     cluster.party(0).coordinator(),
                     nodes.stream().map(MeteredNode::clients).toList());
-            loneNanos = loneWaves();
+            playAlone(new Tally());
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
             throw e;
@@ -97,19 +96,19 @@ public final class CrowdBench implements AutoCloseable {
         return recorder.script();
     }
 
-    private Map<String, Double> loneWaves() throws InterruptedException {
-        Tally tally = new Tally();
+    private void playAlone(Tally tally) throws InterruptedException {
         try (ReplayingWallet wallet = new ReplayingWallet(0, target, tally)) {
-            for (int play = 0; play < LONE_PLAYS; play++) {
-                for (Action action : script.actions()) {
-                    wallet.play(action, () -> true);
-                }
+            for (Action action : script.actions()) {
+                wallet.play(action, () -> true);
             }
         }
         tally.troubles().firstFailure().ifPresent(why -> {
             throw new IllegalStateException("a lone wallet has failed: " + why);
         });
-        return tally.waves().stream()
+    }
+
+    private Map<String, Double> loneNanos() {
+        return lone.waves().stream()
                 .collect(Collectors.groupingBy(
                         TimedWave::shape,
                         Collectors.mapping(
@@ -124,9 +123,9 @@ public final class CrowdBench implements AutoCloseable {
         return script.actions().stream().mapToInt(one -> one.waves().size()).sum();
     }
 
-    /** Returns the milliseconds of a lone wave of each shape, ascending. */
+    /** Returns the milliseconds of a lone wave of each shape, ascending, after a trial. */
     public List<Long> loneMillis() {
-        return loneNanos.values().stream()
+        return loneNanos().values().stream()
                 .map(nanos -> Math.round(nanos / 1e6))
                 .sorted()
                 .toList();
@@ -144,6 +143,7 @@ public final class CrowdBench implements AutoCloseable {
             Duration headDelay = addBlocksUntil(end);
             Counters last = counters();
             crowd.awaitEnd();
+            playAlone(lone);
             double seconds = (last.nanos() - first.nanos()) / 1e9;
             return new Trial(
                     wallets,
@@ -180,12 +180,13 @@ public final class CrowdBench implements AutoCloseable {
             parties.chain().awaitHead(block);
             long now = System.nanoTime();
             longest = Math.max(longest, now - begin);
-            TimeUnit.NANOSECONDS.sleep(Math.min(end - now, begin + BLOCK_TIME.toNanos() - now));
+            TimeUnit.NANOSECONDS.sleep(Math.min(end - now, begin + Trial.BLOCK_TIME.toNanos() - now));
         }
         return Duration.ofNanos(longest);
     }
 
     private List<Double> slowdowns(Tally tally, long from) {
+        Map<String, Double> loneNanos = loneNanos();
         List<Double> slowdowns = tally.waves().stream()
                 .filter(wave -> wave.begin() - from >= 0)
                 .map(wave -> wave.nanos() / Objects.requireNonNull(loneNanos.get(wave.shape())))

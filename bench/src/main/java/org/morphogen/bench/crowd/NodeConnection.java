@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.morphogen.failure.FailureCodec;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PlainRequest;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
@@ -17,6 +19,8 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 /** A wallet's connection to one node, with its stream of queries. Thread-safe. */
 final class NodeConnection implements AutoCloseable {
     private static final int MAX_PLAIN_SECONDS = 10;
+    private static final long GRACE_MILLIS = 5_000;
+    private static final QueryAnswer NO_ANSWER = failure(FailureReason.DEADLINE_PASSED.because("The node is silent."));
 
     private final ManagedChannel channel;
     private final Map<Long, CompletableFuture<QueryAnswer>> open = new HashMap<>();
@@ -27,7 +31,7 @@ final class NodeConnection implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** A stream that breaks answers its queries with a failure. */
+    /** A stream that breaks, or stays silent past the query's deadline, gives a failure. */
     synchronized CompletableFuture<QueryAnswer> send(QueryRequest request) {
         CompletableFuture<QueryAnswer> answer = new CompletableFuture<>();
         open.put(++lastId, answer);
@@ -35,7 +39,11 @@ final class NodeConnection implements AutoCloseable {
                 stream.orElseGet(() -> QueryServiceGrpc.newStub(channel).query(new Answers()));
         stream = Optional.of(requests);
         requests.onNext(request.toBuilder().setQueryId(lastId).build());
-        return answer;
+        return answer.completeOnTimeout(NO_ANSWER, request.getDeadlineMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static QueryAnswer failure(MorphogenException why) {
+        return QueryAnswer.newBuilder().setFailure(FailureCodec.toMessage(why)).build();
     }
 
     void readPlain(PlainRequest request) {
@@ -54,9 +62,7 @@ final class NodeConnection implements AutoCloseable {
 
         @Override
         public void onError(Throwable broken) {
-            QueryAnswer failure = QueryAnswer.newBuilder()
-                    .setFailure(FailureCodec.toMessage(FailureCodec.fromStatus("The node", broken)))
-                    .build();
+            QueryAnswer failure = failure(FailureCodec.fromStatus("The node", broken));
             synchronized (NodeConnection.this) {
                 stream = Optional.empty();
                 open.values().forEach(one -> one.complete(failure));

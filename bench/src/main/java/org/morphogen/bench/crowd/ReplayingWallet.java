@@ -40,7 +40,7 @@ final class ReplayingWallet implements AutoCloseable {
         var _ = blocks.head();
     }
 
-    /** Plays an action at one epoch, as a burst does, up to a wave that fails or comes too late. */
+    /** Plays an action as a burst: at one epoch, and to its end whatever fails, unless the trial is over. */
     void play(Action action, BooleanSupplier goesOn) throws InterruptedException {
         EpochBinding at = blocks.head();
         ByteString mark = at.getDigest().substring(0, Epoch.MARK_BYTES);
@@ -57,14 +57,15 @@ final class ReplayingWallet implements AutoCloseable {
             }
         }
         for (Wave wave : action.waves()) {
-            if (!goesOn.getAsBoolean() || !play(wave, at.getEpoch(), mark)) {
+            if (!goesOn.getAsBoolean()) {
                 return;
             }
+            play(wave, at.getEpoch(), mark);
         }
     }
 
     /** The wave's time is without the client's own pauses, which would flatter every ratio. */
-    private boolean play(Wave wave, long epoch, ByteString mark) throws InterruptedException {
+    private void play(Wave wave, long epoch, ByteString mark) throws InterruptedException {
         long begin = System.nanoTime();
         long nanos = 0;
         for (RoundTrip trip : wave.roundTrips()) {
@@ -81,12 +82,11 @@ final class ReplayingWallet implements AutoCloseable {
             if (failure.isPresent()) {
                 tally.failed(failure.get().getMessage());
                 tally.wave(wave.shape(), begin, Double.POSITIVE_INFINITY);
-                return false;
+                return;
             }
             nanos += System.nanoTime() - sent;
         }
-        tally.wave(wave.shape(), begin, nanos);
-        return true;
+        tally.wave(wave.shape(), begin, (double) nanos);
     }
 
     /** Sends queries at once, and those that a busy node refuses again when it says. Returns why one has no rows. */

@@ -24,7 +24,9 @@ public record Trial(
     /** A party carries a crowd while the p99 of a wave is at most so many times a lone wave's time. */
     public static final double MAX_SLOWDOWN = 3;
 
-    /** @param refusals with BUSY, after which the wallet asked again */
+    static final Duration BLOCK_TIME = Duration.ofSeconds(12);
+
+    /** What went wrong. A refusal is a BUSY after which the wallet asked again. */
     public record Troubles(int refusals, int failures, Optional<String> firstFailure) {}
 
     /** Returns the slowdown that this share of the waves does not exceed. */
@@ -33,7 +35,7 @@ public record Trial(
     }
 
     public boolean isCarried() {
-        return slowdown(0.99) <= MAX_SLOWDOWN && troubles.failures() == 0;
+        return slowdown(0.99) <= MAX_SLOWDOWN && troubles.failures() == 0 && headDelay.compareTo(BLOCK_TIME) <= 0;
     }
 
     public double totalWork() {

@@ -1,6 +1,5 @@
 package org.morphogen.bench.launch;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,17 +71,15 @@ final class CrowdCommand implements Callable<Integer> {
         }
         double baseline = LanesCommand.saturatedWork(Math.min(MAX_BASELINE_BYTES, BYTES_PER_LEAF * state.leaves()));
         List<Result> results = new ArrayList<>();
-        Path folder = Files.createTempDirectory("morphogen-bench-");
-        try {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        try (WorkFolder shared = WorkFolder.in(temporary, "morphogen-bench-")) {
             for (int count : shards) {
-                Path own = Files.createTempDirectory(folder, "parties-");
-                try (CrowdBench bench = new CrowdBench(own, state.keep().orElse(folder), state.leaves(), count)) {
+                try (WorkFolder own = WorkFolder.in(shared.path(), "parties-");
+                        CrowdBench bench =
+                                new CrowdBench(own.path(), state.keep().orElse(shared.path()), state.leaves(), count)) {
                     results.addAll(measure(bench, count, baseline));
                 }
-                WorkFolder.remove(own);
             }
-        } finally {
-            WorkFolder.remove(folder);
         }
         report.show(
                 String.format(
@@ -94,21 +91,19 @@ final class CrowdCommand implements Callable<Integer> {
     }
 
     private List<Result> measure(CrowdBench bench, int count, double baseline) throws Exception {
-        String lone = "a wallet sends " + bench.waves() + " waves; lone ones take " + bench.loneMillis() + " ms";
         String name = count + (count == 1 ? " shard" : " shards");
-        report.progress(name + ": " + lone);
+        report.progress(name + ": the party is ready");
         List<Trial> trials = new ArrayList<>(List.of(trial(bench, wallets)));
         while (trials.size() < report.rounds()) {
             trials.add(trial(bench, new CapacitySearch(trials).next()));
         }
         CapacitySearch search = new CapacitySearch(List.copyOf(trials));
         int capacity = search.carried().map(Trial::wallets).orElse(0);
-        if (search.tooLarge().isPresent() && capacity > 0) {
-            trials.add(trial(bench, Math.min(CapacitySearch.MAX_WALLETS, 2 * capacity)));
-        }
-        Trial busiest = trials.stream()
-                .max(Comparator.comparingDouble(Trial::totalWork))
-                .orElseThrow();
+        Optional<Trial> twice = search.tooLarge().isPresent() && capacity > 0
+                ? Optional.of(trial(bench, Math.min(CapacitySearch.MAX_WALLETS, 2 * capacity)))
+                : Optional.empty();
+        twice.ifPresent(trials::add);
+        String lone = "a wallet sends " + bench.waves() + " waves; lone ones take " + bench.loneMillis() + " ms";
         String bound = search.tooLarge()
                 .map(trial -> "too many: " + text(trial))
                 .orElse("no crowd was too large; raise --wallets or --iterations");
@@ -118,19 +113,32 @@ final class CrowdCommand implements Callable<Integer> {
         search.carried()
                 .ifPresent(trial -> rows.add(Result.ratio(
                         "  their p99 over a lone wave", one(trial.slowdown(0.99)), Optional.empty(), text(trial))));
-        rows.add(Result.ratio(
+        // A node also counts its work for queries that it does not answer in time.
+        trials.stream()
+                .filter(trial -> trial.troubles().failures() == 0)
+                .max(Comparator.comparingDouble(Trial::totalWork))
+                .ifPresent(busiest -> rows.addAll(work(busiest, baseline)));
+        twice.ifPresent(trial -> rows.add(Result.ratio(
+                "  twice that crowd: arithmetic, over 'bench lanes'",
+                one(trial.totalWork() / baseline),
+                Optional.empty(),
+                text(trial))));
+        return rows;
+    }
+
+    private static List<Result> work(Trial busiest, double baseline) {
+        boolean hasShards = busiest.work().size() > 1;
+        Result arithmetic = Result.ratio(
                 "  the most arithmetic, over 'bench lanes'",
                 one(busiest.totalWork() / baseline),
-                Optional.of(Goal.atLeast(0.8)).filter(_ -> count == 1),
-                text(busiest)));
-        if (count > 1) {
-            rows.add(Result.ratio(
-                    "  the busiest node's work over the mean",
-                    one(busiest.imbalance()),
-                    Optional.of(Goal.atMost(1.25)),
-                    ""));
-        }
-        return rows;
+                Optional.of(Goal.atLeast(0.8)).filter(_ -> !hasShards),
+                text(busiest));
+        Result balance = Result.ratio(
+                "  the busiest node's work over the mean",
+                one(busiest.imbalance()),
+                Optional.of(Goal.atMost(1.25)),
+                "");
+        return hasShards ? List.of(arithmetic, balance) : List.of(arithmetic);
     }
 
     private Trial trial(CrowdBench bench, int size) throws Exception {

@@ -1,6 +1,5 @@
 package org.morphogen.bench.launch;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -108,14 +107,14 @@ final class WalletCommand implements Callable<Integer> {
                 ? Optional.empty()
                 : Optional.of(player(against.get().toAbsolutePath(), ", the other build"));
         Costs withAccessLists = costs(", with access lists");
-        Path folder = Files.createTempDirectory("morphogen-bench-");
         WalletResults results;
-        try (WalletBench bench = new WalletBench(
-                folder,
-                state.keep().orElse(folder),
-                leaves,
-                Duration.ofSeconds(patienceSeconds),
-                WalletBench.Nodes.ONE)) {
+        try (WorkFolder folder = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")), "morphogen-bench-");
+                WalletBench bench = new WalletBench(
+                        folder.path(),
+                        state.keep().orElse(folder.path()),
+                        leaves,
+                        Duration.ofSeconds(patienceSeconds),
+                        WalletBench.Nodes.ONE)) {
             bench.warmUp(own.build());
             report.progress("the parties are ready");
             double pass = journeys(bench, journeys, line, own, other);
@@ -129,8 +128,6 @@ final class WalletCommand implements Callable<Integer> {
                     line.equals(Optional.of(Line.HOME)),
                     pass,
                     bench.passBytes());
-        } finally {
-            WorkFolder.remove(folder);
         }
         report.show(baseline(results, line, own.build()), results.all());
         if (results.hasFailures()) {

@@ -48,6 +48,14 @@ class CapacitySearchTest {
     }
 
     @Test
+    void aCrowdIsNotCarriedIfTheHeadFallsBehind() {
+        Trial.Troubles none = new Trial.Troubles(0, 0, Optional.empty());
+
+        assertThat(new Trial(1, List.of(1.0), List.of(1.0), Duration.ofSeconds(13), 0, 0, none).isCarried())
+                .isFalse();
+    }
+
+    @Test
     void aLuckyLargerCrowdDoesNotCount() {
         CapacitySearch search = new CapacitySearch(List.of(trial(100, 0, 0), trial(300, 0, 0), trial(200, 9, 0)));
 
@@ -67,6 +75,6 @@ class CapacitySearchTest {
                         .map(wallet -> Crowd.actionsOf(wallet, script, Duration.ofMinutes(3))
                                 .size())
                         .sum())
-                .isBetween(900, 1100);
+                .isEqualTo(1000);
     }
 }
