@@ -208,6 +208,7 @@ final class GatewayCommand implements Callable<Integer> {
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
         gateway.description().forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
+        HeapTrimmer.start();
         process.run(gateway::awaitEnd, gateway::close);
         return ExitCode.OK;
     }
