@@ -51,7 +51,7 @@ export class ListEntries {
     const id = CHAIN.exec(chain);
     // Chains without an EVM go by names, and their addresses have other forms.
     if (id === null && isAddress(address)) {
-      throw this.refusal('has no chain id. Give the chain as a number, such as 1 for mainnet.', place);
+      throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
     }
     return id !== null && Number(id[1] ?? id[2]) === this.chainId;
   }

@@ -150,7 +150,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--public-contracts",
             paramLabel = "FILE",
             description =
-                    "Token List, or addresses one a line, of contracts whose code is read in the clear, which is much"
+                    "Token List, CSV, or addresses one a line, of contracts whose code is read in the clear, which is much"
                             + " faster. The parties see the list: take one that many use. 'default' is the list for"
                             + " mainnet that applies without this flag, and 'none' turns it off. Repeatable.")
     private List<String> publicContracts = new ArrayList<>();

@@ -85,7 +85,7 @@ final class ListEntries {
         }
         // Chains without an EVM go by names, and their addresses have other forms.
         if (isAddress(address)) {
-            throw refusal(place, "has no chain id. Give the chain as a number, such as 1 for mainnet.");
+            throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
         }
         return false;
     }

@@ -40,7 +40,7 @@ public final class PublicContracts {
     private final ReentrantLock updating = new ReentrantLock();
 
     private volatile Optional<Attempt> last = Optional.empty();
-    private volatile String status = "are read when a wallet first asks for something.";
+    private volatile String status = "is read when a wallet first asks for something.";
 
     /** The contracts of the list, and who runs their warm-ups. */
     public record Setup(List<Address> contracts, WarmUpRunner runner) {}
@@ -73,7 +73,7 @@ public final class PublicContracts {
 
     /** Returns a sentence on how far the list is read; empty without a list. */
     public Optional<String> status() {
-        return Optional.of("The " + listed.size() + " public contracts " + status)
+        return Optional.of("The list of public contracts (" + listed.size() + ") " + status)
                 .filter(_ -> !listed.isEmpty());
     }
 
@@ -148,11 +148,11 @@ public final class PublicContracts {
         try {
             cache.setPublicLeaves(block, read.leaves());
             last = Optional.of(new Attempt(period, block, 0));
-            status = "are at hand.";
+            status = "has been read.";
         } catch (MorphogenException | RpcError e) {
             int failures = 1 + last.map(Attempt::failures).orElse(0);
             last = Optional.of(new Attempt(period, block, failures));
-            status = "cannot be read, so calls fetch them privately, which is slow. It is tried again. "
+            status = "cannot be read, so calls fetch its contracts privately, which is slow. It is tried again. "
                     + (e instanceof RpcError error ? error.text() : e.getMessage());
             if (failures == 1) {
                 LOG.warn("{}", status().orElseThrow());
@@ -168,12 +168,12 @@ public final class PublicContracts {
         for (List<Address> some :
                 Lists.partition(known.map(PublicLeaves::outdated).orElse(setup.contracts()), AT_ONCE)) {
             if (known.isEmpty()) {
-                tell("are being read: " + warmUps.size() + " so far. Calls wait for that.");
+                tell("is being read: " + warmUps.size() + " so far. Calls wait for that.");
             }
             warmUps.addAll(warmUps(some, block, reading));
         }
         if (known.isEmpty()) {
-            tell("are at hand.");
+            tell("has been read.");
         }
         return known.map(leaves -> leaves.replacing(warmUps)).orElseGet(() -> PublicLeaves.of(warmUps));
     }
