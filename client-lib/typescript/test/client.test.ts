@@ -173,6 +173,25 @@ test('another replica gets the same bytes if one refuses', async () => {
   );
 });
 
+test('another replica gets the same bytes if one is silent, and the silent one gets a cancel message', async () => {
+  const client = await connected();
+  const bodies: Record<string, string[]> = { 'node 0': [], 'node 1': [] };
+  let silent: string | undefined;
+  parties[0].behaviour.received = (process, method, message) => {
+    if (method.endsWith('/Query')) {
+      bodies[process]?.push(message.subarray(9).join());
+    }
+  };
+  parties[0].behaviour.ignores = (process) => process in bodies && process === (silent ??= process);
+
+  await client.account(hex(STATE.addressWith(0)));
+
+  const [query, cancel, ...later] = bodies[silent!];
+  assert.equal(bodies[silent === 'node 0' ? 'node 1' : 'node 0'][0], query);
+  assert.ok(cancel.split(',').length < 8);
+  assert.deepEqual(later, []);
+});
+
 test('a question begins anew if the parties have moved on, but not for ever', async () => {
   const client = await connected();
   let refusals = 0;

@@ -134,14 +134,27 @@ export class Lookups {
         if (attempts.length === 0) {
           throw new MorphogenError('UNAVAILABLE', `Party ${shard.party} has a shard without a node for browsers.`);
         }
-        const query = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), lanes);
-        const answer = await nodes.ask(attempts, query, DEADLINE_MILLIS + attempts.length * transferMillis, lanes);
+        const message = queryTo(shard, table.name, (way) => pairs[way].map((pair) => pair[shard.party]), lanes);
+        const shape = { table: table.name, bytes: message.length + shard.ways.length * sums[0].byteLength };
+        const answer = await nodes
+          .ask(attempts, { message, shape, lanes }, DEADLINE_MILLIS + attempts.length * transferMillis)
+          .catch((error: unknown) => Promise.reject(explained(shard, error)));
         requireAsked(shard, sums[0].byteLength, answer);
         answer.forEach(({ way, rows }) => add(rows, sums[way]));
       }),
     );
     return { batch, rows: sums.map((sum) => new Uint8Array(sum.buffer)) };
   }
+}
+
+/** A node that has lost its rows says that it lacks the epoch, but asking again does not help. */
+function explained({ party, replicas }: ShardPlan, error: unknown): unknown {
+  const lacksEpoch = error instanceof MorphogenError && error.reason.startsWith('EPOCH_');
+  return lacksEpoch && !replicas.some(({ isReady }) => isReady)
+    ? new MorphogenError('UNAVAILABLE', `Party ${party} has no node ready for a part of the state.`, {
+        party: `${party}`,
+      })
+    : error;
 }
 
 /** Adds rows to a sum. Takes four bytes at once, for which the rows have to lie at the beginning of their memory. */

@@ -30,8 +30,6 @@ const EMPTY_BLOCK_BYTES = 1 << 20;
 /** No byte of a transaction or a log costs less, refunds deducted. */
 const MIN_GAS_PER_BYTE = 3;
 
-const anyNumber = (): number => Math.floor(Math.random() * 2 ** 30);
-
 type Source = ReturnType<Party['doors']>[number];
 
 /** Fetches headers, lists and blocks from either party, and takes only those with the right hash. */
@@ -40,7 +38,7 @@ export class BlockPartFetcher {
    * The source that was of use last, so that a silent one costs its deadline once. A party may lack blocks although it has
    * headers and lists.
    */
-  private readonly preferred = { parts: anyNumber(), blocks: anyNumber() };
+  private readonly preferred: { parts?: string; blocks?: string } = {};
 
   constructor(private readonly parties: readonly Party[]) {}
 
@@ -133,10 +131,17 @@ export class BlockPartFetcher {
   /** Asks one source after another, until all is there. */
   private async inTurn(kind: 'parts' | 'blocks', isComplete: (source: Source) => Promise<boolean>): Promise<void> {
     const doors = (): Source[] => this.parties.flatMap((party) => party.doors());
-    const first = this.preferred[kind];
+    // A party names the coordinator first that has just sent its view.
+    const url = this.preferred[kind] ?? this.parties[Math.floor(Math.random() * this.parties.length)].doors()[0]?.url;
+    const sources = doors();
+    const first = Math.max(
+      0,
+      sources.findIndex((source) => source.url === url),
+    );
     for (let i = 0; i < doors().length; i++) {
-      if (await isComplete(doors()[(first + i) % doors().length])) {
-        this.preferred[kind] = first + i;
+      const source = sources[(first + i) % sources.length];
+      if (await isComplete(source)) {
+        this.preferred[kind] = source.url;
         return;
       }
     }

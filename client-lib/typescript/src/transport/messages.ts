@@ -54,6 +54,10 @@ export function withId(id: number, queryWithoutId: Uint8Array): Uint8Array {
   return concatBytes(toBinary(QueryRequestSchema, create(QueryRequestSchema, { queryId: BigInt(id) })), queryWithoutId);
 }
 
+export function cancelRequest(id: number): Uint8Array {
+  return toBinary(QueryRequestSchema, create(QueryRequestSchema, { queryId: BigInt(id), cancel: true }));
+}
+
 export interface QueryAnswer {
   readonly id: number;
   readonly outcome: readonly WayRows[] | MorphogenError;

@@ -1,17 +1,36 @@
+import { AvoidedNodes } from './avoided-nodes.js';
+import { awaitRetry, retryAfter } from './busy-retries.js';
 import { ask, Call, type Door, type Listener } from './call.js';
-import { misbehaves, MorphogenError } from '../failure.js';
-import { type EpochName, overflowRequest, readAnswer, readOverflowEntries, type WayRows, withId } from './messages.js';
+import { asFailure, misbehaves, MorphogenError } from '../failure.js';
+import { Hedging, type Shape } from './hedging.js';
+import {
+  cancelRequest,
+  type EpochName,
+  overflowRequest,
+  readAnswer,
+  readOverflowEntries,
+  type WayRows,
+  withId,
+} from './messages.js';
+import { firstAnswer } from './side-by-side.js';
 import type { Replica } from '../view/view.js';
 import { shuffled } from '../read/batch.js';
 
 const IDLE_MILLIS = 60_000;
-const FAILED_RECENTLY_MILLIS = 10_000;
 const MOST_ATTEMPTS = 3;
+
+/** A query without its id, and what is public of it. */
+export interface Query {
+  readonly message: Uint8Array;
+  readonly shape: Shape;
+  readonly lanes: number;
+}
 
 /** The nodes of one party, with a connection to each that was asked within the last minute. */
 export class Nodes {
   private readonly streams = new Map<string, NodeStream>();
-  private readonly failedAt = new Map<string, number>();
+  private readonly avoided = new AvoidedNodes();
+  private readonly hedging = new Hedging();
   private isClosed = false;
 
   /** @param scheme `wss` or `ws`, as the party's coordinators have it */
@@ -29,8 +48,8 @@ export class Nodes {
   attempts(replicas: readonly Replica[], first?: number): string[] {
     const reachable = replicas.filter(({ web }) => web !== '');
     const ready = reachable.filter(({ isReady }) => isReady);
-    const hasFailed = (web: string) => Date.now() - (this.failedAt.get(web) ?? 0) < FAILED_RECENTLY_MILLIS;
-    const rank = (web: string) => (hasFailed(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1);
+    const rank = (web: string) =>
+      this.avoided.contains(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1;
     const all = [...new Set((ready.length > 0 ? ready : reachable).map(({ web }) => web))].sort();
     return (first === undefined ? shuffled(all) : all.map((_, i) => all[(first + i) % all.length]))
       .sort((one, other) => rank(one) - rank(other))
@@ -45,30 +64,63 @@ export class Nodes {
   }
 
   /**
-   * Sends a query to one of these nodes, and the same bytes to the next if that fails or stays silent. Each gets an
-   * equal part of the remaining time.
+   * Sends a query to one of these nodes, and the same bytes to the next if that one fails or is late; the first answer counts.
+   * Each gets an equal part of the remaining time. When none is left to ask, those that were busy are asked again at the time
+   * that they have named.
    */
-  async ask(nodes: readonly string[], query: Uint8Array, millis: number, lanes = 0): Promise<readonly WayRows[]> {
+  async ask(nodes: readonly string[], query: Query, millis: number): Promise<readonly WayRows[]> {
     const end = Date.now() + millis;
-    for (let attempt = 0; ; attempt++) {
-      const share = Math.max(0, end - Date.now()) / (nodes.length - attempt);
+    const hedgeMillis = this.hedging.begin(query.shape);
+    const refusals = new Map<string, MorphogenError>();
+    for (let asked = nodes, retries = 0; ; retries++) {
       try {
-        const answer = await this.stream(nodes[attempt]).ask(query, share);
-        // A node of an earlier release scans as if there were no lanes.
-        if (answer.some((way) => way.lanes !== lanes)) {
-          throw new MorphogenError('UNAVAILABLE', `${nodes[attempt]}: answers with other lanes than it was asked for.`);
-        }
-        return answer;
+        return await this.askOnce(asked, query, { end, hedgeMillis }, refusals);
       } catch (error) {
-        if (!(error instanceof MorphogenError && error.isForAnotherReplica)) {
+        const [busy] = [...refusals]
+          .filter(([, why]) => retryAfter(why) < Infinity)
+          .sort(([, one], [, other]) => retryAfter(one) - retryAfter(other));
+        if (busy === undefined || !asFailure(error).isForAnotherReplica) {
           throw error;
         }
-        this.failedAt.set(nodes[attempt], Date.now());
-        if (attempt + 1 === nodes.length || Date.now() >= end) {
-          throw error;
-        }
+        await awaitRetry(busy[1], retries, end);
+        asked = [busy[0]];
       }
     }
+  }
+
+  /** @param refusals gets the last failure of each node */
+  private async askOnce(
+    nodes: readonly string[],
+    query: Query,
+    { end, hedgeMillis }: { readonly end: number; readonly hedgeMillis: number },
+    refusals: Map<string, MorphogenError>,
+  ): Promise<readonly WayRows[]> {
+    const { process, answer, millis, overtaken } = await firstAnswer(nodes, {
+      ask: async (node, isOver, left) => {
+        const rows = await this.stream(node).ask(query.message, Math.max(0, end - Date.now()) / left, isOver);
+        // A node of an earlier release scans as if there were no lanes.
+        if (rows.some((way) => way.lanes !== query.lanes)) {
+          throw new MorphogenError('UNAVAILABLE', `${node}: answers with other lanes than it was asked for.`);
+        }
+        return rows;
+      },
+      hedgeMillis,
+      // A replica that has just failed would only use up the allowance.
+      mayHedge: (next) => !this.avoided.contains(next) && this.hedging.tryHedge(),
+      goesOn: (node, failure) => {
+        refusals.set(node, failure);
+        if (failure.reason === 'DEADLINE_PASSED') {
+          this.avoided.wasSilent(node);
+        } else if (failure.isForAnotherReplica) {
+          this.avoided.failed(node);
+        }
+        return failure.isForAnotherReplica && Date.now() < end;
+      },
+    });
+    this.hedging.answered(query.shape, millis);
+    this.avoided.answered(process);
+    overtaken.forEach((node) => this.avoided.wasSilent(node));
+    return answer;
   }
 
   /** Returns the list of an epoch's keys without a row, which is public, from one node. */
@@ -76,17 +128,26 @@ export class Nodes {
     return this.callOnce(node, 'Overflow', overflowRequest(at), millis, readOverflowEntries);
   }
 
-  /** Calls a method with one answer, over a connection of its own. Its failure leaves the choice of replicas as it is. */
-  callOnce<T>(
+  /**
+   * Calls a method with one answer, over a connection of its own, and again when a busy node says. Its failure leaves the choice
+   * of replicas as it is.
+   */
+  async callOnce<T>(
     node: string,
     method: string,
     request: Uint8Array,
     millis: number,
     read: (answer: Uint8Array) => T,
   ): Promise<T> {
-    return this.isClosed
-      ? Promise.reject(clientClosed())
-      : ask(this.door, this.urlOf(node), `morphogen.v1.QueryService/${method}`, request, millis, read);
+    const end = Date.now() + millis;
+    for (let left = millis, retries = 0; !this.isClosed; left = end - Date.now(), retries++) {
+      try {
+        return await ask(this.door, this.urlOf(node), `morphogen.v1.QueryService/${method}`, request, left, read);
+      } catch (error) {
+        await awaitRetry(asFailure(error), retries, end);
+      }
+    }
+    throw clientClosed();
   }
 
   close(): void {
@@ -135,7 +196,8 @@ class NodeStream implements Listener {
     this.waitForQueries();
   }
 
-  ask(query: Uint8Array, millis: number): Promise<readonly WayRows[]> {
+  /** A query that is over is cancelled. The node still answers it, or else counts as dead. */
+  ask(query: Uint8Array, millis: number, isOver: AbortSignal): Promise<readonly WayRows[]> {
     const id = ++this.lastId;
     clearTimeout(this.idle);
     const late = () => new MorphogenError('DEADLINE_PASSED', `${this.call.name}: no answer in time.`);
@@ -147,6 +209,7 @@ class NodeStream implements Listener {
       });
     });
     this.call.send(withId(id, query));
+    isOver.addEventListener('abort', () => this.call.send(cancelRequest(id)));
     return answer;
   }
 

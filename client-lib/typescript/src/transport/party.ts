@@ -4,12 +4,15 @@ import { asFailure, misbehaves, MorphogenError } from '../failure.js';
 import { type PartyView, readView } from '../view/view.js';
 import { ask, Call, type Door } from './call.js';
 import { fetchRequest, readPiece } from './messages.js';
+import { firstAnswer } from './side-by-side.js';
 
 const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
 const FETCH = 'morphogen.v1.SnapshotService/Fetch';
 const EMPTY_REQUEST = new Uint8Array(0);
 const PATIENCE_MILLIS = 10_000;
+/** Without a view for so long, the next coordinator is asked too. */
+const HEDGE_MILLIS = 1_000;
 const MANIFEST_MILLIS = 30_000;
 const MOST_MANIFEST_BYTES = 64 << 20;
 /** A party sends a view with each block. After this time without one, another coordinator may know more. */
@@ -31,10 +34,10 @@ export class Party {
   /** Since when all coordinators have sent older views than the newest, and how many have. */
   private older = { since: 0, count: 0 };
 
-  /** @param coordinators where they are, e.g. `wss://party.example:7200` */
+  /** @param coordinators where they are, e.g. `wss://party.example:7200`; the one that has answered last comes first */
   constructor(
     private readonly door: Door,
-    private readonly coordinators: readonly string[],
+    private coordinators: readonly string[],
   ) {}
 
   /**
@@ -49,23 +52,20 @@ export class Party {
     if (this.newest !== undefined && age < (this.watch === undefined ? ALONE_MILLIS : SILENCE_MILLIS)) {
       return this.newest;
     }
-    let last = new MorphogenError('UNAVAILABLE', `Party ${this.door.party} has no coordinator.`);
-    for (const url of this.coordinators) {
-      try {
-        if (this.accept(await this.follow(url))) {
-          return this.newest!;
-        }
-      } catch (error) {
-        last = asFailure(error);
-        if (!last.isForAnotherCoordinator) {
-          throw last;
-        }
+    try {
+      const { process } = await firstAnswer(this.coordinators, {
+        ask: (url, isOver) => this.follow(url, isOver),
+        hedgeMillis: HEDGE_MILLIS,
+        mayHedge: () => true,
+        goesOn: (_, failure) => failure.isForAnotherCoordinator && !this.isClosed,
+      });
+      this.coordinators = [process, ...this.coordinators.filter((url) => url !== process)];
+    } catch (error) {
+      if (this.newest === undefined || !asFailure(error).isForAnotherCoordinator) {
+        throw error;
       }
     }
-    if (this.newest === undefined) {
-      throw last;
-    }
-    return this.newest;
+    return this.newest!;
   }
 
   /** Returns the views of all coordinators that answer. */
@@ -124,50 +124,54 @@ export class Party {
     });
   }
 
-  /** Watches a coordinator, in place of the one before, and returns its first view. */
-  private async follow(url: string): Promise<PartyView> {
-    this.watch?.close();
-    this.watch = undefined;
+  /** Watches a coordinator in place of the one before, if its first view is the newest; fails otherwise. */
+  private async follow(url: string, isOver: AbortSignal): Promise<void> {
     try {
-      return await this.firstOf(url);
+      await this.watchIfNewest(url, isOver);
     } catch (error) {
       // A coordinator with too many watchers still answers once.
       if (asFailure(error).reason !== 'BUSY') {
         throw error;
       }
-      return this.get(url);
+      if (!this.accept(await this.get(url))) {
+        throw this.isBehind(url);
+      }
     }
   }
 
-  private firstOf(url: string): Promise<PartyView> {
+  private watchIfNewest(url: string, isOver: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
-      let isFirst = true;
-      const ended = (failure?: MorphogenError) => {
+      const end = (failure?: MorphogenError): void => {
         clearTimeout(timer);
+        call.close();
         if (this.watch === call) {
           this.watch = undefined;
         }
         reject(failure ?? new MorphogenError('UNAVAILABLE', `${call.name}: sends no views.`));
       };
-      const received = (message: Uint8Array) => {
-        const view = readView(this.door.party, message);
-        clearTimeout(timer);
-        if (isFirst) {
-          isFirst = false;
-          resolve(view);
-        } else {
-          this.accept(view);
+      const received = (message: Uint8Array): void => {
+        const isNewest = this.accept(readView(this.door.party, message));
+        if (this.watch === call) {
+          return;
         }
+        if (!isNewest || this.isClosed) {
+          return end(this.isBehind(url));
+        }
+        clearTimeout(timer);
+        this.watch?.close();
+        this.watch = call;
+        resolve();
       };
-      const call = new Call(this.door, url, WATCH, { received, ended });
+      const call = new Call(this.door, url, WATCH, { received, ended: end });
       const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no view within ${PATIENCE_MILLIS} ms.`);
-      const timer = setTimeout(() => {
-        call.close();
-        ended(late());
-      }, PATIENCE_MILLIS);
-      this.watch = call;
+      const timer = setTimeout(() => end(late()), PATIENCE_MILLIS);
+      isOver.addEventListener('abort', () => this.watch === call || end());
       call.send(EMPTY_REQUEST);
     });
+  }
+
+  private isBehind(url: string): MorphogenError {
+    return new MorphogenError('UNAVAILABLE', `Party ${this.door.party}, ${url}: its view is not the newest.`);
   }
 
   /** Takes a view on if it is the newest; returns false if other coordinators should be asked first. */

@@ -40,6 +40,8 @@ export interface Behaviour {
   lie?: (table: string, way: number, rows: Uint8Array) => void;
   /** A failure in place of the answer to a query. */
   refuse?: (process: string) => string | undefined;
+  /** Whether a node leaves a query without an answer. */
+  ignores?: (process: string) => boolean;
   /** The party that processes state, if it is not their own. */
   stated?: number;
   /** Changes the cluster view before it is sent. */
@@ -170,7 +172,7 @@ export class FakeParty {
   }
 
   private answerQuery(process: string, query: QueryRequest, socket: WebSocket): void {
-    if (query.cancel) {
+    if (query.cancel || this.behaviour.ignores?.(process)) {
       return;
     }
     const { queryId, table } = query;

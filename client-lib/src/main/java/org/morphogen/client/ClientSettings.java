@@ -61,7 +61,9 @@ public record ClientSettings(
         PartySeparationCheck.shared(party0.coordinators(), party1.coordinators())
                 .ifPresent(both -> {
                     throw new IllegalArgumentException("party1.coordinators: " + both
-                            + " stands under party0 too; a process that serves both parties learns what is looked up");
+                            + " stands under party0 too"
+                            + (both.isLoopback() ? " (all loopback addresses count as one, so use another port)" : "")
+                            + "; a process that serves both parties learns what is looked up");
                 });
     }
 

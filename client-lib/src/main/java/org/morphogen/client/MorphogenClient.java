@@ -2,6 +2,7 @@ package org.morphogen.client;
 
 import io.grpc.Deadline;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +11,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.morphogen.addressing.LaneChoice;
+import org.morphogen.client.internal.connection.Hedging;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.plain.PlainReaders;
+import org.morphogen.client.internal.query.LookupLimits;
 import org.morphogen.client.internal.query.Lookups;
 import org.morphogen.client.internal.query.ReplicaOrder;
 import org.morphogen.client.internal.round.BothParties;
@@ -84,27 +87,43 @@ public final class MorphogenClient implements AutoCloseable {
     private final CallCounts counts = new CallCounts();
     private final ExecutorService executor;
 
+    /**
+     * What only tests choose otherwise.
+     *
+     * @param hedgeDeadline the deadline that the times of hedges follow from
+     */
+    private record Choices(ReplicaOrder order, LaneChoice.Chooser lanes, Duration hedgeDeadline) {
+        static Choices usual(ClientSettings settings) {
+            return new Choices(ReplicaOrder.RANDOM, LaneChoice::of, settings.lookupDeadline());
+        }
+    }
+
     private MorphogenClient(
             ClientSettings settings,
             CommonViewFollower views,
             ExecutorService executor,
             Optional<HeaderSource> headers,
-            ReplicaOrder order,
-            LaneChoice.Chooser lanes,
+            Choices choices,
             QueryObserver observer) {
         this.settings = settings;
         this.views = views;
         this.executor = executor;
-        this.blockParts = new BlockPartFetcher(
-                List.of(coordinators(0, settings.party0(), executor), coordinators(1, settings.party1(), executor)));
+        this.blockParts = new BlockPartFetcher(views.parties());
         this.streams = List.of(
-                new NodeStreams(0, settings.party0().tls(), executor, observer),
-                new NodeStreams(1, settings.party1().tls(), executor, observer));
+                new NodeStreams(0, settings.party0().tls(), executor, observer, new Hedging(choices.hedgeDeadline())),
+                new NodeStreams(1, settings.party1().tls(), executor, observer, new Hedging(choices.hedgeDeadline())));
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
-        this.lookups = new Lookups(views, streams, generator, order, lanes, settings.lookupLimits(), executor);
+        this.lookups = new Lookups(
+                views, streams, generator, choices.order(), choices.lanes(), settings.lookupLimits(), executor);
         this.state = new StateReader(lookups, headers, settings.stateReaderSettings(), executor);
         this.plain = new PlainReaders(
-                views, streams, order, settings.lookupLimits(), headers, settings.stateReaderSettings(), executor);
+                views,
+                streams,
+                choices.order(),
+                settings.lookupLimits(),
+                headers,
+                settings.stateReaderSettings(),
+                executor);
         this.latest = atBlock(BlockChoice.LATEST);
     }
 
@@ -117,7 +136,7 @@ public final class MorphogenClient implements AutoCloseable {
      *     contradicts itself; UNAVAILABLE or DEADLINE_PASSED if one cannot be reached
      */
     public static MorphogenClient connect(ClientSettings settings) {
-        return connect(settings, Optional.empty(), ReplicaOrder.RANDOM, QueryObserver.NONE);
+        return connect(settings, Optional.empty(), Choices.usual(settings), QueryObserver.NONE);
     }
 
     /**
@@ -125,7 +144,7 @@ public final class MorphogenClient implements AutoCloseable {
      * client believes the state root that both parties state.
      */
     public static MorphogenClient connect(ClientSettings settings, HeaderSource headers) {
-        return connect(settings, Optional.of(headers), ReplicaOrder.RANDOM, QueryObserver.NONE);
+        return connect(settings, Optional.of(headers), Choices.usual(settings), QueryObserver.NONE);
     }
 
     /**
@@ -133,30 +152,31 @@ public final class MorphogenClient implements AutoCloseable {
      * sent. {@link QueryObserver} describes what an observer must keep secret.
      */
     public static MorphogenClient connect(ClientSettings settings, HeaderSource headers, QueryObserver observer) {
-        return connect(settings, Optional.of(headers), ReplicaOrder.RANDOM, observer);
+        return connect(settings, Optional.of(headers), Choices.usual(settings), observer);
     }
 
-    /** Connects like {@link #connect(ClientSettings)}, and asks the replicas of each shard in the given order. */
+    /** Connects like {@link #connect(ClientSettings)}, and asks the replicas of each shard in the given order, without hedging. */
     static MorphogenClient connect(ClientSettings settings, ReplicaOrder order) {
-        return connect(settings, Optional.empty(), order, QueryObserver.NONE);
+        return connect(settings, order, LookupLimits.LONGEST);
+    }
+
+    /** Connects likewise, and hedges as a client with that deadline does. */
+    static MorphogenClient connect(ClientSettings settings, ReplicaOrder order, Duration hedgeDeadline) {
+        return connect(
+                settings, Optional.empty(), new Choices(order, LaneChoice::of, hedgeDeadline), QueryObserver.NONE);
     }
 
     /** Connects like {@link #connect(ClientSettings)}, with other lanes than the protocol's table has. */
     static MorphogenClient connectWithLanes(ClientSettings settings, LaneChoice.Chooser lanes) {
-        return connect(settings, Optional.empty(), ReplicaOrder.RANDOM, lanes, QueryObserver.NONE);
+        return connect(
+                settings,
+                Optional.empty(),
+                new Choices(ReplicaOrder.RANDOM, lanes, settings.lookupDeadline()),
+                QueryObserver.NONE);
     }
 
     private static MorphogenClient connect(
-            ClientSettings settings, Optional<HeaderSource> headers, ReplicaOrder order, QueryObserver observer) {
-        return connect(settings, headers, order, LaneChoice::of, observer);
-    }
-
-    private static MorphogenClient connect(
-            ClientSettings settings,
-            Optional<HeaderSource> headers,
-            ReplicaOrder order,
-            LaneChoice.Chooser lanes,
-            QueryObserver observer) {
+            ClientSettings settings, Optional<HeaderSource> headers, Choices choices, QueryObserver observer) {
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -164,7 +184,7 @@ public final class MorphogenClient implements AutoCloseable {
                 coordinators(0, settings.party0(), executor),
                 coordinators(1, settings.party1(), executor),
                 Deadline.after(settings.connectTimeout().toNanos(), TimeUnit.NANOSECONDS));
-        return new MorphogenClient(settings, views, executor, headers, order, lanes, observer);
+        return new MorphogenClient(settings, views, executor, headers, choices, observer);
     }
 
     /** Returns the state that lookups use unless a block is chosen: the newest that both parties can answer. */

@@ -81,6 +81,72 @@ final class FailoverTest {
         assertThat(queries(good)).isEqualTo(queries(bad));
     }
 
+    /** Without a hedge, the lookup would wait for half of its deadline, and the test would time out. */
+    @Test
+    void hedgesWithTheSameKeysAndCancelsTheSilentReplica() {
+        FakeNode silent = parties.party1().nodes().get(0);
+        FakeNode good = parties.party1().nodes().get(1);
+        silent.react(Reaction.HANG);
+        ClientSettings patient = parties.settings(Duration.ofSeconds(10), Duration.ofHours(1));
+
+        try (MorphogenClient client = MorphogenClient.connect(patient, AS_LISTED, Duration.ofSeconds(1))) {
+            assertFound(client);
+            await().until(() -> silent.cancelledQueries() == 1);
+        }
+        assertThat(queries(good)).hasSize(1).isEqualTo(queries(silent));
+    }
+
+    @Test
+    void comesBackToABusyReplicaThatHasNamedATime() {
+        FakeNode first = parties.party0().nodes().get(0);
+        parties.party0().nodes().get(1).react(Reaction.failing(FailureReason.BUSY));
+        first.react((query, matrix, answers) -> {
+            first.react(Reaction.ANSWER);
+            Reaction.failing(FailureReason.BUSY.because("Full.").retryAfter(Duration.ofMillis(1)))
+                    .to(query, matrix, answers);
+        });
+
+        try (MorphogenClient client = connect(Duration.ofHours(1))) {
+            assertFound(client);
+        }
+        assertThat(queries(first)).hasSize(2);
+        assertThat(queries(first).getLast().getWaysList())
+                .isEqualTo(queries(first).getFirst().getWaysList());
+    }
+
+    @Test
+    void doesNotWaitForATimePastItsDeadline() {
+        Reaction busy = Reaction.failing(FailureReason.BUSY.because("Full.").retryAfter(Duration.ofHours(2)));
+        parties.party0().nodes().forEach(node -> node.react(busy));
+
+        try (MorphogenClient client = connect(Duration.ofHours(1))) {
+            assertThat(failure(client, FailureReason.BUSY).retryAfter()).contains(Duration.ofHours(2));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void connectsBesideAHungCoordinator() {
+        parties.both().forEach(party -> party.coordinators().getFirst().fallSilent());
+
+        try (MorphogenClient client =
+                MorphogenClient.connect(parties.settings(Duration.ofHours(1), Duration.ofHours(1)), AS_LISTED)) {
+            assertFound(client);
+        }
+    }
+
+    @Test
+    void saysThatAPartyWithoutRowsIsUnavailable() {
+        parties.party0()
+                .changeServing(serving -> serving.getShardsBuilderList()
+                        .forEach(shard -> shard.getReplicasBuilderList().forEach(replica -> replica.setReady(false))));
+        parties.party0().nodes().forEach(node -> node.react(Reaction.failing(FailureReason.EPOCH_OUTSIDE_WINDOW)));
+
+        try (MorphogenClient client = connect(Duration.ofSeconds(20))) {
+            assertThat(failure(client, FailureReason.UNAVAILABLE)).hasMessageContaining("Party 0 has no node ready");
+        }
+    }
+
     @Test
     void asksAnotherReplicaWhenANodeIsGone() throws Exception {
         FakeNode gone = parties.party0().nodes().get(2);

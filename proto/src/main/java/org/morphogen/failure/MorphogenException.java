@@ -1,7 +1,9 @@
 package org.morphogen.failure;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * query.
  */
 public final class MorphogenException extends RuntimeException {
+    private static final String RETRY_AFTER = "retryAfterMillis";
+
     private final FailureReason reason;
     private final transient Map<String, String> facts = new TreeMap<>();
 
@@ -29,6 +33,18 @@ public final class MorphogenException extends RuntimeException {
     public MorphogenException with(Map<String, String> more) {
         facts.putAll(more);
         return this;
+    }
+
+    /** Adds to a BUSY the fact that says when to ask again. */
+    public MorphogenException retryAfter(Duration time) {
+        return with(RETRY_AFTER, Long.toString(time.toMillis()));
+    }
+
+    /** Returns when to ask again, if this is a BUSY that says so. */
+    public Optional<Duration> retryAfter() {
+        return Optional.ofNullable(facts.get(RETRY_AFTER))
+                .filter(millis -> reason == FailureReason.BUSY && millis.matches("\\d{1,9}"))
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis)));
     }
 
     /** Sets the exception's cause; call this at most once. The cause stays in this process and is never sent. */

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.IntFunction;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.Failure;
 import org.morphogen.protocol.v1.QueryAnswer;
@@ -93,9 +94,13 @@ public interface Reaction {
 
     /** Returns a reaction that sends a failure with this reason. */
     static Reaction failing(FailureReason reason) {
+        return failing(reason.because("This node was told to fail."));
+    }
+
+    static Reaction failing(MorphogenException failure) {
         return (query, matrix, answers) -> answers.onNext(QueryAnswer.newBuilder()
                 .setQueryId(query.getQueryId())
-                .setFailure(FailureCodec.toMessage(reason.because("This node was told to fail.")))
+                .setFailure(FailureCodec.toMessage(failure))
                 .build());
     }
 

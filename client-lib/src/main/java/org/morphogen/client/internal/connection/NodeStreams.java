@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.morphogen.client.lookup.QueryObserver;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -25,14 +24,13 @@ import org.morphogen.transport.TrustSettings;
  * was lost. Thread-safe. Call {@link #keepOnly} with the nodes of the cluster view to bound the number of streams.
  */
 public final class NodeStreams implements AutoCloseable {
-    private static final long FAILED_RECENTLY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final int party;
     private final TrustSettings tls;
     private final Executor executor;
     private final QueryObserver observer;
     private final Map<Endpoint, NodeStream> streams = new ConcurrentHashMap<>();
-    private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
+    private final AvoidedNodes avoided = new AvoidedNodes(System::nanoTime);
+    private final Hedging hedging;
     private volatile boolean closed;
 
     /**
@@ -41,7 +39,8 @@ public final class NodeStreams implements AutoCloseable {
      * @param executor runs gRPC's callbacks
      * @param observer sees every query before it is sent
      */
-    public NodeStreams(int party, TrustSettings tls, Executor executor, QueryObserver observer) {
+    public NodeStreams(int party, TrustSettings tls, Executor executor, QueryObserver observer, Hedging hedging) {
+        this.hedging = hedging;
         this.party = party;
         this.tls = tls;
         this.executor = executor;
@@ -92,20 +91,17 @@ public final class NodeStreams implements AutoCloseable {
         return stream;
     }
 
-    /** Remembers for ten seconds that the node did not answer, so that other replicas are asked first. */
-    public void noteFailure(Endpoint node) {
-        failedAtNanos.put(node, System.nanoTime());
+    public AvoidedNodes avoided() {
+        return avoided;
     }
 
-    /** Returns whether the node failed to answer within the last ten seconds. */
-    public boolean failedRecently(Endpoint node) {
-        Long failedAt = failedAtNanos.get(node);
-        return failedAt != null && System.nanoTime() - failedAt < FAILED_RECENTLY_NANOS;
+    public Hedging hedging() {
+        return hedging;
     }
 
     /** Forgets all nodes except these. A stream to a forgotten node ends when its last query has been answered. */
     public void keepOnly(Set<Endpoint> nodes) {
-        failedAtNanos.keySet().retainAll(nodes);
+        avoided.keepOnly(nodes);
         streams.forEach((node, stream) -> {
             if (!nodes.contains(node) && streams.remove(node, stream)) {
                 stream.retire();

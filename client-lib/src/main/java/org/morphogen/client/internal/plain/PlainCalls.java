@@ -3,12 +3,16 @@ package org.morphogen.client.internal.plain;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.client.internal.connection.BusyRetries;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -67,16 +71,32 @@ final class PlainCalls {
             permits.release(cost);
             return CompletableFuture.completedFuture(List.of());
         }
-        return streams.get(message.party())
-                .readPlain(message.node(), message.request(), Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS))
+        return read(message, Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS), 0)
                 .<List<PlainItems>>handle((answer, thrown) -> {
                     if (answer != null && message.isAnsweredBy(answer)) {
                         return answer.getKeysList();
                     }
-                    failed.accept(thrown instanceof MorphogenException known ? known : misbehaves(message));
+                    failed.accept(failure(thrown).orElseGet(() -> misbehaves(message)));
                     return List.of();
                 })
                 .whenComplete((items, thrown) -> permits.release(cost));
+    }
+
+    /** Sends a message, and again when a busy node says. */
+    private CompletableFuture<PlainResponse> read(Message message, Deadline until, int retries) {
+        return streams.get(message.party())
+                .readPlain(message.node(), message.request(), until)
+                .exceptionallyCompose(thrown -> failure(thrown)
+                        .flatMap(known -> BusyRetries.pause(known, retries, until))
+                        .map(pause -> new CompletableFuture<Integer>()
+                                .completeOnTimeout(retries + 1, pause.toNanos(), TimeUnit.NANOSECONDS)
+                                .thenComposeAsync(next -> read(message, until, next), Thread::startVirtualThread))
+                        .orElseGet(() -> CompletableFuture.failedFuture(thrown)));
+    }
+
+    private static Optional<MorphogenException> failure(@Nullable Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        return cause instanceof MorphogenException known ? Optional.of(known) : Optional.empty();
     }
 
     /** Waits for what {@link #send} has returned, which ends by the call's deadline. */

@@ -235,9 +235,12 @@ public final class Lookups {
             for (ShardPlan shard : plan.shards()) {
                 NodeStreams nodes = streams.get(shard.party());
                 List<ShardReplica> attempts = replicas.attempts(shard.replicas(), nodes);
-                calls.add(ShardCall.send(
+                calls.add(new ShardCall(
                         shard,
                         shard.request(batch, limits.deadline()),
+                        (long) shard.skeleton().getWaysCount()
+                                * batch.size()
+                                * plan.schema().rowBytes(),
                         attempts,
                         nodes,
                         deadline.offset(transfer.toNanos() * attempts.size(), TimeUnit.NANOSECONDS)));

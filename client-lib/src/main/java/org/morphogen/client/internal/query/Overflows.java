@@ -103,7 +103,7 @@ public final class Overflows {
                         .toByteArray();
                 return checked(view, epoch, entries);
             } catch (CompletionException e) {
-                nodes.noteFailure(source.replica().endpoint());
+                nodes.avoided().failed(source.replica().endpoint());
                 last = asFailure(e.getCause());
             } catch (IllegalArgumentException e) {
                 last = FailureReason.PARTY_MISBEHAVES

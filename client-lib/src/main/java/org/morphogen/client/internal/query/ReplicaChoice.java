@@ -22,7 +22,7 @@ record ReplicaChoice(ReplicaOrder order, int maxAttempts) {
     List<ShardReplica> attempts(List<ShardReplica> replicas, NodeStreams nodes) {
         Set<Endpoint> recentlyFailed = replicas.stream()
                 .map(ShardReplica::endpoint)
-                .filter(nodes::failedRecently)
+                .filter(nodes.avoided()::contains)
                 .collect(Collectors.toSet());
         return order.order(replicas).stream()
                 .sorted(Comparator.comparing((ShardReplica replica) -> recentlyFailed.contains(replica.endpoint()))

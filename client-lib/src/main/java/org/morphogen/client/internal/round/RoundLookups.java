@@ -146,7 +146,7 @@ final class RoundLookups {
         return streams.ask(home, request)
                 .orTimeout(shareMillis, TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failed -> {
-                    streams.noteFailure(home);
+                    streams.avoided().failed(home);
                     return homes.hasNext()
                             ? askNext(party, homes, request, shareMillis)
                             : CompletableFuture.failedFuture(failed);
@@ -175,7 +175,7 @@ final class RoundLookups {
             Collections.shuffle(some, random);
             homes.addAll(some);
         }
-        homes.sort(Comparator.comparing(connections.streams().get(party)::failedRecently));
+        homes.sort(Comparator.comparing(connections.streams().get(party).avoided()::contains));
         if (homes.isEmpty()) {
             throw FailureReason.UNAVAILABLE.because("No node of party " + party + " answers for the round.");
         }

@@ -69,10 +69,11 @@ public final class BlockPartFetcher {
 
     private record Source(Coordinators party, Endpoint coordinator) {}
 
-    /** Creates a fetcher that asks the coordinators of these parties. */
+    /** Creates a fetcher that asks the coordinators of these parties, first one that has answered. */
     public BlockPartFetcher(List<Coordinators> parties) {
         parties.forEach(party -> party.endpoints().forEach(one -> sources.add(new Source(party, one))));
-        preferred = ThreadLocalRandom.current().nextInt(sources.size());
+        Coordinators first = parties.get(ThreadLocalRandom.current().nextInt(parties.size()));
+        preferred = sources.indexOf(new Source(first, first.inTurn(0)));
         preferredForBlocks = preferred;
     }
 

@@ -112,6 +112,11 @@ public final class CommonViewFollower implements AutoCloseable {
         return outages;
     }
 
+    /** Returns the coordinators of party 0 and of party 1. */
+    public List<Coordinators> parties() {
+        return parties;
+    }
+
     /** Stops following the views. */
     @Override
     public void close() {
@@ -147,7 +152,7 @@ public final class CommonViewFollower implements AutoCloseable {
     }
 
     private static PartyView read(Coordinators party, Deadline deadline) {
-        return party.askAny(deadline, (channel, tryUntil) -> read(party, channel, tryUntil));
+        return party.askSideBySide(deadline, (channel, tryUntil) -> read(party, channel, tryUntil));
     }
 
     /** Asks all coordinators of a party and returns their cluster views, at least one, the newest version first. */

@@ -1,11 +1,16 @@
 package org.morphogen.client.internal.view;
 
+import com.google.common.base.Throwables;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.morphogen.failure.FailureCodec;
@@ -16,23 +21,49 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TrustSettings;
 
-/**
- * The coordinators of one party, any of which may be asked. Thread-safe.
- *
- * @param party 0 or 1
- * @param endpoints coordinators' endpoints, at least one
- * @param executor runs gRPC's callbacks
- */
-public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tls, Executor executor) {
+/** The coordinators of one party, any of which may be asked. Thread-safe. */
+public final class Coordinators {
     static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
-
     private static final long SHORTEST_TRY_MILLIS = 100;
+    /** Without an answer for so long, the next coordinator is asked too. */
+    private static final Duration HEDGE = Duration.ofSeconds(1);
 
-    public Coordinators {
-        endpoints = List.copyOf(endpoints);
+    private final int party;
+    private final List<Endpoint> endpoints;
+    private final TrustSettings tls;
+    private final Executor executor;
+    /** The coordinator that answered first when they were last asked side by side. Turns begin with it. */
+    private volatile int quickest;
+
+    private record Answer<T>(int coordinator, T value) {}
+
+    /**
+     * Creates the object, without connecting.
+     *
+     * @param party 0 or 1
+     * @param endpoints at least one
+     * @param executor runs gRPC's callbacks, and must start each task at once in a thread that may block
+     */
+    public Coordinators(int party, List<Endpoint> endpoints, TrustSettings tls, Executor executor) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("coordinators: name at least one for each party");
         }
+        this.party = party;
+        this.endpoints = List.copyOf(endpoints);
+        this.tls = tls;
+        this.executor = executor;
+    }
+
+    public int party() {
+        return party;
+    }
+
+    public List<Endpoint> endpoints() {
+        return endpoints;
+    }
+
+    Executor executor() {
+        return executor;
     }
 
     /** The calls that one attempt makes to a coordinator. */
@@ -45,7 +76,7 @@ public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tl
 
     /** Returns the coordinator for the n-th attempt; the coordinators take turns. */
     Endpoint inTurn(int attempt) {
-        return endpoints.get(Math.floorMod(attempt, endpoints.size()));
+        return endpoints.get(Math.floorMod(quickest + attempt, endpoints.size()));
     }
 
     /** Asks one coordinator over a new channel. Fails with the failure that the coordinator or gRPC reported. */
@@ -83,15 +114,70 @@ public record Coordinators(int party, List<Endpoint> endpoints, TrustSettings tl
         }
     }
 
+    /**
+     * Asks like {@link #askAny}, but the next coordinator too as soon as one is late, and returns the first answer. Only for
+     * calls that change nothing.
+     */
+    <T> T askSideBySide(Deadline deadline, Exchange<T> exchange) {
+        for (int failures = 1; ; failures++) {
+            try {
+                return firstAnswer(deadline, exchange);
+            } catch (InterruptedException e) {
+                throw interrupted();
+            } catch (MorphogenException e) {
+                if (!e.reason().isRetryableAtAnotherCoordinator()) {
+                    throw e;
+                }
+                pause(failures, deadline);
+                if (deadline.timeRemaining(TimeUnit.MILLISECONDS) <= 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private <T> T firstAnswer(Deadline deadline, Exchange<T> exchange) throws InterruptedException {
+        CompletionService<Answer<T>> answers = new ExecutorCompletionService<>(executor);
+        List<Future<Answer<T>>> asked = new ArrayList<>();
+        int first = quickest;
+        try {
+            for (int failed = 0; ; ) {
+                if (asked.size() < endpoints.size()) {
+                    int next = (first + asked.size()) % endpoints.size();
+                    asked.add(answers.submit(() -> new Answer<>(
+                            next, ask(endpoints.get(next), channel -> exchange.over(channel, halfOf(deadline))))));
+                }
+                Future<Answer<T>> ended = answers.poll(HEDGE.toNanos(), TimeUnit.NANOSECONDS);
+                if (ended != null && ended.state() == Future.State.SUCCESS) {
+                    quickest = ended.resultNow().coordinator();
+                    return ended.resultNow().value();
+                }
+                if (ended != null && (++failed == endpoints.size() || !isRetryable(ended.exceptionNow()))) {
+                    Throwables.throwIfUnchecked(ended.exceptionNow());
+                }
+            }
+        } finally {
+            asked.forEach(attempt -> attempt.cancel(true));
+        }
+    }
+
+    private static boolean isRetryable(Throwable failure) {
+        return failure instanceof MorphogenException known && known.reason().isRetryableAtAnotherCoordinator();
+    }
+
     /** Waits before all coordinators are asked again; fails with UNAVAILABLE if interrupted. */
     void pause(int failures, Deadline deadline) {
         try {
             long millis = BACKOFF.jitteredAfter(failures).toMillis();
             Thread.sleep(Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, millis));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw FailureReason.UNAVAILABLE.because("Party " + party + ": asking its coordinators was interrupted.");
+            throw interrupted();
         }
+    }
+
+    private MorphogenException interrupted() {
+        Thread.currentThread().interrupt();
+        return FailureReason.UNAVAILABLE.because("Party " + party + ": asking its coordinators was interrupted.");
     }
 
     /** Returns the coordinator's name for logs and error messages. */

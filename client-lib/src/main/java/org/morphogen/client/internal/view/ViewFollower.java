@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -47,9 +48,12 @@ final class ViewFollower implements AutoCloseable {
      * @param lag time in which a new view reaches all coordinators
      * @param watch time after which another coordinator is watched: a coordinator that is cut off from its party sends
      *     nothing new and does not notice it
+     * @param firstView time after which a coordinator that has sent nothing counts as hung; keepalive does not notice that
+     *     before the connection is ready
      */
-    record Patience(Duration lag, Duration watch) {
-        static final Patience USUAL = new Patience(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    record Patience(Duration lag, Duration watch, Duration firstView) {
+        static final Patience USUAL =
+                new Patience(Duration.ofSeconds(10), Duration.ofMinutes(5), Limits.UNARY_DEADLINE);
     }
 
     /** The time and the attempt since which the coordinators have sent only views older than the newest known one. */
@@ -204,12 +208,27 @@ final class ViewFollower implements AutoCloseable {
 
     /** Reads the views that a coordinator sends, until the watch ends or another coordinator may have a newer view. */
     private boolean readAll(ManagedChannel channel) {
+        CompletableFuture<Boolean> isHung = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, patience.firstView().toNanos(), TimeUnit.NANOSECONDS);
+        var _ = isHung.thenAccept(hung -> {
+            if (hung) {
+                channel.shutdownNow();
+            }
+        });
         Iterator<ClusterView> views = ClusterViewServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(patience.watch().toNanos(), TimeUnit.NANOSECONDS)
                 .watch(WatchViewRequest.getDefaultInstance());
         boolean trusted = true;
-        while (trusted && views.hasNext()) {
-            trusted = accept(ViewDecoder.decode(coordinators.party(), views.next()));
+        try {
+            while (trusted && views.hasNext()) {
+                isHung.complete(false);
+                trusted = accept(ViewDecoder.decode(coordinators.party(), views.next()));
+            }
+        } catch (StatusRuntimeException e) {
+            isHung.complete(false);
+            throw isHung.join()
+                    ? Status.UNAVAILABLE.withDescription("it sends no view").asRuntimeException()
+                    : e;
         }
         return trusted;
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.morphogen.client.ClientViews;
 import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.internal.connection.Hedging;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.view.CommonView;
 import org.morphogen.client.lookup.BlockChoice;
@@ -36,7 +37,8 @@ final class SentBatchTest {
                 ExecutorService occupied = Executors.newSingleThreadExecutor();
                 AutoCloseable _ = busy::countDown;
                 ExecutorService callbacks = Executors.newVirtualThreadPerTaskExecutor();
-                NodeStreams nodes = new NodeStreams(0, TrustSettings.NONE, callbacks, QueryObserver.NONE)) {
+                NodeStreams nodes = new NodeStreams(
+                        0, TrustSettings.NONE, callbacks, QueryObserver.NONE, new Hedging(Duration.ofHours(1)))) {
             List<FakeNode> asked = parties.party0().nodes();
             asked.forEach(node -> node.react(Reaction.HANG));
             occupied.execute(() -> {
@@ -67,9 +69,10 @@ final class SentBatchTest {
         List<ShardCall> calls = new ArrayList<>();
         for (ShardPlan shard : plan.shards()) {
             if (shard.party() == 0) {
-                calls.add(ShardCall.send(
+                calls.add(new ShardCall(
                         shard,
                         shard.request(batch, Duration.ofHours(1)),
+                        0,
                         shard.replicas(),
                         nodes,
                         Deadline.after(1, TimeUnit.HOURS)));

@@ -38,7 +38,7 @@ final class ViewFollowerTest {
 
     @Test
     void followsVersionsThatBeganAgain() throws Exception {
-        try (ViewFollower follower = follow(new Patience(SOON, NEVER))) {
+        try (ViewFollower follower = follow(new Patience(SOON, NEVER, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {
                 coordinator.restart(version(1));
             }
@@ -53,7 +53,7 @@ final class ViewFollowerTest {
     void aCoordinatorThatLagsIsLeftForTheNext() throws Exception {
         FakeCoordinator lagging = party.coordinators().get(0);
         FakeCoordinator other = party.coordinators().get(1);
-        try (ViewFollower follower = follow(new Patience(NEVER, NEVER))) {
+        try (ViewFollower follower = follow(new Patience(NEVER, NEVER, NEVER))) {
             await().until(() -> lagging.watchers() == 1);
             lagging.restart(version(17));
             await().until(() -> other.watchers() == 1);
@@ -73,7 +73,7 @@ final class ViewFollowerTest {
         ClusterView elsewhere =
                 version(5).toBuilder().setClusterId("c0".repeat(16)).build();
         other.publish(elsewhere);
-        try (ViewFollower follower = follow(new Patience(NEVER, SOON))) {
+        try (ViewFollower follower = follow(new Patience(NEVER, SOON, NEVER))) {
             await().until(() -> follower.candidates().size() == 2);
             assertThat(follower.current().version()).isEqualTo(18);
 
@@ -88,7 +88,7 @@ final class ViewFollowerTest {
     @Test
     void theFirstViewOfAPartyThatWasSetUpAnewIsNoCandidateLater() throws Exception {
         ClusterView anew = version(1).toBuilder().setClusterId("c0".repeat(16)).build();
-        try (ViewFollower follower = follow(new Patience(Duration.ZERO, NEVER))) {
+        try (ViewFollower follower = follow(new Patience(Duration.ZERO, NEVER, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {
                 coordinator.restart(anew);
             }
@@ -105,7 +105,7 @@ final class ViewFollowerTest {
     /** Nodes still answer for what the party served before. */
     @Test
     void aPartyThatLostItsRecordsAndServesNothingYetTakesNoViewAway() throws Exception {
-        try (ViewFollower follower = follow(new Patience(Duration.ZERO, SOON))) {
+        try (ViewFollower follower = follow(new Patience(Duration.ZERO, SOON, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {
                 coordinator.restart(version(0).toBuilder().clearServing().build());
             }
@@ -122,7 +122,7 @@ final class ViewFollowerTest {
 
     @Test
     void aCoordinatorThatHearsNothingNewIsNotWatchedForGood() {
-        try (ViewFollower follower = follow(new Patience(NEVER, SOON))) {
+        try (ViewFollower follower = follow(new Patience(NEVER, SOON, NEVER))) {
             await().until(() -> party.coordinators().get(0).watches() > 0);
             party.coordinators().get(1).publish(version(19));
 
@@ -133,7 +133,7 @@ final class ViewFollowerTest {
     @Test
     void asksACoordinatorThatHasTooManyWatchers() {
         party.coordinators().forEach(FakeCoordinator::refuseWatches);
-        try (ViewFollower follower = follow(new Patience(NEVER, NEVER))) {
+        try (ViewFollower follower = follow(new Patience(NEVER, NEVER, NEVER))) {
             party.coordinators().forEach(coordinator -> coordinator.publish(version(19)));
 
             await().until(() -> follower.current().version() == 19);

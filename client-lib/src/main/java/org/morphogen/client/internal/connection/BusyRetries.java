@@ -1,0 +1,30 @@
+package org.morphogen.client.internal.connection;
+
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.morphogen.failure.MorphogenException;
+
+/** How long to wait before a node that has said BUSY is asked again. */
+public final class BusyRetries {
+    private static final long FIRST_MILLIS = 100;
+    private static final int MAX_DOUBLINGS = 5;
+
+    private BusyRetries() {}
+
+    /**
+     * Returns what the node has asked for, but at least a time that doubles, and up to a quarter more at random. Empty if the
+     * failure names no time, or one past the deadline.
+     *
+     * @param retries how often the same request has waited already
+     */
+    public static Optional<Duration> pause(MorphogenException failure, int retries, Deadline deadline) {
+        return failure.retryAfter()
+                .map(asked -> Math.max(asked.toMillis(), FIRST_MILLIS << Math.min(retries, MAX_DOUBLINGS)))
+                .map(millis -> millis + ThreadLocalRandom.current().nextLong(1 + millis / 4))
+                .filter(millis -> millis < deadline.timeRemaining(TimeUnit.MILLISECONDS))
+                .map(Duration::ofMillis);
+    }
+}
