@@ -35,6 +35,10 @@
       <artifactId>netty-transport-classes-epoll</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-haproxy</artifactId>
+    </dependency>
     <!-- The health service that load balancers and orchestrators ask. -->
     <dependency>
       <groupId>io.grpc</groupId>

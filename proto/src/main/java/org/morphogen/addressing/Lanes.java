@@ -13,7 +13,6 @@ import java.nio.ByteOrder;
 public record Lanes(int lanes, int keysPerLane, HashSeed seed, int rowBytes) {
     public static final int MAX_LANES = 64;
     public static final int MAX_KEYS = 1024;
-    /** An engine that scans more at once cannot have lanes. */
     public static final int STRIPE_BYTES = 8 << 20;
 
     private static final int MIN_STRIPE_ROWS = 1024;

@@ -85,17 +85,23 @@ public record NodeSettings(
 
         Optional<WebSocketSettings> web,
 
-        @Setting(value = "Maximum queries at once; more are refused with BUSY.", byDefault = "256")
+        @Setting(
+                value =
+                        "Maximum queries at once, waiting ones included; beyond it, the caller with the most gets BUSY.",
+                byDefault = "1024")
         int maxQueriesInFlight,
 
         @Setting(
-                value =
-                        "Maximum keys of all queries at once, fewer counted for those with lanes; more are refused with BUSY.",
+                value = "Maximum keys of all queries at once, fewer counted for those with lanes; likewise.",
                 byDefault = "16384")
         int maxKeysInFlight,
 
         @Setting(value = "Maximum queries at once on one stream; then the stream waits.", byDefault = "64")
         int maxQueriesPerStream,
+
+        @Setting(
+                "Most bytes times keys that this node scans in a second for one caller, over a minute; no limit if absent.")
+        Optional<ByteSize> callerScanRate,
 
         @Setting(value = "Epochs that clients can query, the head included.", byDefault = "128")
         int windowEpochs,
@@ -135,7 +141,7 @@ public record NodeSettings(
             throw new IllegalArgumentException(
                     "advertise: must be set, since " + listen.host() + " is no address to call");
         }
-        new QueryLimits(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream);
+        new QueryLimits(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, callerScanRate);
         new EpochSettings(windowEpochs, windowMemory.bytes(), deltaLog.bytes(), CrashPointListener.NONE);
     }
 
@@ -144,7 +150,7 @@ public record NodeSettings(
     }
 
     QueryLimits queryLimits() {
-        return new QueryLimits(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream);
+        return new QueryLimits(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, callerScanRate);
     }
 
     int scanThreadCount(ScanEngine engine) {

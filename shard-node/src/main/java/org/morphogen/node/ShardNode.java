@@ -21,7 +21,6 @@ import org.morphogen.node.control.NodeState;
 import org.morphogen.node.control.NodeStateTracker;
 import org.morphogen.node.disk.DataDirectory;
 import org.morphogen.node.disk.UnfinishedDiskFile;
-import org.morphogen.node.engine.HostEngine;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.generation.LoadingSettings;
@@ -39,6 +38,7 @@ import org.morphogen.node.round.HeldRounds;
 import org.morphogen.node.round.RoundScans;
 import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.listener.ListenerMetrics;
 import org.morphogen.server.listener.Listeners;
 import org.morphogen.server.metrics.Health;
 import org.morphogen.server.metrics.HealthEndpoint;
@@ -173,7 +173,7 @@ public final class ShardNode implements AutoCloseable {
             ScanEngine engine, HeldGenerations generations, HeldRounds rounds, RowMemory memory, Executor calls) {
         MemoryBudget budget = memory.budget();
         engine.warmUp();
-        Carousel carousel = parts.add(new Carousel(settings.scanThreadCount(engine), engine, budget.banks()));
+        Carousel carousel = parts.add(new Carousel(settings.scanThreadCount(engine), engine, budget));
         QueryEndpoint query = new QueryEndpoint(
                 settings.party(),
                 generations,
@@ -182,6 +182,7 @@ public final class ShardNode implements AutoCloseable {
                 settings.queryLimits());
         settings.httpListen().ifPresent(listen -> {
             ProcessMetrics metrics = new ProcessMetrics(settings.dataDirectory());
+            ListenerMetrics.register(metrics.registry());
             new NodeMetrics(
                             metrics.registry(),
                             engine.name(),
@@ -215,7 +216,6 @@ public final class ShardNode implements AutoCloseable {
                 new NodeControlEndpoint.Identity(
                         settings.nodeId(),
                         engine.name(),
-                        engine instanceof HostEngine,
                         settings.windowEpochs(),
                         endpoints.clients(),
                         endpoints.web(),

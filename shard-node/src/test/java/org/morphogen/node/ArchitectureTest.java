@@ -35,7 +35,7 @@ class ArchitectureTest {
             .belongToAnyOf(HostRows.class, HostMemory.class);
 
     @ArchTest
-    static final ArchRule THE_CAROUSEL_DOES_NOT_KNOW_WHO_ASKS = noClasses()
+    static final ArchRule THE_CAROUSEL_KNOWS_NO_PROTOCOL = noClasses()
             .that()
             .resideInAPackage("..node.carousel..")
             .should()

@@ -230,6 +230,7 @@ class CudaShardNodeTest {
                 16,
                 256,
                 8,
+                Optional.empty(),
                 64,
                 memory,
                 memory);

@@ -188,6 +188,7 @@ class OtherClusterTest {
                 16,
                 256,
                 8,
+                Optional.empty(),
                 64,
                 new ByteSize(1 << 20),
                 new ByteSize(1 << 20));

@@ -223,6 +223,7 @@ class ShardNodeTest {
                         usual.maxQueriesInFlight(),
                         usual.maxKeysInFlight(),
                         usual.maxQueriesPerStream(),
+                        usual.callerScanRate(),
                         usual.windowEpochs(),
                         usual.windowMemory(),
                         usual.deltaLog())))
@@ -390,6 +391,7 @@ class ShardNodeTest {
                 16,
                 256,
                 8,
+                Optional.empty(),
                 64,
                 MEMORY,
                 MEMORY);

@@ -19,6 +19,7 @@ import org.morphogen.node.carousel.ScanListener;
 import org.morphogen.node.carousel.ScanRequest;
 import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.server.fairness.Peer;
 
 /**
  * Measures complete scans by the shard node's carousel, including the expansion of keys. The baseline only reads the
@@ -102,7 +103,7 @@ public final class CarouselBench {
         List<CompletableFuture<List<Accumulators>>> answers = new ArrayList<>();
         for (ScanRequest request : Stream.generate(query).limit(queries).toList()) {
             CompletableFuture<List<Accumulators>> rows = new CompletableFuture<>();
-            carousel.submit(request, Carousel.NO_DEADLINE, new Waiting(rows));
+            carousel.submit(Peer.LOCAL, request, Carousel.NO_DEADLINE, new Waiting(rows));
             answers.add(rows.whenComplete((_, _) -> request.close()));
         }
         return answers.stream().map(CompletableFuture::join).toList();
@@ -130,7 +131,7 @@ public final class CarouselBench {
         public List<Accumulators> scan() throws InterruptedException, ExecutionException {
             try (ScanRequest request = matrix.scanRequest(keys)) {
                 CompletableFuture<List<Accumulators>> rows = new CompletableFuture<>();
-                carousel.submit(request, Carousel.NO_DEADLINE, new Waiting(rows));
+                carousel.submit(Peer.LOCAL, request, Carousel.NO_DEADLINE, new Waiting(rows));
                 return rows.get();
             }
         }

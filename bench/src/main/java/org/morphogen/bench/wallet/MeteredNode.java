@@ -9,16 +9,28 @@ import org.morphogen.transport.Endpoint;
 
 /** A node, by its port for clients and the one that has its metrics. */
 public record MeteredNode(int party, Endpoint clients, Endpoint monitoring) {
-    private static final Pattern WORK = Pattern.compile("(?m)^morphogen_scanned_key_bytes_total(?:\\{.*})? (\\S+)$");
     private static final Pattern QUERIES = Pattern.compile("(?m)^morphogen_queries_total\\{.*\"answered\".*} (\\S+)$");
 
     /** Returns its work and its queries so far, without bytes. */
     public Usage usage() throws IOException {
+        String page = page();
+        return new Usage(0, 0, sum(named("morphogen_scanned_key_bytes_total"), page), Math.round(sum(QUERIES, page)));
+    }
+
+    /** Returns the sum of a metric over its labels. */
+    public double metric(String name) throws IOException {
+        return sum(named(name), page());
+    }
+
+    private String page() throws IOException {
         try (InputStream metrics =
                 URI.create("http://" + monitoring + "/metrics").toURL().openStream()) {
-            String page = new String(metrics.readAllBytes(), StandardCharsets.UTF_8);
-            return new Usage(0, 0, sum(WORK, page), Math.round(sum(QUERIES, page)));
+            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private static Pattern named(String name) {
+        return Pattern.compile("(?m)^" + name + "(?:\\{.*})? (\\S+)$");
     }
 
     private static double sum(Pattern metric, String page) {

@@ -10,10 +10,9 @@ import org.morphogen.protocol.v1.BlockArchiveServiceGrpc;
 import org.morphogen.protocol.v1.BlockPart;
 import org.morphogen.protocol.v1.FetchBlockRequest;
 import org.morphogen.protocol.v1.Role;
+import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.grpc.Caller;
-import org.morphogen.server.grpc.FairShares;
-import org.morphogen.server.grpc.Peer;
-import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.OpenCall;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -25,7 +24,7 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
     private static final int MAX_PUBLIC_CALLS = 16;
 
     private final BlockArchive archive;
-    private final FairShares publicCalls = new FairShares(MAX_PUBLIC_CALLS);
+    private final FairShares publicCalls = new FairShares(MAX_PUBLIC_CALLS, FairShares.Victim.IDLEST);
 
     public BlockArchiveEndpoint(BlockArchive archive) {
         this.archive = archive;
@@ -38,12 +37,9 @@ public final class BlockArchiveEndpoint extends BlockArchiveServiceGrpc.BlockArc
             send(parent, reply, () -> {});
             return;
         }
-        Peer peer = Peer.current();
-        if (!publicCalls.take(peer, 1)) {
-            RefusalCounters.count(Refusal.FILE);
-            throw FailureReason.BUSY.because("This coordinator is sending too many blocks. Try again later.");
-        }
-        send(parent, reply, () -> publicCalls.giveBack(peer, 1));
+        FairShares.Share place = OpenCall.takePlace(
+                publicCalls, Refusal.FILE, "This coordinator is sending too many blocks. Try again later.");
+        send(parent, reply, place::close);
     }
 
     private static BlockInfo parent(FetchBlockRequest request) {

@@ -16,10 +16,9 @@ import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.protocol.v1.Role;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
+import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.grpc.Caller;
-import org.morphogen.server.grpc.FairShares;
-import org.morphogen.server.grpc.Peer;
-import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.OpenCall;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.server.grpc.StreamSender;
 import org.morphogen.snapshot.Manifest;
@@ -57,24 +56,21 @@ public final class SnapshotEndpoint extends SnapshotServiceGrpc.SnapshotServiceI
     SnapshotEndpoint(SnapshotLibrary library, Supplier<Caller> caller, int maxPartyTransfers, int maxPublicTransfers) {
         this.library = library;
         this.caller = caller;
-        this.partyTransfers = new FairShares(maxPartyTransfers);
-        this.publicTransfers = new FairShares(maxPublicTransfers);
+        this.partyTransfers = new FairShares(maxPartyTransfers, FairShares.Victim.NEWEST);
+        this.publicTransfers = new FairShares(maxPublicTransfers, FairShares.Victim.IDLEST);
     }
 
     @Override
     public void fetch(FetchRequest request, StreamObserver<FilePiece> reply) {
-        Peer peer = Peer.current();
         Caller kind = caller.get();
-        FairShares transfers = isMember(kind) ? partyTransfers : publicTransfers;
-        if (!transfers.take(peer, 1)) {
-            RefusalCounters.count(Refusal.FILE);
-            throw FailureReason.BUSY.because(
-                    "This coordinator is sending too many files, in total or to this caller. Try again later.");
-        }
+        FairShares.Share place = OpenCall.takePlace(
+                isMember(kind) ? partyTransfers : publicTransfers,
+                Refusal.FILE,
+                "This coordinator is sending too many files. Try again later.");
         try {
-            start(request, kind, (ServerCallStreamObserver<FilePiece>) reply, () -> transfers.giveBack(peer, 1));
+            start(request, kind, (ServerCallStreamObserver<FilePiece>) reply, place::close);
         } catch (RuntimeException e) {
-            transfers.giveBack(peer, 1);
+            place.close();
             throw e;
         }
     }

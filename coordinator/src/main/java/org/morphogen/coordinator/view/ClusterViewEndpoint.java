@@ -20,9 +20,8 @@ import org.morphogen.protocol.v1.GetHeadersRequest;
 import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.PackedAccessList;
 import org.morphogen.protocol.v1.WatchViewRequest;
-import org.morphogen.server.grpc.FairShares;
-import org.morphogen.server.grpc.Peer;
-import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.grpc.OpenCall;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
 /**
@@ -38,7 +37,7 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
     private final ServedView view;
     private final ServedBlocks blocks;
     private final ChangeLists changeLists;
-    private final FairShares oldBlockCalls = new FairShares(MAX_CALLS_FOR_OLD_BLOCKS);
+    private final FairShares oldBlockCalls = new FairShares(MAX_CALLS_FOR_OLD_BLOCKS, FairShares.Victim.NEWEST);
 
     private interface Search<T> {
         T run() throws InterruptedException;
@@ -119,12 +118,9 @@ public final class ClusterViewEndpoint extends ClusterViewServiceGrpc.ClusterVie
         if (numbers.stream().noneMatch(blocks::isOld)) {
             return () -> {};
         }
-        Peer peer = Peer.current();
-        if (!oldBlockCalls.take(peer, 1)) {
-            RefusalCounters.count(Refusal.FILE);
-            throw FailureReason.BUSY.because("This coordinator is sending too many old blocks. Try again later.");
-        }
-        return () -> oldBlockCalls.giveBack(peer, 1);
+        FairShares.Share place = OpenCall.takePlace(
+                oldBlockCalls, Refusal.FILE, "This coordinator is sending too many old blocks. Try again later.");
+        return place::close;
     }
 
     private static <T> T run(Search<T> search) {

@@ -1,7 +1,10 @@
 package org.morphogen.node.carousel;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.node.engine.Accumulators;
 import org.slf4j.Logger;
@@ -14,19 +17,30 @@ import org.slf4j.LoggerFactory;
 final class ActiveScan {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveScan.class);
 
+    /** What it costs to read a row at all, in keys. Without it, queries of one key would get ten times their share. */
+    private static final int READING_KEYS = 8;
+
     private final ScanRequest request;
     private final ScanListener listener;
     private final long startedNanos;
     private final long deadlineNanos;
     private final List<ChunkScan> chunkScans = new ArrayList<>();
     private final List<Accumulators> sums;
+    /** For each memory bank, the number of segments that no worker has taken yet. */
+    private final int[] remainingInBank;
+    /** For each memory bank, the chunk that the query was last scanned in. */
+    private final @Nullable ChunkScan[] current;
+
+    private double remainingCost;
+    private int rank;
+    private boolean hasCredit;
     /** Segments that this query still needs, including those that workers are scanning now. */
     private int pendingSegments;
 
     private boolean begun;
     private @Nullable ScanAbort abortReason;
 
-    ActiveScan(ScanRequest request, ScanListener listener, long startedNanos, long deadlineNanos) {
+    ActiveScan(ScanRequest request, int banks, ScanListener listener, long startedNanos, long deadlineNanos) {
         this.request = request;
         this.listener = listener;
         this.startedNanos = startedNanos;
@@ -34,6 +48,13 @@ final class ActiveScan {
         this.sums = request.ways().stream()
                 .map(way -> new Accumulators(way.keys().size(), way.rowBytes()))
                 .toList();
+        this.remainingInBank = new int[banks];
+        this.current = new ChunkScan[banks];
+        for (int wayIndex = 0; wayIndex < request.ways().size(); wayIndex++) {
+            for (WayScan.Chunk chunk : request.ways().get(wayIndex).chunks()) {
+                add(new ChunkScan(this, wayIndex, chunk));
+            }
+        }
     }
 
     ScanRequest request() {
@@ -44,9 +65,66 @@ final class ActiveScan {
         return startedNanos;
     }
 
-    void add(ChunkScan chunkScan) {
+    private void add(ChunkScan chunkScan) {
         chunkScans.add(chunkScan);
         pendingSegments += chunkScan.remaining();
+        remainingInBank[chunkScan.chunk().bank()] += chunkScan.remaining();
+        remainingCost += cost(chunkScan, chunkScan.chunk().rows().bytes());
+    }
+
+    private static double cost(ChunkScan chunkScan, long bytes) {
+        return (double) bytes * (READING_KEYS + chunkScan.way().keysPerRow());
+    }
+
+    /** Returns the bytes times keys that no worker has taken yet. */
+    double remainingCost() {
+        return remainingCost;
+    }
+
+    /** Sets the query's place in the fair order. */
+    void place(int newRank, boolean withCredit) {
+        rank = newRank;
+        hasCredit = withCredit;
+    }
+
+    int rank() {
+        return rank;
+    }
+
+    boolean hasCredit() {
+        return hasCredit;
+    }
+
+    boolean needs(int bank) {
+        return remainingInBank[bank] > 0;
+    }
+
+    /**
+     * Returns the chunk to go on with in a memory bank that the query {@link #needs}: the one that it is in, or else the one that
+     * the most queries share.
+     */
+    ChunkScan next(int bank, ToIntFunction<ChunkScan> queries) {
+        ChunkScan begun = current[bank];
+        return begun != null && begun.remaining() > 0
+                ? begun
+                : chunkScans.stream()
+                        .filter(one -> one.remaining() > 0 && one.chunk().bank() == bank)
+                        .max(Comparator.comparingInt(queries))
+                        .orElseThrow();
+    }
+
+    /** Notes that a worker has taken a segment for this query. */
+    void take(ChunkScan chunkScan, int segment, long bytes) {
+        int bank = chunkScan.chunk().bank();
+        chunkScan.take(segment);
+        remainingInBank[bank]--;
+        remainingCost -= cost(chunkScan, bytes);
+        ChunkScan before = current[bank];
+        current[bank] = chunkScan;
+        // A query may be left halfway through any number of chunks, and must not keep the tree nodes of them all.
+        if (before != null && !before.equals(chunkScan) && before.remaining() > 0) {
+            before.forgetNodes();
+        }
     }
 
     List<ChunkScan> chunkScans() {
@@ -89,6 +167,7 @@ final class ActiveScan {
             pendingSegments -= chunkScan.remaining();
             chunkScan.drop();
         }
+        Arrays.fill(remainingInBank, 0);
     }
 
     /** Notes that a worker has taken one of the query's segments. Returns true if it is the first. */

@@ -9,15 +9,18 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.node.engine.ScanEngine;
+import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.numa.MemoryBanks;
+import org.morphogen.server.fairness.Peer;
 
 /**
- * Scans the chunks that queries need, segment by segment, round after round, as long as there are queries. A query
- * joins at the next segment, shares each pass over memory with all other active queries, and ends after one round over
- * its own chunks. Workers, which are threads, take segments one after another, so a slow worker delays only its own
- * segment.
+ * Scans the chunks that queries need, segment by segment, as long as there are queries. A query can join at the next segment,
+ * and shares each pass over memory with the others; {@link ScanScheduler} decides who goes first. Workers, which are threads,
+ * take segments one after another, so a slow worker delays only its own segment.
  *
  * <p>Cancelled and expired queries are dropped before each segment. The caller limits how many queries are active.
  * Thread-safe; listeners are called on the workers' threads.
@@ -33,26 +36,33 @@ public final class Carousel implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition scanAdded = lock.newCondition();
     private final LongSupplier nanoTime;
+    private final int banks;
     private final List<Thread> workers = new ArrayList<>();
     // The carousel's lock guards all fields below.
-    private final BankRings rings;
+    private final ScanScheduler scheduler;
     private final Set<ActiveScan> active = new LinkedHashSet<>();
     private final ScanCounters counters = new ScanCounters();
     private long lastCheckNanos;
     private boolean stopped;
 
-    /** Starts {@code threads} scanning threads, at least 1, for chunks in a single memory bank. */
+    /** Starts {@code threads} scanning threads, at least 1, for chunks in a single memory bank. Callers have no credit. */
     public Carousel(int threads, ScanEngine engine) {
-        this(threads, engine, MemoryBanks.ONE);
+        this(threads, engine, MemoryBanks.ONE, () -> 0, System::nanoTime);
     }
 
-    /** Starts {@code threads} scanning threads, at least 1, each for the chunks in one of the memory banks. */
-    public Carousel(int threads, ScanEngine engine, MemoryBanks banks) {
-        this(threads, engine, banks, System::nanoTime);
+    /** Starts {@code threads} scanning threads, at least 1, each for the chunks in one of the memory's banks. */
+    public Carousel(int threads, ScanEngine engine, MemoryBudget memory) {
+        this(threads, engine, memory.banks(), memory::usedBytes, System::nanoTime);
     }
 
-    Carousel(int threads, ScanEngine engine, MemoryBanks banks, LongSupplier nanoTime) {
-        this.rings = new BankRings(banks.count());
+    Carousel(int threads, ScanEngine engine, MemoryBanks banks, LongSupplier heldBytes, LongSupplier nanoTime) {
+        this.banks = banks.count();
+        this.scheduler = new ScanScheduler(
+                banks.count(),
+                IntStream.range(0, threads)
+                        .mapToObj(worker -> banks.ofThread(worker, threads))
+                        .collect(Collectors.toSet()),
+                heldBytes);
         this.nanoTime = nanoTime;
         this.lastCheckNanos = nanoTime.getAsLong();
         for (int worker = 0; worker < threads; worker++) {
@@ -67,17 +77,18 @@ public final class Carousel implements AutoCloseable {
      * Starts scanning for a query. Until the query ends, each of its keys takes memory for one row, and 18 bytes for
      * each segment of the chunks that are being scanned.
      *
+     * @param from whose share of the arithmetic the query takes
      * @param deadlineMillis time from now after which the query is aborted, or {@link #NO_DEADLINE}
      * @param listener called once with the outcome; within this call if the carousel has stopped
      */
-    public void submit(ScanRequest request, long deadlineMillis, ScanListener listener) {
+    public void submit(Peer from, ScanRequest request, long deadlineMillis, ScanListener listener) {
         long now = nanoTime.getAsLong();
         long withinNanos = deadlineMillis > FOREVER_NANOS / 1_000_000 ? FOREVER_NANOS : deadlineMillis * 1_000_000;
-        ActiveScan scan = new ActiveScan(request, listener, now, now + withinNanos);
+        ActiveScan scan = new ActiveScan(request, banks, listener, now, now + withinNanos);
         lock.lock();
         try {
             if (!stopped) {
-                rings.add(scan);
+                scheduler.add(from, scan);
                 active.add(scan);
                 counters.started(scan);
                 scanAdded.signalAll();
@@ -107,7 +118,8 @@ public final class Carousel implements AutoCloseable {
     public CarouselState state() {
         lock.lock();
         try {
-            return counters.state(active.size());
+            return counters.state(
+                    active.size(), workers.size(), scheduler.budget().keys());
         } finally {
             lock.unlock();
         }
@@ -121,12 +133,11 @@ public final class Carousel implements AutoCloseable {
         try {
             stopped = true;
             for (ActiveScan scan : List.copyOf(active)) {
-                scan.abort(ScanAbort.STOPPED);
+                abort(scan, ScanAbort.STOPPED);
                 if (scan.isDone()) {
                     remove(scan, done);
                 }
             }
-            rings.purge();
             scanAdded.signalAll();
         } finally {
             lock.unlock();
@@ -147,10 +158,10 @@ public final class Carousel implements AutoCloseable {
             lock.lock();
             try {
                 done = abortDue();
-                long now = nanoTime.getAsLong();
-                taken = rings.take(into, bank, now);
+                taken = scheduler.take(into, bank);
                 if (taken) {
-                    countWaits(into, now);
+                    into.takenAt(nanoTime.getAsLong());
+                    countWaits(into);
                 } else if (done.isEmpty()) {
                     if (stopped) {
                         return false;
@@ -166,11 +177,11 @@ public final class Carousel implements AutoCloseable {
     }
 
     /** Counts how long the queries have waited whose first segment this is. */
-    private void countWaits(SegmentTask taken, long now) {
+    private void countWaits(SegmentTask taken) {
         for (ChunkScan chunkScan : taken.chunkScans()) {
             ActiveScan scan = chunkScan.scan();
             if (scan.begin()) {
-                counters.begun(now - scan.startedNanos());
+                counters.begun(taken.takenNanos() - scan.startedNanos());
             }
         }
     }
@@ -178,23 +189,22 @@ public final class Carousel implements AutoCloseable {
     /** Counts a segment as scanned. If scanning it failed ({@code defect}), aborts all queries that needed it. */
     void finished(SegmentTask segment, boolean defect) {
         List<ActiveScan> done = new ArrayList<>(0);
+        long nanos = nanoTime.getAsLong() - segment.takenNanos();
         lock.lock();
         try {
-            counters.scanned(segment);
+            counters.scanned(segment, nanos);
+            scheduler.budget().measured(segment.bytes(), segment.keys(), nanos);
             for (ChunkScan chunkScan : segment.chunkScans()) {
                 ActiveScan scan = chunkScan.scan();
                 if (chunkScan.remaining() == 0) {
                     chunkScan.forgetNodes();
                 }
                 if (defect) {
-                    scan.abort(ScanAbort.DEFECT);
+                    abort(scan, ScanAbort.DEFECT);
                 }
                 if (scan.segmentDone()) {
                     remove(scan, done);
                 }
-            }
-            if (defect) {
-                rings.purge();
             }
         } finally {
             lock.unlock();
@@ -213,13 +223,11 @@ public final class Carousel implements AutoCloseable {
         }
         lastCheckNanos = now;
         List<ActiveScan> done = new ArrayList<>(0);
-        boolean anyAborted = false;
         for (Iterator<ActiveScan> scans = active.iterator(); scans.hasNext(); ) {
             ActiveScan scan = scans.next();
             @Nullable ScanAbort why = scan.isAborted() ? null : scan.dueAbort(now);
             if (why != null) {
-                scan.abort(why);
-                anyAborted = true;
+                abort(scan, why);
                 if (scan.isDone()) {
                     scans.remove();
                     countOutcome(scan);
@@ -227,14 +235,17 @@ public final class Carousel implements AutoCloseable {
                 }
             }
         }
-        if (anyAborted) {
-            rings.purge();
-        }
         return done;
+    }
+
+    private void abort(ActiveScan scan, ScanAbort why) {
+        scheduler.remove(scan);
+        scan.abort(why);
     }
 
     private void remove(ActiveScan scan, List<ActiveScan> done) {
         if (active.remove(scan)) {
+            scheduler.remove(scan);
             countOutcome(scan);
             done.add(scan);
         }

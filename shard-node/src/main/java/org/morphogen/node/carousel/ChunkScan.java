@@ -1,5 +1,6 @@
 package org.morphogen.node.carousel;
 
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.dpf.DpfEvaluator;
@@ -7,18 +8,18 @@ import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfNodes;
 import org.morphogen.node.layout.SegmentGeometry;
 
-/** One query's scan of one chunk. The carousel's lock guards the number of remaining segments. */
+/** One query's scan of one chunk. The carousel's lock guards which segments remain. */
 final class ChunkScan {
     private final ActiveScan scan;
     private final int wayIndex;
     private final WayScan way;
     private final WayScan.Chunk chunk;
+    /** The segments that no worker has taken for this query yet. */
+    private final BitSet needed = new BitSet();
+
     private int remaining;
-    /**
-     * The DPF tree nodes of the query's keys for the chunk's segments, computed when the first segment is scanned.
-     * Guarded by this.
-     */
-    private DpfNodes @Nullable [] nodes;
+    /** The DPF tree nodes of the query's keys for the chunk's {@link #steps}, computed when the first is scanned. */
+    private volatile DpfNodes @Nullable [] nodes;
 
     ChunkScan(ActiveScan scan, int wayIndex, WayScan.Chunk chunk) {
         this.scan = scan;
@@ -26,6 +27,7 @@ final class ChunkScan {
         this.way = scan.request().ways().get(wayIndex);
         this.chunk = chunk;
         this.remaining = chunk.geometry().usedSegments(chunk.rows().bytes());
+        needed.set(0, remaining);
     }
 
     ActiveScan scan() {
@@ -44,20 +46,36 @@ final class ChunkScan {
         return chunk;
     }
 
-    /** Returns how many of the chunk's segments no worker has taken for this query yet. */
+    /** Returns the parts of the chunk that are scanned at once: its segments, or the stripes of lanes if those are shorter. */
+    SegmentGeometry steps() {
+        return chunk.geometry().withAtMost(way.rowsWithSameKeys());
+    }
+
     int remaining() {
         return remaining;
     }
 
-    void take() {
+    boolean needs(int segment) {
+        return needed.get(segment);
+    }
+
+    /** Returns the first needed segment from this one on, in a circle. One must remain. */
+    int neededFrom(int segment) {
+        int found = needed.nextSetBit(segment);
+        return found >= 0 ? found : needed.nextSetBit(0);
+    }
+
+    void take(int segment) {
+        needed.clear(segment);
         remaining--;
     }
 
     void drop() {
+        needed.clear();
         remaining = 0;
     }
 
-    /** Returns for each of the query's keys the DPF tree nodes of all segments of the chunk. */
+    /** Returns for each of the query's keys the DPF tree nodes of all steps of the chunk. */
     synchronized DpfNodes[] nodes(DpfEvaluator evaluator) {
         DpfNodes[] made = nodes;
         if (made == null) {
@@ -68,12 +86,12 @@ final class ChunkScan {
     }
 
     /** Frees the memory of the DPF tree nodes. A worker that still needs them computes them again. */
-    synchronized void forgetNodes() {
+    void forgetNodes() {
         nodes = null;
     }
 
     private DpfNodes[] expand(DpfEvaluator evaluator) {
-        SegmentGeometry geometry = chunk.geometry();
+        SegmentGeometry geometry = steps();
         List<DpfKey> keys = way.keys();
         int segments = geometry.usedSegments(chunk.rows().bytes());
         DpfNodes[] made = new DpfNodes[keys.size()];

@@ -8,6 +8,8 @@ final class ScanCounters {
     private long segments;
     private long bytes;
     private double keyBytes;
+    private double answeredKeyBytes;
+    private long busyNanos;
     private long arrived;
     private long cancelled;
     private long expired;
@@ -29,16 +31,17 @@ final class ScanCounters {
         waits.accept(waitNanos);
     }
 
-    void scanned(SegmentTask segment) {
+    void scanned(SegmentTask segment, long nanos) {
         segments++;
         bytes += segment.bytes();
-        segment.chunkScans()
-                .forEach(one -> keyBytes += (double) segment.bytes() * one.way().keysPerRow());
+        keyBytes += (double) segment.bytes() * segment.keys();
+        busyNanos += nanos;
     }
 
     void completed(ActiveScan scan, long turnNanos) {
         keys -= scan.request().keys();
         arrived++;
+        answeredKeyBytes += scan.request().keyBytes();
         lastTurnNanos = turnNanos;
         turns.accept(turnNanos);
     }
@@ -52,8 +55,20 @@ final class ScanCounters {
         }
     }
 
-    CarouselState state(int queries) {
+    CarouselState state(int queries, int threads, int passKeys) {
         return new CarouselState(
-                queries, keys, segments, bytes, keyBytes, arrived, cancelled, expired, failed, lastTurnNanos);
+                queries,
+                keys,
+                segments,
+                bytes,
+                keyBytes,
+                answeredKeyBytes,
+                busyNanos / 1e9 / threads,
+                passKeys,
+                arrived,
+                cancelled,
+                expired,
+                failed,
+                lastTurnNanos);
     }
 }

@@ -39,6 +39,16 @@ public final class ScanRequest implements AutoCloseable {
         return ways.stream().mapToInt(way -> way.keys().size()).sum();
     }
 
+    /** Returns the query's arithmetic: the bytes of its chunks times the keys that each row is scanned with. */
+    public double keyBytes() {
+        return ways.stream()
+                .mapToDouble(way -> (double) way.keysPerRow()
+                        * way.chunks().stream()
+                                .mapToLong(chunk -> chunk.rows().bytes())
+                                .sum())
+                .sum();
+    }
+
     @Override
     public void close() {
         leases.forEach(ChunkLease::close);

@@ -1,6 +1,8 @@
 package org.morphogen.node.carousel;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.dpf.DpfDomain;
 import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfNodes;
@@ -8,11 +10,12 @@ import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.engine.SegmentKeyBatch;
 import org.morphogen.node.engine.SegmentScan;
-import org.morphogen.node.epoch.ChunkAtEpoch;
+import org.morphogen.node.layout.SegmentGeometry;
+import org.morphogen.node.memory.DeltaEntries;
 
 /**
- * Scans a segment for all queries that need it, with the keys of many queries in one batch. Has buffers of some MiB, so
- * each scanning thread has its own scanner.
+ * Scans a segment with the keys of many queries in one batch. A GPU's segment is longer than a stripe, so queries with lanes have
+ * a batch of their own there for each stripe. Has buffers of some MiB, so each scanning thread has its own scanner.
  */
 final class SegmentScanner {
     private final SegmentScan scan;
@@ -20,64 +23,72 @@ final class SegmentScanner {
     private final SegmentKeyBatch batch = new SegmentKeyBatch();
     private final Accumulators sums = new Accumulators(0, DpfDomain.LEAF_BYTES);
 
+    /** @param differences what corrects the query's sums, if the segment's rows are at another epoch than it asks for */
+    private record Rider(ChunkScan chunkScan, Optional<DeltaEntries> differences) {}
+
     SegmentScanner(ScanEngine engine) {
         this.scan = engine.newScan();
     }
 
-    /** XORs the segment's rows that the keys select into the sums of every query that needs the segment. */
+    /** XORs the segment's rows that the keys select into the sums of the task's queries. */
     void scan(SegmentTask segment) {
         long stamp = segment.startReading();
         try {
-            scanLocked(segment);
+            List<Rider> whole = new ArrayList<>();
+            List<Rider> striped = new ArrayList<>();
+            for (ChunkScan chunkScan : segment.chunkScans()) {
+                Optional<DeltaEntries> differences = chunkScan
+                        .chunk()
+                        .epoch()
+                        .filter(queried -> !queried.isAtEpoch(segment.index()))
+                        .map(queried -> queried.differences(segment.index()));
+                (chunkScan.steps().equals(segment.geometry()) ? whole : striped).add(new Rider(chunkScan, differences));
+            }
+            scan(segment, whole);
+            scan(segment, striped);
         } finally {
+            batch.clear();
             segment.stopReading(stamp);
         }
     }
 
-    private void scanLocked(SegmentTask segment) {
-        List<ChunkScan> chunkScans = segment.chunkScans();
-        int from = 0;
-        while (from < chunkScans.size()) {
-            int to = from;
-            batch.begin(segment.geometry(), segment.rows(), segment.index(), segment.node());
-            while (to < chunkScans.size() && batch.hasRoom(keysOf(chunkScans.get(to)))) {
-                correct(chunkScans.get(to), segment.index());
-                gather(chunkScans.get(to), segment.firstRow());
-                to++;
-            }
-            sums.reshape(batch.count(), segment.geometry().rowBytes());
-            scan.scan(batch, sums);
-            distribute(chunkScans.subList(from, to), segment.firstRow());
-            from = to;
+    private void scan(SegmentTask segment, List<Rider> riders) {
+        if (riders.isEmpty()) {
+            return;
         }
-        batch.clear();
-    }
-
-    private static int keysOf(ChunkScan chunkScan) {
-        return chunkScan.way().keysPerRow();
-    }
-
-    private void correct(ChunkScan chunkScan, int segment) {
-        if (chunkScan.chunk().epoch().isPresent()) {
-            ChunkAtEpoch queried = chunkScan.chunk().epoch().get();
-            if (!queried.isAtEpoch(segment)) {
-                batch.correct(queried.differences(segment), keysOf(chunkScan));
-            }
+        SegmentGeometry steps = riders.getFirst().chunkScan().steps();
+        int first = segment.index() * (segment.geometry().segmentRows() / steps.segmentRows());
+        for (int step = first; step < first + steps.usedSegments(segment.bytes()); step++) {
+            long node = steps.firstNode(segment.chunkIndex()) + step;
+            batch.begin(steps, segment.rows(), step, node);
+            scanStep(riders, node * steps.segmentRows());
         }
     }
 
-    private void gather(ChunkScan chunkScan, long row) {
-        DpfNodes[] own = chunkScan.nodes(evaluator);
-        for (int key : chunkScan.way().keysOf(row)) {
-            batch.add(chunkScan.way().keys().get(key), own[key]);
+    private void scanStep(List<Rider> riders, long firstRow) {
+        int[][] keys = new int[riders.size()][];
+        for (int i = 0; i < keys.length; i++) {
+            keys[i] = gather(riders.get(i), firstRow);
         }
-    }
-
-    private void distribute(List<ChunkScan> chunkScans, long row) {
+        sums.reshape(batch.count(), batch.geometry().rowBytes());
+        scan.scan(batch, sums);
         int firstKey = 0;
-        for (ChunkScan chunkScan : chunkScans) {
-            chunkScan.scan().add(chunkScan.wayIndex(), chunkScan.way().keysOf(row), sums, firstKey);
-            firstKey += keysOf(chunkScan);
+        for (int i = 0; i < keys.length; i++) {
+            ChunkScan chunkScan = riders.get(i).chunkScan();
+            chunkScan.scan().add(chunkScan.wayIndex(), keys[i], sums, firstKey);
+            firstKey += keys[i].length;
         }
+    }
+
+    /** Adds the query's keys for a row to the batch, and returns their numbers. */
+    private int[] gather(Rider rider, long row) {
+        WayScan way = rider.chunkScan().way();
+        int[] keys = way.keysOf(row);
+        rider.differences().ifPresent(differences -> batch.correct(differences, keys.length));
+        DpfNodes[] nodes = rider.chunkScan().nodes(evaluator);
+        for (int key : keys) {
+            batch.add(way.keys().get(key), nodes[key]);
+        }
+        return keys;
     }
 }

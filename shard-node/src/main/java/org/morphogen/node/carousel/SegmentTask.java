@@ -7,19 +7,41 @@ import org.morphogen.node.layout.SegmentGeometry;
 import org.morphogen.node.memory.ChunkRows;
 
 /**
- * The segment that a worker scans next, and the queries that need it. Each worker reuses one object for all its
+ * The segment that a worker scans next, and the queries that it is scanned for. Each worker reuses one object for all its
  * segments.
  */
 final class SegmentTask {
     private final List<ChunkScan> chunkScans = new ArrayList<>();
     private WayScan.@Nullable Chunk chunk;
     private int segment;
+    private int keys;
+    private long takenNanos;
 
-    void set(WayScan.Chunk newChunk, int newSegment, List<ChunkScan> newChunkScans) {
+    void begin(WayScan.Chunk newChunk, int newSegment) {
         chunk = newChunk;
         segment = newSegment;
+        keys = 0;
         chunkScans.clear();
-        chunkScans.addAll(newChunkScans);
+    }
+
+    /** Takes the segment for a query. */
+    void add(ChunkScan chunkScan) {
+        chunkScans.add(chunkScan);
+        keys += chunkScan.way().keysPerRow();
+        chunkScan.scan().take(chunkScan, segment, bytes());
+    }
+
+    /** Returns the number of keys that each row is scanned with. */
+    int keys() {
+        return keys;
+    }
+
+    void takenAt(long nanos) {
+        takenNanos = nanos;
+    }
+
+    long takenNanos() {
+        return takenNanos;
     }
 
     /** Drops the references to the scanned chunk and its queries, so that their memory can be freed. */
@@ -36,14 +58,9 @@ final class SegmentTask {
         return present(chunk).geometry();
     }
 
-    /** Returns the DPF tree node whose leaves are the segment's rows. */
-    long node() {
-        return geometry().firstNode(present(chunk).index()) + segment;
-    }
-
-    /** Returns the number of the segment's first row in its way. */
-    long firstRow() {
-        return node() * geometry().segmentRows();
+    /** Returns the number of the segment's chunk in its way. */
+    int chunkIndex() {
+        return present(chunk).index();
     }
 
     /** Returns the segment's index in its chunk. */

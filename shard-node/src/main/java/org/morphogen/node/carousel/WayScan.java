@@ -57,7 +57,7 @@ public final class WayScan {
         this(way, keys, chunks, Optional.empty());
     }
 
-    /** Creates the scan of a way whose keys may lie in lanes. No segment may then be longer than a stripe. */
+    /** Creates the scan of a way whose keys may lie in lanes. */
     public WayScan(int way, List<DpfKey> keys, List<Chunk> chunks, Optional<Lanes> lanes) {
         if (keys.isEmpty()
                 || lanes.map(of -> of.keys() != keys.size()).orElse(keys.size() > MAX_KEYS)
@@ -80,6 +80,11 @@ public final class WayScan {
     /** Returns with how many keys each row is scanned. */
     public int keysPerRow() {
         return lanes.map(Lanes::lanes).orElse(keys.size());
+    }
+
+    /** Returns how many consecutive rows are scanned with the same keys. */
+    int rowsWithSameKeys() {
+        return lanes.isPresent() ? Lanes.stripeRows(rowBytes()) : Integer.MAX_VALUE;
     }
 
     /** Returns which keys scan a row. That is public. Nobody may modify the array. */

@@ -65,7 +65,6 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
      * What the node's status says about the node itself.
      *
      * @param engine name of its scan engine
-     * @param lanes whether that takes queries with lanes
      * @param windowEpochs number of epochs that it keeps
      * @param clientEndpoint where clients reach it, if they have a port of their own
      * @param webEndpoint where web pages reach it, if they do
@@ -74,7 +73,6 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
     public record Identity(
             String nodeId,
             String engine,
-            boolean lanes,
             int windowEpochs,
             Optional<Endpoint> clientEndpoint,
             Optional<Endpoint> webEndpoint,
@@ -199,7 +197,7 @@ public final class NodeControlEndpoint extends NodeControlServiceGrpc.NodeContro
                 .setNodeId(identity.nodeId())
                 .setState(NodeStatus.State.valueOf(condition.state().name()))
                 .setEngine(identity.engine())
-                .setLanes(identity.lanes())
+                .setLanes(true)
                 .setWindowEpochs(identity.windowEpochs())
                 .setMemoryLimitBytes(budget.limitBytes())
                 .setMemoryUsedBytes(budget.usedBytes())

@@ -53,7 +53,7 @@ final class GpuEpochCorrector implements AutoCloseable {
         Upload upload = new Upload(batch, height, keys, sums);
         for (EpochCorrection correction : batch.corrections()) {
             upload.begin(correction);
-            correction.differences().all(upload::add);
+            correction.differences().upTo(batch.firstRow() + batch.segmentRows(), upload::add);
             upload.end();
         }
         upload.send();

@@ -193,7 +193,9 @@ final class ChunkLoader {
             }
             String flaw = e.getMessage() + " Check the disk.";
             LOG.error("Generation {}: {}", held.assignment().generation(), flaw);
-            flaws.put(chunk, flaw);
+            if (flaws.put(chunk, flaw) == null) {
+                settings.damagedChunks().increment();
+            }
             return false;
         }
         discard(folder.chunkFile(chunk));
@@ -224,6 +226,7 @@ final class ChunkLoader {
             String problem = e.getMessage() + " The node pulls it again. Check the disk.";
             LOG.error("Generation {}: {}", held.assignment().generation(), problem);
             held.report("chunk " + chunk, problem);
+            settings.damagedChunks().increment();
             discard(folder.chunkFile(chunk));
             return Optional.empty();
         }

@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,7 +50,6 @@ public final class HeldGenerations implements AutoCloseable {
     private final OwnCluster cluster;
     private final Map<Long, HeldGeneration> generations = new ConcurrentSkipListMap<>();
     private final Map<Long, GenerationLoader> loaders = new HashMap<>();
-    private final AtomicLong damagedChunks = new AtomicLong();
     private boolean closed;
 
     /**
@@ -192,7 +190,7 @@ public final class HeldGenerations implements AutoCloseable {
 
     private synchronized void reload(HeldGeneration held, Runnable release) {
         if (!closed && generations.containsValue(held)) {
-            damagedChunks.incrementAndGet();
+            countDamage();
             whileNothingLoads(held, release);
         }
     }
@@ -321,9 +319,13 @@ public final class HeldGenerations implements AutoCloseable {
                 folder.chunkFile(chunk));
     }
 
-    /** Returns how many chunks were loaded again because a row in memory was wrong. */
+    /** Returns how many chunks were found damaged, in memory or on disk. */
     public long damagedChunks() {
-        return damagedChunks.get();
+        return settings.damagedChunks().sum();
+    }
+
+    void countDamage() {
+        settings.damagedChunks().increment();
     }
 
     /** Returns how many bytes are free on the node's disk; empty if the disk does not report them. */

@@ -2,6 +2,7 @@ package org.morphogen.node.generation;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import org.morphogen.node.disk.UnfinishedFile;
 import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.handover.ChunkSender;
@@ -19,6 +20,7 @@ import org.morphogen.transport.TlsSettings;
  * @param backoff pauses between retries
  * @param epochs limits for a generation's epochs
  * @param copyPermits permits to copy chunks from other replicas, shared by all generations of the node
+ * @param damagedChunks counts the chunks that were found damaged, in memory or on disk
  */
 public record LoadingSettings(
         RowMemory memory,
@@ -27,7 +29,8 @@ public record LoadingSettings(
         UnfinishedFile.Opener opener,
         Backoff backoff,
         EpochSettings epochs,
-        Semaphore copyPermits) {
+        Semaphore copyPermits,
+        LongAdder damagedChunks) {
     /** Creates settings that let the node copy as many chunks from other replicas at once as it may send to them. */
     public LoadingSettings(
             RowMemory memory,
@@ -36,6 +39,14 @@ public record LoadingSettings(
             UnfinishedFile.Opener opener,
             Backoff backoff,
             EpochSettings epochs) {
-        this(memory, tls, executor, opener, backoff, epochs, new Semaphore(ChunkSender.MAX_AT_ONCE, true));
+        this(
+                memory,
+                tls,
+                executor,
+                opener,
+                backoff,
+                epochs,
+                new Semaphore(ChunkSender.MAX_AT_ONCE, true),
+                new LongAdder());
     }
 }

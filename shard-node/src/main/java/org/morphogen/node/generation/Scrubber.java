@@ -123,6 +123,7 @@ public final class Scrubber implements AutoCloseable {
         readNanos.put(name, now);
         try {
             if (!held.store().orElseThrow().checkFile(id, bytesPerSecond)) {
+                generations.countDamage();
                 LOG.error(
                         "Generation {}: the file of chunk {} is damaged. It is written again. Check this machine's disk if"
                                 + " it happens again.",

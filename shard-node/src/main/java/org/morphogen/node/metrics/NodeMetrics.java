@@ -19,8 +19,6 @@ import org.morphogen.node.epoch.EpochStats;
 import org.morphogen.node.generation.HeldGenerations;
 import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.query.PlainReads;
-import org.morphogen.server.grpc.RefusalCounters;
-import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.server.metrics.Latency;
 
 /** The metrics of one node, as listed in docs/operating/monitoring.md. Thread-safe. */
@@ -58,11 +56,10 @@ public final class NodeMetrics {
         gauge("morphogen.chunk.memory.used", "Bytes that chunks take.", Tags.empty(), budget::usedBytes);
         gauge("morphogen.chunk.memory.limit", "Bytes that chunks may take.", Tags.empty(), budget::limitBytes);
         FunctionCounter.builder("morphogen.chunks.damaged", generations, HeldGenerations::damagedChunks)
-                .description("Chunks that were loaded again because a bit in memory had changed.")
+                .description("Chunks that were found damaged, in memory or on disk.")
                 .register(registry);
         carousel(carousel);
         epochs(generations);
-        refusals();
     }
 
     /** Adds the metrics of plain reads. */
@@ -75,19 +72,10 @@ public final class NodeMetrics {
                 .register(registry);
     }
 
-    private void refusals() {
-        for (Refusal refusal : Refusal.values()) {
-            FunctionCounter.builder("morphogen.refused", refusal, RefusalCounters::total)
-                    .description("Requests that were refused to protect other callers.")
-                    .tags("what", refusal.name())
-                    .register(registry);
-        }
-    }
-
     private void carousel(Carousel carousel) {
         gauge(
                 "morphogen.queries.aboard",
-                "Queries that are being scanned.",
+                "Queries that are being scanned, or wait for it.",
                 Tags.empty(),
                 () -> carousel.state().queries());
         gauge(
@@ -106,6 +94,21 @@ public final class NodeMetrics {
                 "Those bytes times the keys that they were scanned with.",
                 carousel,
                 CarouselState::keyBytesScanned);
+        counter(
+                "morphogen.answered.key.bytes",
+                "The part of that which went into queries that were answered.",
+                carousel,
+                CarouselState::keyBytesAnswered);
+        counter(
+                "morphogen.scan.busy.seconds",
+                "Time that a scanning thread has spent on segments, on average.",
+                carousel,
+                CarouselState::busySeconds);
+        gauge(
+                "morphogen.pass.keys",
+                "Keys with which a segment takes twice as long as a bare scan.",
+                Tags.empty(),
+                () -> carousel.state().passKeys());
         outcome("answered", carousel, CarouselState::completed);
         outcome("cancelled", carousel, CarouselState::cancelled);
         outcome("expired", carousel, CarouselState::expired);

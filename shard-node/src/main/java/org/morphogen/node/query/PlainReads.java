@@ -1,23 +1,30 @@
 package org.morphogen.node.query;
 
 import io.grpc.Context;
-import java.util.concurrent.Semaphore;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PlainResponse;
-import org.morphogen.server.grpc.FairShares;
-import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
+import org.morphogen.server.fairness.Turns;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.transport.Limits;
 
-/** Admits plain reads in fair shares, lets a few work at once so that scans keep the processors, and counts them. Thread-safe. */
+/** Lets a few plain reads work at once, so that scans keep the processors, and callers take turns. Counts them. Thread-safe. */
 public final class PlainReads {
-    private static final int MAX_ADMITTED = 128;
+    private static final int MAX_ADMITTED = 512;
     private static final int MAX_WORKING = 2;
+    /** In keys: a part of a wallet's list of public contracts. */
+    private static final int CREDIT = 4 * Limits.MAX_PLAIN_KEYS;
+
+    private static final Duration RETRY_AFTER = Duration.ofMillis(250);
 
     private final FairShares admitted;
-    private final Semaphore working = new Semaphore(MAX_WORKING, true);
+    private final Turns turns = new Turns(MAX_WORKING, CREDIT);
     private final LongAdder answered = new LongAdder();
     private final LongAdder bytes = new LongAdder();
 
@@ -26,19 +33,17 @@ public final class PlainReads {
     }
 
     PlainReads(int maxAdmitted) {
-        this.admitted = new FairShares(maxAdmitted);
+        this.admitted = new FairShares(maxAdmitted, FairShares.Victim.NEWEST);
     }
 
-    /** Waits for a turn and reads, in the call's own thread. Fails with BUSY if the caller has its share of reads. */
-    PlainResponse run(Supplier<PlainResponse> read) {
+    /** Waits for a turn and reads so many keys, in the call's own thread. Fails with BUSY if the read has no room, or is evicted. */
+    PlainResponse run(int keys, Supplier<PlainResponse> read) {
         Peer from = Peer.current();
-        if (!admitted.take(from, 1)) {
-            RefusalCounters.count(Refusal.QUERY);
-            throw FailureReason.BUSY.because(
-                    "This node has reached its limit for plain reads, or this caller its fair share of it.");
-        }
-        working.acquireUninterruptibly();
-        try {
+        try (Turns.Turn turn = turns.request(from, keys + 1);
+                FairShares.Share _ = admitted.take(from, 1, turn::withdraw).orElseThrow(PlainReads::busy)) {
+            if (!turn.await()) {
+                throw busy();
+            }
             if (Context.current().isCancelled()) {
                 throw FailureReason.QUERY_CANCELLED.because("The caller has left.");
             }
@@ -46,10 +51,17 @@ public final class PlainReads {
             answered.increment();
             bytes.add(answer.getSerializedSize());
             return answer;
-        } finally {
-            working.release();
-            admitted.giveBack(from, 1);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw FailureReason.UNAVAILABLE.because("This node is stopping.");
         }
+    }
+
+    private static MorphogenException busy() {
+        RefusalCounters.count(Refusal.QUERY);
+        return FailureReason.BUSY
+                .because("This node's queue of plain reads is full.")
+                .retryAfter(RETRY_AFTER);
     }
 
     /** Returns how many reads were answered. */

@@ -1,18 +1,22 @@
 package org.morphogen.node.query;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.carousel.ScanRequest;
 import org.morphogen.protocol.v1.QueryRequest;
-import org.morphogen.server.grpc.FairShares;
-import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
+import org.morphogen.server.fairness.RateLimit;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Limits how many queries this node accepts at once, waiting ones included, and shares the limits fairly among clients.
- * Thread-safe.
+ * Limits how many queries this node holds at once, waiting ones included. When it is full, the newest query of the caller with
+ * the most is evicted. Thread-safe.
  */
 final class QueryAdmission {
     /** What a key takes of the heap beside its sum, and with the widest row. */
@@ -20,9 +24,9 @@ final class QueryAdmission {
 
     private static final int MAX_BYTES_OF_A_KEY = KEY_BYTES + 4096;
 
-    private final int maxKeys;
     private final FairShares queries;
     private final FairShares keys;
+    private final Optional<RateLimit> ceiling;
     private final LongSupplier retryAfterMillis;
 
     /**
@@ -30,63 +34,84 @@ final class QueryAdmission {
      *
      * @param retryAfterMillis returns how long a refused client should wait before a retry
      */
-    QueryAdmission(int maxQueries, int maxKeys, LongSupplier retryAfterMillis) {
-        this.maxKeys = maxKeys;
-        this.queries = new FairShares(maxQueries);
-        this.keys = new FairShares(maxKeys);
+    QueryAdmission(QueryLimits limits, MonotonicClock clock, LongSupplier retryAfterMillis) {
+        this.queries = new FairShares(limits.maxQueriesInFlight(), FairShares.Victim.NEWEST);
+        this.keys = new FairShares(limits.maxKeysInFlight(), FairShares.Victim.NEWEST);
+        this.ceiling = limits.callerScanRate().map(rate -> new RateLimit((double) rate.bytes(), clock));
         this.retryAfterMillis = retryAfterMillis;
     }
 
-    /**
-     * Admits a query with {@code withKeys} keys. Fails with BUSY if the limits are reached, or with REQUEST_TOO_LARGE
-     * if the query alone exceeds them.
-     */
-    void enter(Peer from, int withKeys) {
-        if (withKeys > maxKeys) {
-            throw FailureReason.REQUEST_TOO_LARGE
-                    .because("keys: " + withKeys + " over all ways, this node takes " + maxKeys + " at once.")
-                    .with("limit", Integer.toString(maxKeys));
-        }
-        if (!queries.take(from, 1)) {
-            throw busy();
-        }
-        if (!keys.take(from, withKeys)) {
-            queries.giveBack(from, 1);
-            throw busy();
-        }
-    }
-
-    /** Returns how many keys a query counts for at least: those that each row is scanned with. */
-    static int work(QueryRequest request) {
-        return request.getWaysList().stream()
+    /** Admits a query before it is checked. Fails with BUSY, or with REQUEST_TOO_LARGE if the query alone exceeds the limits. */
+    Place enter(Peer from, QueryRequest request) {
+        int work = request.getWaysList().stream()
                 .mapToInt(way -> way.getLanes() > 0 ? Math.min(way.getLanes(), way.getKeysCount()) : way.getKeysCount())
                 .sum();
-    }
-
-    /** Lets an admitted query count for more keys, if those in its lanes take more memory. Returns how many more. */
-    int addMemory(Peer from, ScanRequest request) {
-        int more = request.ways().stream()
-                .mapToInt(way -> Math.max(
-                        0,
-                        Math.ceilDiv(way.keys().size() * (KEY_BYTES + way.rowBytes()), MAX_BYTES_OF_A_KEY)
-                                - way.keysPerRow()))
-                .sum();
-        if (more > 0 && !keys.take(from, more)) {
+        if (work > keys.limit()) {
+            throw FailureReason.REQUEST_TOO_LARGE
+                    .because("keys: " + work + " over all ways, this node takes " + keys.limit() + " at once.")
+                    .with("limit", Long.toString(keys.limit()));
+        }
+        requireWithinCeiling(from);
+        Place place = new Place(from);
+        if (!place.query.resize(1) || !place.itsKeys.resize(work)) {
+            place.close();
             throw busy();
         }
-        return more;
+        return place;
     }
 
-    private MorphogenException busy() {
+    private void requireWithinCeiling(Peer from) {
+        Duration debt = ceiling.map(limit -> limit.debt(from)).orElse(Duration.ZERO);
+        if (debt.isPositive()) {
+            RefusalCounters.count(Refusal.RATE);
+            throw FailureReason.BUSY
+                    .because("This caller has asked for more than the party's operator allows in a minute.")
+                    .retryAfter(debt.plusMillis(1));
+        }
+    }
+
+    /** Counts a query as refused or evicted, and returns its failure. */
+    MorphogenException busy() {
         RefusalCounters.count(Refusal.QUERY);
         return FailureReason.BUSY
-                .because("This node has reached its limit for queries, or this caller its fair share of it.")
-                .with("retryAfterMillis", Long.toString(retryAfterMillis.getAsLong()));
+                .because("This node's queue of queries is full.")
+                .retryAfter(Duration.ofMillis(retryAfterMillis.getAsLong()));
     }
 
-    /** Makes room for other queries, once this one is answered or cancelled. */
-    void leave(Peer from, int withKeys) {
-        queries.giveBack(from, 1);
-        keys.giveBack(from, withKeys);
+    /** What an admitted query holds, until it is answered or dropped. */
+    final class Place implements AutoCloseable {
+        private final Peer from;
+        private final FairShares.Share query;
+        private final FairShares.Share itsKeys;
+
+        private Place(Peer from) {
+            this.from = from;
+            // The scan finds out by itself, when it asks whether the query is cancelled.
+            this.query = queries.newShare(from, () -> {});
+            this.itsKeys = keys.newShare(from, () -> {});
+        }
+
+        /** Counts the query as it was checked: with more keys, if those in its lanes take more memory. Fails with BUSY. */
+        void confirm(ScanRequest request) {
+            int counted = request.ways().stream()
+                    .mapToInt(way -> Math.max(
+                            way.keysPerRow(),
+                            Math.ceilDiv(way.keys().size() * (KEY_BYTES + way.rowBytes()), MAX_BYTES_OF_A_KEY)))
+                    .sum();
+            if (!itsKeys.resize(counted)) {
+                throw busy();
+            }
+            ceiling.ifPresent(limit -> limit.charge(from, request.keyBytes()));
+        }
+
+        boolean isEvicted() {
+            return query.isEvicted() || itsKeys.isEvicted();
+        }
+
+        @Override
+        public void close() {
+            query.close();
+            itsKeys.close();
+        }
     }
 }

@@ -18,8 +18,9 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundTablePart;
 import org.morphogen.protocol.v1.RoundTableRequest;
 import org.morphogen.round.RoundId;
-import org.morphogen.server.grpc.FairShares;
+import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.grpc.StreamSender;
+import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
  * The gRPC service that answers queries. It is open to any client; whatever a client sends, it can harm only its own
@@ -56,12 +57,11 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         this.rounds = rounds;
         this.runner = new QueryRunner(
                 new QueryCheck(party, generations, rounds),
-                new QueryAdmission(
-                        limits.maxQueriesInFlight(), limits.maxKeysInFlight(), () -> retryAfterMillis(carousel)),
+                new QueryAdmission(limits, MonotonicClock.SYSTEM, () -> retryAfterMillis(carousel)),
                 carousel);
         this.overflows = new OverflowReader(generations);
         this.limits = limits;
-        this.unread = new FairShares(limits.maxUnreadBytes());
+        this.unread = new FairShares(limits.maxUnreadBytes(), FairShares.Victim.IDLEST);
     }
 
     @Override
@@ -80,7 +80,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
 
     @Override
     public void readPlain(PlainRequest request, StreamObserver<PlainResponse> caller) {
-        caller.onNext(plainReads.run(() -> PlainReading.answer(generations, request)));
+        caller.onNext(plainReads.run(request.getKeysCount(), () -> PlainReading.answer(generations, request)));
         caller.onCompleted();
     }
 

@@ -1,27 +1,46 @@
 package org.morphogen.node.query;
 
+import java.util.Optional;
+import org.morphogen.settings.ByteSize;
+
 /**
  * Limits for the queries that a node accepts at once, including those that wait for a scanning thread.
  *
- * @param maxQueriesInFlight maximum number of queries on all streams; further ones are answered with BUSY
- * @param maxKeysInFlight maximum number of keys of all these queries; further queries are answered with BUSY
+ * @param maxQueriesInFlight maximum number of queries on all streams; beyond it, one is answered with BUSY
+ * @param maxKeysInFlight maximum number of keys of all these queries, likewise
  * @param maxQueriesPerStream maximum number of queries on one stream; further ones are not read from it yet
  * @param maxUnreadBytes maximum size of the answers, on all streams, that wait until clients have read the earlier
- *     ones; a stream whose client has more than its share is ended
+ *     ones; beyond it, a stream of the client with the most is ended
+ * @param callerScanRate bytes times keys that one caller may have scanned in a second
  */
-public record QueryLimits(int maxQueriesInFlight, int maxKeysInFlight, int maxQueriesPerStream, long maxUnreadBytes) {
+public record QueryLimits(
+        int maxQueriesInFlight,
+        int maxKeysInFlight,
+        int maxQueriesPerStream,
+        long maxUnreadBytes,
+        Optional<ByteSize> callerScanRate) {
     private static final int HEAP_PER_UNREAD = 4;
 
     /** Creates limits that allow a quarter of the heap for answers that clients have not read yet. */
-    public QueryLimits(int maxQueriesInFlight, int maxKeysInFlight, int maxQueriesPerStream) {
+    public QueryLimits(
+            int maxQueriesInFlight, int maxKeysInFlight, int maxQueriesPerStream, Optional<ByteSize> callerScanRate) {
         this(
                 maxQueriesInFlight,
                 maxKeysInFlight,
                 maxQueriesPerStream,
-                Runtime.getRuntime().maxMemory() / HEAP_PER_UNREAD);
+                Runtime.getRuntime().maxMemory() / HEAP_PER_UNREAD,
+                callerScanRate);
+    }
+
+    /** Creates the same without a ceiling on a caller's rate. */
+    public QueryLimits(int maxQueriesInFlight, int maxKeysInFlight, int maxQueriesPerStream) {
+        this(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, Optional.empty());
     }
 
     public QueryLimits {
+        if (callerScanRate.filter(rate -> rate.bytes() < 1).isPresent()) {
+            throw new IllegalArgumentException("callerScanRate: must be positive; leave it out for no limit");
+        }
         if (maxQueriesInFlight < 1 || maxKeysInFlight < 1 || maxQueriesPerStream < 1) {
             throw new IllegalArgumentException(
                     "maxQueriesInFlight, maxKeysInFlight and maxQueriesPerStream: at least 1");

@@ -16,7 +16,7 @@ import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.protocol.v1.WayRows;
-import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.fairness.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +41,9 @@ final class QueryRunner {
      * @param answer called exactly once: within this call if the query is refused, else from a scanning thread
      */
     void submit(Peer from, QueryRequest request, BooleanSupplier cancelled, Consumer<QueryAnswer> answer) {
-        int keys = QueryAdmission.work(request);
+        QueryAdmission.Place place;
         try {
-            admission.enter(from, keys);
+            place = admission.enter(from, request);
         } catch (MorphogenException e) {
             answer.accept(failure(request.getQueryId(), e));
             return;
@@ -51,20 +51,21 @@ final class QueryRunner {
         try {
             ScanRequest scanRequest = check.scanRequest(request);
             try {
-                keys += admission.addMemory(from, scanRequest);
+                place.confirm(scanRequest);
                 carousel.submit(
+                        from,
                         scanRequest,
                         deadlineMillis(request),
-                        new Answering(from, keys, request, scanRequest, cancelled, answer));
+                        new Answering(place, request, scanRequest, cancelled, answer));
             } catch (RuntimeException | Error e) {
                 scanRequest.close();
                 throw e;
             }
         } catch (MorphogenException e) {
-            admission.leave(from, keys);
+            place.close();
             answer.accept(failure(request.getQueryId(), e));
         } catch (RuntimeException | Error e) {
-            admission.leave(from, keys);
+            place.close();
             LOG.error("Starting a query failed", e);
             answer.accept(failure(request.getQueryId(), internal()));
         }
@@ -88,8 +89,7 @@ final class QueryRunner {
     }
 
     private final class Answering implements ScanListener {
-        private final Peer from;
-        private final int admittedKeys;
+        private final QueryAdmission.Place place;
         private final long queryId;
         /** Whether the client gets the sum over all ways. */
         private final boolean isOfRound;
@@ -99,14 +99,12 @@ final class QueryRunner {
         private final Consumer<QueryAnswer> answer;
 
         Answering(
-                Peer from,
-                int admittedKeys,
+                QueryAdmission.Place place,
                 QueryRequest request,
                 ScanRequest scanRequest,
                 BooleanSupplier cancelled,
                 Consumer<QueryAnswer> answer) {
-            this.from = from;
-            this.admittedKeys = admittedKeys;
+            this.place = place;
             this.queryId = request.getQueryId();
             this.isOfRound = !request.getRound().isEmpty();
             this.scanRequest = scanRequest;
@@ -116,7 +114,7 @@ final class QueryRunner {
 
         @Override
         public boolean isCancelled() {
-            return cancelled.getAsBoolean();
+            return cancelled.getAsBoolean() || place.isEvicted();
         }
 
         @Override
@@ -150,14 +148,15 @@ final class QueryRunner {
         @Override
         public void aborted(ScanAbort why) {
             release();
-            answer.accept(failure(queryId, reason(why)));
+            answer.accept(
+                    failure(queryId, why == ScanAbort.CANCELLED && place.isEvicted() ? admission.busy() : reason(why)));
         }
 
         private void release() {
             try {
                 scanRequest.close();
             } finally {
-                admission.leave(from, admittedKeys);
+                place.close();
             }
         }
     }

@@ -11,28 +11,27 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
-import org.morphogen.server.grpc.FairShares;
-import org.morphogen.server.grpc.Peer;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
 
 /**
  * One client's stream of queries and answers. At most {@code maxInFlight + 1} queries are read but not answered: the
  * next one is read only when an answer has been sent, and answers are sent only as fast as the client reads them. So a
- * client that sends without reading costs a bounded amount of memory. If its waiting answers take more than the
- * client's share of memory, the stream is ended. The extra query lets a client with {@code maxInFlight} open queries
+ * client that sends without reading costs a bounded amount of memory. If there is no room for its waiting answers, or it
+ * is evicted, the stream is ended. The extra query lets a client with {@code maxInFlight} open queries
  * still cancel one. gRPC calls this class from one thread at a time, scans from any.
  */
 final class QueryStream implements StreamObserver<QueryRequest> {
     private final ServerCallStreamObserver<QueryAnswer> client;
     private final QueryRunner runner;
-    private final FairShares unread;
+    /** Its part of the waiting answers of all clients. */
+    private final FairShares.Share unread;
+
     private final Peer peer;
     private final Map<Long, Ticket> inFlight = new HashMap<>();
     private final Queue<Answer> waiting = new ArrayDeque<>();
     private int unanswered;
     private long waitingBytes;
-    /** The part of {@link #waitingBytes} that is already counted in {@link #unread}, the sum over all clients. */
-    private long countedBytes;
-
     private boolean noMoreQueries;
     private boolean ended;
     private volatile boolean cancelled;
@@ -48,7 +47,7 @@ final class QueryStream implements StreamObserver<QueryRequest> {
             ServerCallStreamObserver<QueryAnswer> client, QueryRunner runner, FairShares unread, Peer peer) {
         this.client = client;
         this.runner = runner;
-        this.unread = unread;
+        this.unread = unread.newShare(peer, this::endAsTooSlow);
         this.peer = peer;
     }
 
@@ -148,7 +147,7 @@ final class QueryStream implements StreamObserver<QueryRequest> {
         cancelled = true;
         waiting.clear();
         waitingBytes = 0;
-        countWaiting();
+        unread.close();
     }
 
     private synchronized void deliver(Answer answer) {
@@ -158,31 +157,19 @@ final class QueryStream implements StreamObserver<QueryRequest> {
         waiting.add(answer);
         waitingBytes += answer.message().getSerializedSize();
         write();
-        if (!countWaiting()) {
-            endWithError(
-                    FailureReason.BUSY.because("The answers on this stream take too much memory. Read them faster."));
+        if (!unread.resize(waitingBytes)) {
+            endAsTooSlow();
         }
     }
 
-    /**
-     * Adds the size of this stream's waiting answers to the sum over all clients. Returns false if they exceed this
-     * client's share.
-     */
-    private boolean countWaiting() {
-        long more = waitingBytes - countedBytes;
-        if (more > 0 && !unread.take(peer, more)) {
-            return false;
-        }
-        if (more < 0) {
-            unread.giveBack(peer, -more);
-        }
-        countedBytes = waitingBytes;
-        return true;
+    private void endAsTooSlow() {
+        endWithError(FailureReason.BUSY.because("The answers on this stream take too much memory. Read them faster."));
     }
 
     private synchronized void writeMore() {
         write();
-        countWaiting();
+        unread.touch();
+        var _ = unread.resize(waitingBytes);
     }
 
     private synchronized void write() {

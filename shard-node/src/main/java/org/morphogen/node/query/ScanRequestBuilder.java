@@ -62,16 +62,14 @@ final class ScanRequestBuilder {
             }
             next = end;
         }
-        ways.add(new WayScan(
-                way.getWay(), keys, chunks, way.getLanes() == 0 ? Optional.empty() : Optional.of(lanes(way, chunks))));
+        ways.add(new WayScan(way.getWay(), keys, chunks, lanes(way)));
     }
 
-    private Lanes lanes(WayKeys way, List<WayScan.Chunk> chunks) {
-        if (chunks.stream().anyMatch(chunk -> chunk.geometry().segmentRows() > Lanes.stripeRows(table.rowBytes()))) {
-            throw FailureReason.UNAVAILABLE.because("lanes: this node's engine has none.");
-        }
-        return table.addressing()
-                .lanes(way.getWay(), way.getLanes(), way.getKeysCount() / way.getLanes(), table.rowBytes());
+    private Optional<Lanes> lanes(WayKeys way) {
+        return Optional.of(way.getLanes())
+                .filter(lanes -> lanes > 0)
+                .map(lanes ->
+                        table.addressing().lanes(way.getWay(), lanes, way.getKeysCount() / lanes, table.rowBytes()));
     }
 
     ScanRequest build() {

@@ -34,6 +34,7 @@ import org.morphogen.node.memory.MemoryBudget;
 import org.morphogen.node.memory.RowMemory;
 import org.morphogen.node.numa.MemoryBank;
 import org.morphogen.node.numa.MemoryBanks;
+import org.morphogen.server.fairness.Peer;
 import org.morphogen.snapshot.ChunkGeometry;
 
 class CarouselTest {
@@ -67,8 +68,7 @@ class CarouselTest {
         RowMemory own = runs.engine().memory(256 << 20, MemoryBanks.ONE);
         try (TestWay ownWide = new TestWay(WIDE, 1, own);
                 TestWay ownNarrow = new TestWay(NARROW, 2, own);
-                Carousel carousel =
-                        new Carousel(WORKERS, runs.engine(), own.budget().banks())) {
+                Carousel carousel = new Carousel(WORKERS, runs.engine(), own.budget())) {
             List<RowLookup> lookups = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
                 lookups.add(RowLookup.of(carousel, random.nextBoolean() ? ownWide : ownNarrow, random));
@@ -96,7 +96,7 @@ class CarouselTest {
         long seed = Seeds.seed();
         Random random = new Random(seed);
         try (TestWay both = new TestWay(NARROW, 3, new HostMemory(spread));
-                Carousel carousel = new Carousel(workers, new ScalarEngine(), banks)) {
+                Carousel carousel = new Carousel(workers, new ScalarEngine(), spread)) {
             List<RowLookup> lookups = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 lookups.add(RowLookup.of(carousel, both, random));
@@ -113,7 +113,7 @@ class CarouselTest {
     void activeQueriesShareTheScan() throws Exception {
         GatedEngine engine = new GatedEngine();
         AtomicLong nanos = new AtomicLong();
-        try (Carousel carousel = new Carousel(1, engine, MemoryBanks.ONE, nanos::get)) {
+        try (Carousel carousel = TimedCarousel.open(1, engine, nanos::get)) {
             LongSummaryStatistics waits = new LongSummaryStatistics();
             carousel.time(waits, _ -> {});
             engine.shut();
@@ -187,7 +187,7 @@ class CarouselTest {
     void anExpiredQueryIsDropped() throws Exception {
         GatedEngine engine = new GatedEngine();
         AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5_000_000);
-        try (Carousel carousel = new Carousel(1, engine, MemoryBanks.ONE, nanos::get)) {
+        try (Carousel carousel = TimedCarousel.open(1, engine, nanos::get)) {
             engine.shut();
             RecordingListener late = RecordingListener.start(carousel, wide.request(wide.keys(List.of(7L)), 0), 10);
             RecordingListener patient =
@@ -264,7 +264,7 @@ class CarouselTest {
     void aListenerThatThrowsHarmsNoOtherQuery() throws Exception {
         try (Carousel carousel = new Carousel(1, new ScalarEngine());
                 ScanRequest request = narrow.request(narrow.keys(List.of(1L)), 0)) {
-            carousel.submit(request, Carousel.NO_DEADLINE, new ScanListener() {
+            carousel.submit(Peer.LOCAL, request, Carousel.NO_DEADLINE, new ScanListener() {
                 @Override
                 public boolean isCancelled() {
                     return false;

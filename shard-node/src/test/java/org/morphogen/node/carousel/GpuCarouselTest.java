@@ -36,7 +36,7 @@ class GpuCarouselTest {
             assertThat(banks.count()).isGreaterThanOrEqualTo(count);
             try (TestWay wide = new TestWay(WIDE, 1, gpus.memory());
                     TestWay narrow = new TestWay(NARROW, 2, gpus.memory());
-                    Carousel carousel = new Carousel(workers, gpus.engine(), banks)) {
+                    Carousel carousel = new Carousel(workers, gpus.engine(), banks, () -> 0, System::nanoTime)) {
                 if (count > 1) {
                     assertThat(narrow.banks()).as("chunks lie on several GPUs").contains(0, 1);
                 }
@@ -63,8 +63,7 @@ class GpuCarouselTest {
         ChunkGeometry small = new ChunkGeometry(32, 256 + 128, 256);
         try (TestGpus gpus = TestGpus.open(2);
                 TestWay way = new TestWay(small, 3, gpus.memory());
-                Carousel carousel =
-                        new Carousel(2, gpus.engine(), gpus.memory().budget().banks())) {
+                Carousel carousel = new Carousel(2, gpus.engine(), gpus.memory().budget())) {
             for (int keys : new int[] {1, 2, 8, 9, 63, 64, 65, 128, 200, 255, 256}) {
                 RowLookup.of(carousel, way, keys, random).check(seed);
             }

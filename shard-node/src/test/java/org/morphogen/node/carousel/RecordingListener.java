@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.morphogen.fixture.Waits;
 import org.morphogen.node.engine.Accumulators;
+import org.morphogen.server.fairness.Peer;
 
 /** Waits for the outcome of a scan, and closes the request. Fails if the outcome is reported twice. */
 final class RecordingListener implements ScanListener {
@@ -23,7 +24,7 @@ final class RecordingListener implements ScanListener {
 
     static RecordingListener start(Carousel carousel, ScanRequest request, long deadlineMillis) {
         RecordingListener listener = new RecordingListener(request);
-        carousel.submit(request, deadlineMillis, listener);
+        carousel.submit(Peer.LOCAL, request, deadlineMillis, listener);
         return listener;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.node.engine.ScanEngine;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
@@ -16,7 +17,7 @@ import org.morphogen.snapshot.TableManifest;
 /** A node of each party, on real sockets, with the same three tables. */
 final class TwoNodes implements AutoCloseable {
     /** Whoever reads late holds less than a client's share of the last of these, so that nobody is ended for it. */
-    static final QueryLimits LIMITS = new QueryLimits(40, 1024, 8, 8 << 20);
+    static final QueryLimits LIMITS = new QueryLimits(40, 1024, 8, 8 << 20, Optional.empty());
 
     private static final int PIECE_BYTES = 256 << 10;
     private static final long GENERATION = 1;

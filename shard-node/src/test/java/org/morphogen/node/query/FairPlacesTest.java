@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.fixture.GatedEngine;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
@@ -17,7 +20,11 @@ import org.morphogen.node.fixture.SnapshotServer;
 import org.morphogen.node.fixture.SyntheticSnapshot;
 import org.morphogen.node.fixture.TableSpec;
 import org.morphogen.node.fixture.TestQuery;
+import org.morphogen.protocol.v1.QueryAnswer;
 import org.morphogen.protocol.v1.QueryRequest;
+import org.morphogen.server.grpc.RefusalCounters;
+import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.TableManifest;
 
 /** One client fills a node whose engine is paused; queries of another client are still accepted. */
@@ -34,11 +41,16 @@ class FairPlacesTest {
     @BeforeEach
     void startNode() {
         snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 1, 1280, 256));
-        node = new QueryNode(0, folder.resolve("node"), engine, new QueryLimits(PLACES, 4096, PLACES));
+        node = start("node", new QueryLimits(PLACES, 4096, PLACES));
+    }
+
+    private QueryNode start(String name, QueryLimits limits) {
+        QueryNode started = new QueryNode(0, folder.resolve(name), engine, limits);
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
-            node.holder().generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
-            node.holder().awaitComplete(1);
+            started.holder().generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
+            started.holder().awaitComplete(1);
         }
+        return started;
     }
 
     @AfterEach
@@ -48,26 +60,49 @@ class FairPlacesTest {
     }
 
     @Test
-    void oneConnectionLeavesHalfOfThePlaces() {
+    void aLoneCallerGetsAllPlacesAndLosesItsNewestToANewcomer() {
         engine.shut();
         try (QueryClient greedy = new QueryClient(node.endpoint());
                 QueryClient modest = new QueryClient(node.endpoint())) {
-            for (int id = 0; id < PLACES; id++) {
+            for (int id = 0; id <= PLACES; id++) {
                 greedy.send(query(id));
             }
-            await().until(() -> greedy.received() == PLACES / 2);
+            assertBusy(greedy.answer(PLACES));
+            await().until(() -> node.state().queries() == PLACES);
+            long refused = RefusalCounters.total(Refusal.QUERY);
             modest.send(query(0));
+            // The scan is shut, so it has not noticed the eviction yet.
+            await().until(() -> node.state().queries() == PLACES + 1);
             engine.open();
 
             assertThat(modest.answer(0).hasRows()).isTrue();
-            for (int id = 0; id < PLACES; id++) {
-                if (id < PLACES / 2) {
-                    assertThat(greedy.answer(id).hasRows()).as("query %d", id).isTrue();
-                } else {
-                    assertThat(greedy.answer(id).getFailure().getReason()).isEqualTo(FailureReason.BUSY.name());
-                }
+            for (int id = 0; id < PLACES - 1; id++) {
+                assertThat(greedy.answer(id).hasRows()).as("query %d", id).isTrue();
             }
+            assertBusy(greedy.answer(PLACES - 1));
+            assertThat(RefusalCounters.total(Refusal.QUERY)).isEqualTo(refused + 1);
         }
+    }
+
+    /** One key over 40,960 bytes takes 11 hours at a byte a second. */
+    @Test
+    void aCallerAboveTheCeilingIsToldWhenItIsBelowAgain() {
+        node.close();
+        node = start("limited", new QueryLimits(PLACES, 4096, PLACES, Optional.of(new ByteSize(1))));
+        try (QueryClient client = new QueryClient(node.endpoint())) {
+            client.send(query(0));
+            assertThat(client.answer(0).hasRows()).isTrue();
+
+            client.send(query(1));
+            assertBusy(client.answer(1));
+            assertThat(client.answer(1).getFailure().getMessage()).contains("more than the party's operator allows");
+        }
+    }
+
+    private static void assertBusy(QueryAnswer answer) {
+        MorphogenException failure = FailureCodec.fromMessage("node", answer.getFailure());
+        assertThat(failure.reason()).isEqualTo(FailureReason.BUSY);
+        assertThat(failure.retryAfter()).isPresent();
     }
 
     private QueryRequest query(long id) {

@@ -124,16 +124,16 @@ class PlainReadsTest {
     }
 
     @Test
-    void aCallerBeyondItsShareIsBusyUntilItsReadEnds() {
-        PlainReads reads = new PlainReads(2);
-        reads.run(() -> {
-            assertThatThrownBy(() -> reads.run(PlainResponse::getDefaultInstance))
+    void aFullQueueIsBusyUntilAReadEnds() {
+        PlainReads reads = new PlainReads(1);
+        reads.run(1, () -> {
+            assertThatThrownBy(() -> reads.run(1, PlainResponse::getDefaultInstance))
                     .isInstanceOfSatisfying(
                             MorphogenException.class,
                             e -> assertThat(e.reason()).isEqualTo(FailureReason.BUSY));
             return PlainResponse.getDefaultInstance();
         });
-        reads.run(PlainResponse::getDefaultInstance);
+        reads.run(1, PlainResponse::getDefaultInstance);
         assertThat(reads.answered()).isEqualTo(2);
     }
 }

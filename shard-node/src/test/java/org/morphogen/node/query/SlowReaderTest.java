@@ -7,6 +7,7 @@ import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class SlowReaderTest {
                 0,
                 folder.resolve("node"),
                 new ScalarEngine(),
-                new QueryLimits(2 * QUERIES, 2 * QUERIES * KEYS, QUERIES, MAX_UNREAD_BYTES));
+                new QueryLimits(2 * QUERIES, 2 * QUERIES * KEYS, QUERIES, MAX_UNREAD_BYTES, Optional.empty()));
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
             node.holder().generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
             node.holder().awaitComplete(1);

@@ -18,6 +18,7 @@ import org.morphogen.node.epoch.ChunkAtEpoch;
 import org.morphogen.node.epoch.EpochTimeline;
 import org.morphogen.node.epoch.LiveChunk;
 import org.morphogen.node.memory.ChunkLease;
+import org.morphogen.server.fairness.Peer;
 import org.morphogen.snapshot.ChunkId;
 import org.morphogen.snapshot.TableManifest;
 
@@ -76,7 +77,7 @@ final class QueryActor {
             ScanRequest request = new ScanRequest(ways, leases, Optional.of(pin));
             if (!ways.isEmpty()) {
                 long deadlineMillis = random.nextInt(ONE_CANCELLED_IN) == 0 ? 1 : Carousel.NO_DEADLINE;
-                node.carousel().submit(request, deadlineMillis, this);
+                node.carousel().submit(Peer.LOCAL, request, deadlineMillis, this);
                 finished.await();
                 check(deadlineMillis);
             }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 import org.morphogen.protocol.v1.Role;
+import org.morphogen.server.fairness.Peer;
 
 /**
  * Who makes the current call: somebody on this machine if the server speaks plain text, else whoever the client's certificate
@@ -56,7 +57,7 @@ public record Caller(Set<Role> roles, String name, String problem) {
                 Context context = Context.current();
                 Connection connection = call.getAttributes().get(Connection.ATTRIBUTE);
                 if (connection != null) {
-                    context = Peer.with(context.withValue(CURRENT, connection.caller()), connection.peer());
+                    context = connection.peer().in(context.withValue(CURRENT, connection.caller()));
                 }
                 return Contexts.interceptCall(context, call, headers, next);
             }

@@ -9,10 +9,13 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.fairness.Uplink;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
 
 /** A server for clients alone, on a port of its own and with a certificate of its own. */
@@ -25,13 +28,27 @@ public final class ClientListener {
         this.endpoint = endpoint;
     }
 
+    /** Returns what sees each call of a client, in this order. The ports for clients and browsers share it. */
+    public static List<ServerInterceptor> admission(ClientListenerSettings settings) {
+        List<ServerInterceptor> admission = new ArrayList<>();
+        settings.tokens().map(Tokens::new).ifPresent(admission::add);
+        if (settings.sendRate().isPresent() || settings.callerSendRate().isPresent()) {
+            admission.add(
+                    PacedCall.on(new Uplink(settings.sendRate(), settings.callerSendRate(), MonotonicClock.SYSTEM)));
+        }
+        return admission;
+    }
+
     /** Starts the server with the services that are open to everybody; fails with SETTINGS_INVALID if it cannot. */
     public static ClientListener open(
-            ClientListenerSettings settings, List<BindableService> services, Executor executor) {
+            ClientListenerSettings settings,
+            List<ServerInterceptor> admission,
+            List<BindableService> services,
+            Executor executor) {
         Endpoint listen = settings.listen();
         try {
-            Server server =
-                    GrpcServers.clientServer(settings, services, executor).start();
+            Server server = GrpcServers.clientServer(settings, admission, services, executor)
+                    .start();
             return new ClientListener(
                     server, settings.advertise().orElseGet(() -> new Endpoint(listen.host(), server.getPort())));
         } catch (IOException e) {

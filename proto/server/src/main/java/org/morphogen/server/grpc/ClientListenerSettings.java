@@ -1,7 +1,9 @@
 package org.morphogen.server.grpc;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.settings.Setting;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.TlsSettings;
@@ -15,6 +17,9 @@ import org.morphogen.transport.TlsSettings;
  * @param privateKey the certificate's key
  * @param passphraseFile file with the pass phrase of an encrypted key
  * @param tokens who may ask; everybody if absent
+ * @param proxies who may name the client
+ * @param sendRate bytes a second for all clients and browsers together
+ * @param callerSendRate bytes a second for each caller
  */
 public record ClientListenerSettings(
         @Setting(
@@ -37,15 +42,41 @@ public record ClientListenerSettings(
         @Setting(
                 "File with the clients that may ask: a line for each, with its name and its token. Each gets a fair share. None:"
                         + " everybody may ask.")
-        Optional<Path> tokens) {
+        Optional<Path> tokens,
+
+        @Setting(
+                value =
+                        "Addresses or networks, such as 10.0.0.0/8, of proxies that name the client with the PROXY protocol."
+                                + " They must; others are not believed.",
+                byDefault = "[]")
+        List<String> proxies,
+
+        @Setting(
+                "Bytes a second that this process sends to clients and browsers, who then take turns. Set it a little below"
+                        + " the process's part of your line. None: TCP divides the line among connections.")
+        Optional<ByteSize> sendRate,
+
+        @Setting("Most bytes a second that one caller gets, over a minute; no limit if absent.")
+        Optional<ByteSize> callerSendRate) {
+    private static final long MIN_RATE_BYTES = 64 << 10;
 
     public ClientListenerSettings {
+        proxies = List.copyOf(proxies);
+        var _ = new TrustedProxies(proxies);
+        requireRate("sendRate", sendRate);
+        requireRate("callerSendRate", callerSendRate);
         if (certificate.isPresent() != privateKey.isPresent()) {
             throw new IllegalArgumentException("certificate and privateKey go together; set both or neither");
         }
         if (advertise.isEmpty() && listen.isWildcard()) {
             throw new IllegalArgumentException(
                     "advertise: must be set, since " + listen.host() + " is no address to call");
+        }
+    }
+
+    private static void requireRate(String key, Optional<ByteSize> rate) {
+        if (rate.filter(size -> size.bytes() < MIN_RATE_BYTES).isPresent()) {
+            throw new IllegalArgumentException(key + ": must be at least 64KiB; leave it out for no limit");
         }
     }
 

@@ -3,8 +3,6 @@ package org.morphogen.server.grpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -18,6 +16,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.protocol.v1.Role;
+import org.morphogen.server.fairness.Peer;
 
 /**
  * What a server knows of a client that is connected. Its certificate is checked again from time to time, and when the
@@ -39,8 +38,10 @@ public final class Connection {
         this.members = members;
         this.chain = session == null ? List.of() : certificates(session);
         this.last = session == null ? new Check(plainText, Optional.empty(), Instant.MAX) : check();
-        this.peer = new Peer(
-                address(attributes),
+        this.peer = Peer.of(
+                CountedConnection.client(
+                        attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                        attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 () -> !chain.isEmpty() && caller().isOneOf(Role.NODE, Role.COORDINATOR, Role.OPERATOR));
     }
 
@@ -61,9 +62,10 @@ public final class Connection {
     }
 
     /** Returns the attributes of a call by somebody of whom only the address is known. */
-    public static Attributes ofStranger(SocketAddress address) {
+    public static Attributes ofStranger(SocketAddress local, SocketAddress remote) {
         Attributes known = Attributes.newBuilder()
-                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, address)
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, local)
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, remote)
                 .build();
         return known.toBuilder()
                 .set(ATTRIBUTE, new Connection(known, new ClientCertificateRoles(Optional.empty()), Caller.STRANGER))
@@ -102,12 +104,5 @@ public final class Connection {
         } catch (SSLPeerUnverifiedException e) {
             return List.of();
         }
-    }
-
-    private static InetAddress address(Attributes attributes) {
-        return attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress internet
-                        && internet.getAddress() != null
-                ? internet.getAddress()
-                : InetAddress.getLoopbackAddress();
     }
 }

@@ -18,26 +18,52 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import org.morphogen.server.grpc.RefusalCounters.Refusal;
+import java.util.Optional;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
 
 /**
- * Limits the open connections of a server. When an address has more than its share, its new connections are closed
- * before anything is read from them. gRPC has no such limit. Connections use at most half of the process's file
- * descriptors, so that some are left for the disk. Thread-safe.
+ * Limits the open connections of one port; gRPC has no such limit. When there is no room, the idlest connection of the caller
+ * with the most is closed, or else the new one, before anything is read from it. Thread-safe.
  */
 @Sharable
 public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private static final int HEAP_PER_CONNECTION = 64 << 10;
+    /** For all ports of the process together. Half of its file descriptors are left for the disk. */
+    private static final long MAX_CONNECTIONS =
+            Math.min(Runtime.getRuntime().maxMemory() / HEAP_PER_CONNECTION, maxFiles() / 2);
 
-    /** As many connections as this process has heap and file descriptors for, at all of its servers together. */
-    public static final ConnectionLimit OF_PROCESS =
-            new ConnectionLimit(Math.min(Runtime.getRuntime().maxMemory() / HEAP_PER_CONNECTION, maxFiles() / 2));
+    private static final FairShares RESERVE = new FairShares(MAX_CONNECTIONS / 16, FairShares.Victim.IDLEST);
+    private static final FairShares SHARED =
+            new FairShares(MAX_CONNECTIONS - RESERVE.limit(), FairShares.Victim.IDLEST);
 
-    private final FairShares open;
+    private final FairShares shared;
+    private final Optional<FairShares> reserve;
+    private final TrustedProxies proxies;
 
-    ConnectionLimit(long limit) {
-        this.open = new FairShares(limit);
+    ConnectionLimit(FairShares shared, Optional<FairShares> reserve, TrustedProxies proxies) {
+        this.shared = shared;
+        this.reserve = reserve;
+        this.proxies = proxies;
+    }
+
+    /** Returns the limit of the party's own port, which has a reserve that the other ports cannot take. */
+    static ConnectionLimit ofOwnPort() {
+        return new ConnectionLimit(SHARED, Optional.of(RESERVE), TrustedProxies.NONE);
+    }
+
+    /** Returns the limit of a port for clients or browsers. */
+    public static ConnectionLimit ofPublicPort(TrustedProxies proxies) {
+        return new ConnectionLimit(SHARED, Optional.empty(), proxies);
+    }
+
+    /** Returns how many connections are open at all ports of this process. */
+    public static long open() {
+        return SHARED.taken() + RESERVE.taken();
+    }
+
+    public static long limit() {
+        return MAX_CONNECTIONS;
     }
 
     /**
@@ -64,20 +90,20 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel connection = (Channel) accepted;
-        Peer peer = new Peer(address(connection), false);
-        if (open.take(peer, 1)) {
-            var ignored = connection.closeFuture().addListener(closed -> open.giveBack(peer, 1));
+        if (CountedConnection.admit(connection, this, proxies)) {
             context.fireChannelRead(accepted);
         } else {
-            RefusalCounters.count(Refusal.CONNECTION);
             connection.unsafe().closeForcibly();
         }
     }
 
-    private static InetAddress address(Channel connection) {
-        return connection.remoteAddress() instanceof InetSocketAddress remote
-                ? remote.getAddress()
-                : InetAddress.getLoopbackAddress();
+    /** Nobody is evicted from the reserve while there is room elsewhere. */
+    Optional<FairShares.Share> take(InetAddress client, Runnable onEviction) {
+        Peer peer = Peer.of(client).wholeAddress();
+        return reserve.filter(own -> own.taken() < own.limit())
+                .flatMap(own -> own.take(peer, 1, onEviction))
+                .or(() -> shared.take(peer, 1, onEviction))
+                .or(() -> reserve.flatMap(own -> own.take(peer, 1, onEviction)));
     }
 
     private static long maxFiles() {

@@ -57,30 +57,43 @@ public final class GrpcServers {
             List<? extends BindableService> open,
             List<? extends BindableService> partyOnly,
             Executor executor) {
-        return server(listen, tls, open, partyOnly, executor, OpenCalls.OF_PROCESS, List.of(), Caller.LOCAL);
+        return server(listen, tls, open, partyOnly, executor, Access.toOwnPort(OpenCalls.OF_PROCESS));
     }
 
-    /** Returns a server for clients alone, with what admits their calls. */
-    static Server clientServer(ClientListenerSettings port, List<? extends BindableService> open, Executor executor) {
-        List<ServerInterceptor> admission =
-                port.tokens().<ServerInterceptor>map(Tokens::new).stream().toList();
+    /** Returns a server for clients alone. */
+    static Server clientServer(
+            ClientListenerSettings port,
+            List<ServerInterceptor> admission,
+            List<? extends BindableService> open,
+            Executor executor) {
+        ConnectionLimit connections = ConnectionLimit.ofPublicPort(new TrustedProxies(port.proxies()));
         // Behind a proxy that speaks TLS, plain text comes from everywhere.
-        return server(
-                port.listen(), port.tls(), open, List.of(), executor, OpenCalls.OF_PROCESS, admission, Caller.STRANGER);
+        Access access = new Access(connections, OpenCalls.OF_PROCESS, admission, Caller.STRANGER);
+        return server(port.listen(), port.tls(), open, List.of(), executor, access);
     }
 
-    public static Server server(
+    /**
+     * Who gets into a server.
+     *
+     * @param admission sees each call, in this order
+     * @param plainText who calls if the server speaks plain text
+     */
+    record Access(ConnectionLimit connections, OpenCalls calls, List<ServerInterceptor> admission, Caller plainText) {
+        static Access toOwnPort(OpenCalls calls) {
+            return new Access(ConnectionLimit.ofOwnPort(), calls, List.of(), Caller.LOCAL);
+        }
+    }
+
+    static Server server(
             Endpoint listen,
             TlsSettings tls,
             List<? extends BindableService> open,
             List<? extends BindableService> partyOnly,
             Executor executor,
-            OpenCalls openCalls,
-            List<ServerInterceptor> admission,
-            Caller plainText) {
+            Access access) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()));
         // gRPC runs the interceptor that was added last first: admission needs to know who calls.
-        admission.forEach(builder::intercept);
+        access.admission().reversed().forEach(builder::intercept);
         builder.executor(executor)
                 .maxInboundMessageSize(Limits.MAX_REQUEST_BYTES)
                 .maxInboundMetadataSize(Limits.MAX_METADATA_BYTES)
@@ -96,11 +109,11 @@ public final class GrpcServers {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .addTransportFilter(Connection.filter(new ClientCertificateRoles(tls.members()), plainText))
-                .addStreamTracerFactory(openCalls)
+                .addTransportFilter(Connection.filter(new ClientCertificateRoles(tls.members()), access.plainText()))
+                .addStreamTracerFactory(access.calls())
                 .intercept(Caller.identifying())
                 .intercept(new FailureReplies());
-        ConnectionLimit.OF_PROCESS.limitConnectionsOf(builder);
+        access.connections().limitConnectionsOf(builder);
         if (tls.isEmpty()) {
             TlsContexts.requireLoopback(listen);
         } else {
@@ -109,7 +122,7 @@ public final class GrpcServers {
             }
             builder.sslContext(serverContext(listen, tls));
         }
-        open.forEach(service -> builder.addService(openCalls.bounded(service)));
+        open.forEach(service -> builder.addService(access.calls().bounded(service)));
         partyOnly.forEach(service -> builder.addService(RoleCheck.guarded(service.bindService())));
         return builder.build();
     }

@@ -3,13 +3,17 @@ package org.morphogen.server.grpc;
 import io.grpc.Context;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 
 /**
  * Counts the bytes that wait in the server's memory because of one call: messages that are incomplete or unread, and
- * answers that the client has not read. A call with more waiting bytes than its client's share, or with bytes that wait
+ * answers that the client has not read. A call that has no room for its waiting bytes, is evicted, or has bytes that wait
  * too long, is reset; only that frees the buffers that gRPC holds for it. Thread-safe.
  */
 public final class OpenCall extends ServerStreamTracer {
@@ -23,12 +27,13 @@ public final class OpenCall extends ServerStreamTracer {
 
     private final OpenCalls all;
     private Context.@Nullable CancellableContext context;
-    private @Nullable Peer peer;
-    private @Nullable FairShares callShares;
+    private @Nullable Shares shares;
     private long waitingBytes;
-    private long countedBytes;
     private long waitingSinceNanos;
     private boolean closed;
+
+    /** What an admitted call holds. */
+    private record Shares(FairShares.Share call, FairShares.Share bytes) {}
 
     OpenCall(OpenCalls all) {
         this.all = all;
@@ -46,18 +51,37 @@ public final class OpenCall extends ServerStreamTracer {
      * Counts the call, and from now on its waiting bytes, against the client's shares. Returns false if the client has
      * too many calls. Does nothing if the call has ended already.
      */
-    synchronized boolean admit(Peer from, FairShares shares) {
+    synchronized boolean admit(Peer from, FairShares calls) {
         if (closed) {
             return true;
         }
-        if (!shares.take(from, 1)) {
+        Optional<FairShares.Share> place = calls.take(from, 1, () -> evict(Refusal.CALL));
+        if (place.isEmpty()) {
             RefusalCounters.count(Refusal.CALL);
             return false;
         }
-        peer = from;
-        callShares = shares;
+        shares = new Shares(place.get(), all.bytes().newShare(from, () -> evict(Refusal.BYTES)));
         all.add(this);
         return true;
+    }
+
+    /**
+     * Takes one of some places for the current call, which is reset if it is evicted. Fails with BUSY.
+     *
+     * @param whenFull the failure's message
+     */
+    public static FairShares.Share takePlace(FairShares places, Refusal refusal, String whenFull) {
+        Optional<OpenCall> current = Optional.ofNullable(CURRENT.get());
+        return places.take(Peer.current(), 1, () -> current.ifPresent(call -> call.evict(refusal)))
+                .orElseThrow(() -> {
+                    RefusalCounters.count(refusal);
+                    return FailureReason.BUSY.because(whenFull);
+                });
+    }
+
+    private void evict(Refusal refusal) {
+        RefusalCounters.count(refusal);
+        reset("The server is full, and this client holds the most.");
     }
 
     @Override
@@ -68,28 +92,28 @@ public final class OpenCall extends ServerStreamTracer {
     /** Adds to the number of bytes that wait because of this call; negative when some were read or sent. */
     public void addWaitingBytes(long moreBytes) {
         if (!count(moreBytes)) {
-            RefusalCounters.count(Refusal.BYTES);
-            reset("This client has more bytes waiting than its share.");
+            evict(Refusal.BYTES);
         }
     }
 
     private synchronized boolean count(long moreBytes) {
-        if (peer == null) {
+        if (shares == null) {
             return true;
         }
         if (waitingBytes == 0 || moreBytes < 0) {
             waitingSinceNanos = all.nanoTime();
+            shares.call().touch();
+            shares.bytes().touch();
         }
+        long before = counted();
         waitingBytes += moreBytes;
-        long more = (waitingBytes > UNCOUNTED_BYTES ? waitingBytes : 0) - countedBytes;
-        if (more > 0 && !all.bytes().take(peer, more)) {
-            return false;
-        }
-        if (more < 0) {
-            all.bytes().giveBack(peer, -more);
-        }
-        countedBytes += more;
-        return true;
+        return counted() == before
+                || shares.bytes().resize(counted())
+                || shares.bytes().isEvicted();
+    }
+
+    private long counted() {
+        return waitingBytes > UNCOUNTED_BYTES ? waitingBytes : 0;
     }
 
     /**
@@ -104,7 +128,7 @@ public final class OpenCall extends ServerStreamTracer {
     }
 
     private synchronized boolean isStalledSince(long nanos) {
-        return peer != null && waitingBytes > 0 && waitingSinceNanos - nanos < 0;
+        return shares != null && waitingBytes > 0 && waitingSinceNanos - nanos < 0;
     }
 
     /** Resets the call by cancelling its context with a timeout; gRPC offers no other way. */
@@ -121,11 +145,11 @@ public final class OpenCall extends ServerStreamTracer {
     @Override
     public synchronized void streamClosed(Status status) {
         closed = true;
-        if (peer != null && callShares != null) {
+        if (shares != null) {
             all.remove(this);
-            all.bytes().giveBack(peer, countedBytes);
-            callShares.giveBack(peer, 1);
-            peer = null;
+            shares.bytes().close();
+            shares.call().close();
+            shares = null;
         }
     }
 }

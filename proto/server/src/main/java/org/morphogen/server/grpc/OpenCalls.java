@@ -20,6 +20,8 @@ import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.RoundServiceGrpc;
+import org.morphogen.server.fairness.FairShares;
+import org.morphogen.server.fairness.Peer;
 import org.morphogen.transport.Limits;
 
 /**
@@ -50,9 +52,9 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
     }
 
     public OpenCalls(long maxCalls, long maxWaitingBytes, LongSupplier clock) {
-        this.calls = new FairShares(maxCalls);
-        this.shortCalls = new FairShares(Math.ceilDiv(maxCalls, 4));
-        this.bytes = new FairShares(maxWaitingBytes);
+        this.calls = new FairShares(maxCalls, FairShares.Victim.IDLEST);
+        this.shortCalls = new FairShares(Math.ceilDiv(maxCalls, 4), FairShares.Victim.IDLEST);
+        this.bytes = new FairShares(maxWaitingBytes, FairShares.Victim.IDLEST);
         this.clock = clock;
         this.lastCheckNanos = new AtomicLong(clock.getAsLong());
     }
@@ -141,8 +143,7 @@ public final class OpenCalls extends ServerStreamTracer.Factory {
         BoundedCall<Message, A> bounded = new BoundedCall<>(call, openCall);
         Peer peer = Peer.current();
         if (!peer.isCertified() && !openCall.admit(peer, sharesFor(call.getMethodDescriptor()))) {
-            bounded.refuse(
-                    FailureReason.BUSY.because("This server has too many open calls, or too many from this address."));
+            bounded.refuse(FailureReason.BUSY.because("This server has too many open calls."));
             return new ServerCall.Listener<>() {};
         }
         return bounded.start(service, headers);

@@ -5,15 +5,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts, for the metrics, the connections, calls and requests that this process refused in order to protect other
- * callers. Thread-safe.
+ * Counts, for the metrics, the connections, calls and requests that this process refused or evicted in order to
+ * protect other callers. Thread-safe.
  */
 public final class RefusalCounters {
     /** What was refused, and why. */
     public enum Refusal {
-        /** A new connection was closed, since too many are open. */
+        /** A connection was closed, since too many are open. */
         CONNECTION,
-        /** A new call was refused, since too many are open. */
+        /** A call was refused or ended, since too many are open. */
         CALL,
         /** A call was ended: too many bytes waited for the client to read or complete them. */
         BYTES,
@@ -24,7 +24,11 @@ public final class RefusalCounters {
         /** A query or a plain read was refused, since too many are in progress. */
         QUERY,
         /** A snapshot file was refused, since too many are being sent. */
-        FILE
+        FILE,
+        /** A query was refused, since its caller has exceeded the rate that the operator allows. */
+        RATE,
+        /** A connection from a trusted proxy was closed, since it did not begin with a header of the PROXY protocol. */
+        PROXY_HEADER
     }
 
     private static final Map<Refusal, LongAdder> COUNTS = new ConcurrentHashMap<>();

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.Callers;
 import org.morphogen.protocol.v1.Role;
+import org.morphogen.server.fairness.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,13 +7,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.server.fairness.Peer;
 import org.morphogen.settings.TextFile;
 import org.morphogen.transport.BearerToken;
 import org.morphogen.transport.ReloadingFiles;
@@ -33,18 +31,17 @@ public final class Tokens implements ServerInterceptor {
     private static final int MAX_MEBIBYTES = 32;
     private static final int LEAST_CHARACTERS = 16;
     private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(\\S{" + LEAST_CHARACTERS + ",})");
-    private static final int ADDRESS_BYTES = 16;
 
-    /** By the hash of the token, so that the time of a search tells nothing of the tokens that there are. */
-    private final ReloadingFiles<Map<String, Peer>> holders;
+    /** The names by the hash of the token, so that the time of a search tells nothing of the tokens that there are. */
+    private final ReloadingFiles<Map<String, String>> holders;
 
     /** Reads the file; fails with SETTINGS_INVALID if a line is not a name and a token. */
     public Tokens(Path file) {
         this.holders = new ReloadingFiles<>(List.of(file), () -> read(file));
     }
 
-    private static Map<String, Peer> read(Path file) {
-        Map<String, Peer> holders = new HashMap<>();
+    private static Map<String, String> read(Path file) {
+        Map<String, String> holders = new HashMap<>();
         try {
             List<String> lines = TextFile.read(file, MAX_MEBIBYTES).lines().toList();
             for (int i = 0; i < lines.size(); i++) {
@@ -57,23 +54,13 @@ public final class Tokens implements ServerInterceptor {
                     throw FailureReason.SETTINGS_INVALID.because("clients.tokens: line " + (i + 1) + " of " + file
                             + " is not a name and a token of at least " + LEAST_CHARACTERS + " characters.");
                 }
-                holders.put(hash(parts.group(2)), holder(parts.group(1)));
+                holders.put(hash(parts.group(2)), parts.group(1));
             }
         } catch (IOException e) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "clients.tokens: " + file + " cannot be read: " + e.getMessage() + ".");
         }
         return Map.copyOf(holders);
-    }
-
-    /** Returns a client that has one address wherever it calls from: a made one, which follows from its name. */
-    private static Peer holder(String name) {
-        try {
-            byte[] hash = HexFormat.of().parseHex(hash(name));
-            return new Peer(InetAddress.getByAddress(Arrays.copyOf(hash, ADDRESS_BYTES)), false);
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private static String hash(String text) {
@@ -88,13 +75,13 @@ public final class Tokens implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Peer holder = BearerToken.of(headers)
+        String holder = BearerToken.of(headers)
                 .map(token -> holders.get().get(hash(token)))
                 .orElse(null);
         if (holder == null) {
             throw FailureReason.NOT_ALLOWED.because(
                     "This party answers clients that have a token of it. Ask its operator for one, and set tls.token.");
         }
-        return Contexts.interceptCall(Peer.with(Context.current(), holder), call, headers, next);
+        return Contexts.interceptCall(Peer.current().withToken(holder).in(Context.current()), call, headers, next);
     }
 }

@@ -2,6 +2,7 @@ package org.morphogen.server.listener;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,13 +52,15 @@ public final class Listeners {
             List<BindableService> publicServices,
             Function<PublicEndpoints, List<BindableService>> memberServices,
             Executor executor) {
+        List<ServerInterceptor> admission =
+                settings.clients().map(ClientListener::admission).orElse(List.of());
         Optional<ClientListener> clients =
-                settings.clients().map(port -> ClientListener.open(port, publicServices, executor));
+                settings.clients().map(port -> ClientListener.open(port, admission, publicServices, executor));
         Optional<WebSocketServer> web = Optional.empty();
         try {
             web = settings.web()
-                    .map(port ->
-                            WebSocketServer.open(port, settings.clients(), settings.party(), publicServices, executor));
+                    .map(port -> WebSocketServer.open(
+                            port, settings.clients(), admission, settings.party(), publicServices, executor));
             PublicEndpoints endpoints =
                     new PublicEndpoints(clients.map(ClientListener::endpoint), web.map(WebSocketServer::endpoint));
             Server server = start(settings, publicServices, memberServices.apply(endpoints), executor);
@@ -90,6 +93,10 @@ public final class Listeners {
                     .with("endpoint", settings.listen().toString())
                     .causedBy(e);
         }
+    }
+
+    public PublicEndpoints publicEndpoints() {
+        return new PublicEndpoints(clients.map(ClientListener::endpoint), web.map(WebSocketServer::endpoint));
     }
 
     /** Returns the party's own port; if the settings say port 0, with the one that was picked. */

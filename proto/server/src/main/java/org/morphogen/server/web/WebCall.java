@@ -62,7 +62,7 @@ final class WebCall<Q, A> extends ServerCall<Q, A> implements WebConnection.Rece
 
     private WebCall(Channel channel, MethodDescriptor<Q, A> method, OpenCall counted, Executor executor) {
         this.method = method;
-        this.caller = Connection.ofStranger(channel.remoteAddress());
+        this.caller = Connection.ofStranger(channel.localAddress(), channel.remoteAddress());
         this.context = counted.filterContext(Context.ROOT).withCancellation();
         this.connection = new WebConnection(channel, counted, this);
         this.executor = executor;

@@ -36,7 +36,7 @@ import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.grpc.ConnectionLimit;
 import org.morphogen.server.grpc.FailureReplies;
 import org.morphogen.server.grpc.OpenCalls;
-import org.morphogen.server.grpc.Tokens;
+import org.morphogen.server.grpc.TrustedProxies;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.FrameLogSilencer;
 import org.morphogen.transport.Identity;
@@ -83,7 +83,7 @@ public final class WebSocketServer {
                                         new WebHandshake(settings.origins(), calls));
                     }
                 });
-        ConnectionLimit.OF_PROCESS.limitConnectionsOf(server);
+        ConnectionLimit.ofPublicPort(new TrustedProxies(settings.proxies())).limitConnectionsOf(server);
         Endpoint listen = settings.listen();
         ChannelFuture bound =
                 server.bind(new InetSocketAddress(listen.host(), listen.port())).awaitUninterruptibly();
@@ -101,7 +101,8 @@ public final class WebSocketServer {
     /**
      * Starts the server; fails with SETTINGS_INVALID if it cannot.
      *
-     * @param clients has the certificate and the tokens, if there are any
+     * @param clients has the certificate, if there is one
+     * @param admission sees each call, in this order
      * @param party what each connection is told before it may send anything
      * @param services those of the process for everybody; web pages reach some of them
      * @param executor runs the services' code
@@ -109,21 +110,23 @@ public final class WebSocketServer {
     public static WebSocketServer open(
             WebSocketSettings settings,
             Optional<ClientListenerSettings> clients,
+            List<ServerInterceptor> admission,
             int party,
             List<BindableService> services,
             Executor executor) {
-        return open(settings, clients, party, services, executor, OpenCalls.OF_PROCESS);
+        return open(settings, clients, admission, party, services, executor, OpenCalls.OF_PROCESS);
     }
 
     static WebSocketServer open(
             WebSocketSettings settings,
             Optional<ClientListenerSettings> clients,
+            List<ServerInterceptor> admission,
             int party,
             List<BindableService> services,
             Executor executor,
             OpenCalls openCalls) {
         List<ServerInterceptor> inOrder = new ArrayList<>(List.of(new FailureReplies(), Caller.identifying()));
-        clients.flatMap(ClientListenerSettings::tokens).map(Tokens::new).ifPresent(inOrder::add);
+        inOrder.addAll(admission);
         WebCalls calls = new WebCalls(
                 party,
                 services.stream()

@@ -2,6 +2,7 @@ package org.morphogen.server.web;
 
 import java.util.List;
 import java.util.Optional;
+import org.morphogen.server.grpc.TrustedProxies;
 import org.morphogen.settings.Setting;
 import org.morphogen.transport.Endpoint;
 
@@ -12,9 +13,11 @@ import org.morphogen.transport.Endpoint;
  * @param listen where to listen; port 0 takes any free port
  * @param advertise where web pages reach this process
  * @param origins sites whose pages may ask; all if empty
+ * @param proxies who may name the client
  */
 public record WebSocketSettings(
-        @Setting("Address to listen on for browsers, if 'web' is set. Certificate and tokens are those of 'clients'.")
+        @Setting(
+                "Address to listen on for browsers, if 'web' is set. Certificate, tokens and rates are those of 'clients'.")
         Endpoint listen,
 
         @Setting("Address at which browsers reach this process, if it differs from web.listen.")
@@ -23,12 +26,21 @@ public record WebSocketSettings(
         @Setting(
                 value = "Sites whose pages may ask, such as https://wallet.example; none named: all may.",
                 byDefault = "[]")
-        List<String> origins) {
+        List<String> origins,
+
+        @Setting(
+                value =
+                        "Addresses or networks, such as 10.0.0.0/8, of proxies that name the client with the PROXY protocol."
+                                + " They must; others are not believed.",
+                byDefault = "[]")
+        List<String> proxies) {
 
     private static final String ORIGIN = "[a-z][a-z-]*://[^/]+";
 
     public WebSocketSettings {
         origins = List.copyOf(origins);
+        proxies = List.copyOf(proxies);
+        var _ = new TrustedProxies(proxies);
         if (advertise.isEmpty() && listen.isWildcard()) {
             throw new IllegalArgumentException(
                     "advertise: must be set, since " + listen.host() + " is no address to call");

@@ -7,10 +7,10 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 import org.morphogen.protocol.v1.FetchRequest;
 import org.morphogen.protocol.v1.FilePiece;
+import org.morphogen.server.fairness.Peer;
 
 final class BoundedCallTest {
     private static final FilePiece ANSWER = FilePiece.newBuilder()
@@ -27,8 +27,7 @@ final class BoundedCallTest {
     @Test
     void whatTheNetworkHasTakenDoesNotWaitWhenTheNextAnswerComes() {
         OpenCall counted = new OpenCall(calls);
-        assertThat(counted.admit(new Peer(InetAddress.getLoopbackAddress(), false), calls.calls()))
-                .isTrue();
+        assertThat(counted.admit(Peer.LOCAL, calls.calls())).isTrue();
         BoundedCall<FetchRequest, FilePiece> call = new BoundedCall<>(network, counted);
 
         for (int i = 0; i < 3; i++) {

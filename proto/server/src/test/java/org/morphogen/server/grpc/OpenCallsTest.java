@@ -70,9 +70,7 @@ final class OpenCallsTest {
                         List.of(new Files(), new View()),
                         List.of(),
                         executor,
-                        calls,
-                        List.of(),
-                        Caller.LOCAL)
+                        GrpcServers.Access.toOwnPort(calls))
                 .start();
     }
 
@@ -87,17 +85,14 @@ final class OpenCallsTest {
     void aClientThatReadsNoAnswersLosesCallsAndOthersAreServed() {
         long before = RefusalCounters.total(Refusal.BYTES);
         ManagedChannel greedy = channel();
-        for (int i = 0; i < 5; i++) {
+        for (int i = 0; i < 10; i++) {
             var _ = call(greedy, request(""), 0);
         }
-        await().until(() -> calls.bytes().taken() >= 5 * ANSWER_BYTES);
-        assertThat(call(channel(), request(""), 2).join().getCode()).isEqualTo(Status.Code.OK);
+        await().until(() -> calls.bytes().taken() >= 10 * ANSWER_BYTES);
         assertThat(RefusalCounters.total(Refusal.BYTES)).isEqualTo(before);
 
-        var _ = call(greedy, request(""), 0);
-
-        await().until(() -> RefusalCounters.total(Refusal.BYTES) == before + 1);
         assertThat(call(channel(), request(""), 2).join().getCode()).isEqualTo(Status.Code.OK);
+        await().until(() -> RefusalCounters.total(Refusal.BYTES) == before + 1);
         greedy.shutdownNow();
         await().until(() -> calls.bytes().taken() == 0 && calls.calls().taken() == 0);
     }
@@ -117,24 +112,24 @@ final class OpenCallsTest {
     }
 
     @Test
-    void oneConnectionDoesNotTakeAllCalls() {
+    void aConnectionWithAllCallsLosesOneToANewcomer() {
         ManagedChannel greedy = channel();
         List<CompletableFuture<Status>> open = new ArrayList<>();
         for (int i = 0; i < MAX_CALLS; i++) {
             open.add(call(greedy, request(SILENCE), 2));
         }
-        await().until(() -> open.stream().filter(CompletableFuture::isDone).count() == MAX_CALLS / 2);
+        await().until(() -> calls.calls().taken() == MAX_CALLS);
+        assertThat(call(greedy, request(SILENCE), 2).join().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 
-        assertThat(open.stream().filter(CompletableFuture::isDone))
-                .allMatch(refused -> refused.join().getCode() == Status.Code.RESOURCE_EXHAUSTED);
         assertThat(call(channel(), request(""), 2).join().getCode()).isEqualTo(Status.Code.OK);
+        await().until(() -> open.stream().filter(CompletableFuture::isDone).count() == 1);
     }
 
     @Test
     void aClientAtItsCallLimitStillGetsShortAnswers() {
         ManagedChannel watcher = channel();
         List<CompletableFuture<Status>> open = new ArrayList<>();
-        for (int i = 0; i < MAX_CALLS; i++) {
+        for (int i = 0; i <= MAX_CALLS; i++) {
             open.add(call(watcher, request(SILENCE), 2));
         }
         await().until(() -> open.stream().anyMatch(CompletableFuture::isDone));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.BufferedReader;
@@ -48,6 +49,7 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.protocol.v1.SnapshotServiceGrpc;
 import org.morphogen.protocol.v1.WayRows;
 import org.morphogen.server.grpc.Caller;
+import org.morphogen.server.grpc.ClientListener;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.grpc.OpenCalls;
 import org.morphogen.transport.Authority;
@@ -256,7 +258,10 @@ final class WebSocketServerTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(tokens))));
+                        Optional.of(tokens),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty())));
         WebPage without = WebPage.open(browser, url(door, GET));
         assertThat(without.next()).isEqualTo(STATED);
         assertThat((String) without.next()).contains("NOT_ALLOWED");
@@ -280,6 +285,9 @@ final class WebSocketServerTest {
                         issued.certificate(),
                         issued.privateKey(),
                         Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
                         Optional.empty())));
         SSLContext trusting = SSLContext.getInstance("TLS");
         trusting.init(
@@ -295,7 +303,8 @@ final class WebSocketServerTest {
 
     @Test
     void plainTextDoesNotLeaveTheMachine() {
-        WebSocketSettings everywhere = new WebSocketSettings(new Endpoint("10.0.0.1", 0), Optional.empty(), List.of());
+        WebSocketSettings everywhere =
+                new WebSocketSettings(new Endpoint("10.0.0.1", 0), Optional.empty(), List.of(), List.of());
 
         assertThatThrownBy(() -> WebSocketServer.check(everywhere, Optional.empty()))
                 .isInstanceOfSatisfying(
@@ -310,14 +319,19 @@ final class WebSocketServerTest {
                 PartyHeader.withParty(PARTY, fetched),
                 new BlockArchiveServiceGrpc.BlockArchiveServiceImplBase() {});
         WebSocketServer door = WebSocketServer.open(
-                new WebSocketSettings(new Endpoint("127.0.0.1", 0), Optional.empty(), origins),
+                new WebSocketSettings(new Endpoint("127.0.0.1", 0), Optional.empty(), origins, List.of()),
                 clients,
+                admission(clients),
                 PARTY,
                 services,
                 Thread::startVirtualThread,
                 calls);
         doors.add(door);
         return door.endpoint();
+    }
+
+    private static List<ServerInterceptor> admission(Optional<ClientListenerSettings> clients) {
+        return clients.map(ClientListener::admission).orElse(List.of());
     }
 
     private static URI url(Endpoint door, String method) {

@@ -1,0 +1,84 @@
+package org.morphogen.server.fairness;
+
+import io.grpc.Context;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The client of one connection. A server divides its resources among callers first, then among each caller's addresses, then
+ * among each address's connections. A caller is a token, or else an IPv4 address or an IPv6 /48. An IPv6 /64 is one address,
+ * since one machine may use all of it. Immutable.
+ */
+public final class Peer {
+    /** Stands for the client where there is no connection. */
+    public static final Peer LOCAL = of(InetAddress.getLoopbackAddress());
+
+    private static final int IPV6_CALLER_BYTES = 6;
+    private static final int IPV6_ADDRESS_BYTES = 8;
+    private static final Context.Key<Peer> CURRENT = Context.keyWithDefault("morphogen-peer", LOCAL);
+
+    private final List<Object> path;
+    private final InetAddress address;
+    private final BooleanSupplier certified;
+
+    private Peer(List<Object> path, InetAddress address, BooleanSupplier certified) {
+        this.path = path;
+        this.address = address;
+        this.certified = certified;
+    }
+
+    /** Returns the client of a new connection from outside the party. */
+    public static Peer of(InetAddress address) {
+        return of(address, () -> false);
+    }
+
+    /** Returns the client of a new connection, whose certificate may cease to count while it is connected. */
+    public static Peer of(InetAddress address, BooleanSupplier certified) {
+        return new Peer(
+                List.of(prefix(address, IPV6_CALLER_BYTES), prefix(address, IPV6_ADDRESS_BYTES), new Object()),
+                address,
+                certified);
+    }
+
+    private static Object prefix(InetAddress address, int ipv6Bytes) {
+        return address instanceof Inet6Address ? ByteBuffer.wrap(address.getAddress(), 0, ipv6Bytes) : address;
+    }
+
+    /** Returns the same connection as one of the caller whose token has this name. */
+    public Peer withToken(String name) {
+        return new Peer(List.of(name, path.get(1), path.get(2)), address, certified);
+    }
+
+    /** Returns the client that stands for all connections from this address. */
+    public Peer wholeAddress() {
+        return new Peer(path.subList(0, 2), address, certified);
+    }
+
+    /** Returns the client that makes the current call, from the gRPC context. */
+    public static Peer current() {
+        return CURRENT.get();
+    }
+
+    /** Returns a context in which this is the {@link #current} client. */
+    public Context in(Context context) {
+        return context.withValue(CURRENT, this);
+    }
+
+    /** Returns the client's whole address, for the record of changes. */
+    public String remote() {
+        return address.getHostAddress();
+    }
+
+    /** Returns whether the client sent a certificate of the server's own party. */
+    public boolean isCertified() {
+        return certified.getAsBoolean();
+    }
+
+    /** Returns keys for the caller, the address and the connection. */
+    List<Object> path() {
+        return path;
+    }
+}

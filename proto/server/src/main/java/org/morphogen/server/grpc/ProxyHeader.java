@@ -1,0 +1,74 @@
+package org.morphogen.server.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.haproxy.HAProxyMessage;
+import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
+import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/**
+ * Reads the header of the PROXY protocol, version 1 or 2, with which a proxy begins a connection. The copy of Netty within gRPC
+ * has no decoder for it, so the bytes go through one of the plain Netty. Not thread-safe.
+ */
+final class ProxyHeader {
+    private static final int MAX_TLV_BYTES = 4096;
+
+    private final EmbeddedChannel decoder = new EmbeddedChannel(new HAProxyMessageDecoder(MAX_TLV_BYTES));
+
+    /** A whole header. */
+    static final class Read {
+        private final Optional<InetAddress> client;
+        private final byte[] rest;
+
+        private Read(Optional<InetAddress> client, byte[] rest) {
+            this.client = client;
+            this.rest = rest;
+        }
+
+        /** Returns empty if the proxy speaks for itself, as in a health check. */
+        Optional<InetAddress> client() {
+            return client;
+        }
+
+        /** Returns what came behind the header. */
+        byte[] rest() {
+            return rest;
+        }
+    }
+
+    ProxyHeader() {
+        // Buffers on the heap need not be released when a connection ends within its header.
+        decoder.config().setAllocator(new UnpooledByteBufAllocator(false, true));
+    }
+
+    /** Takes the next bytes of the connection; empty while more are needed. Throws a RuntimeException if they are no header. */
+    Optional<Read> add(byte[] bytes) {
+        decoder.writeInbound(Unpooled.wrappedBuffer(bytes));
+        HAProxyMessage header = decoder.readInbound();
+        if (header == null) {
+            return Optional.empty();
+        }
+        try {
+            ByteArrayOutputStream rest = new ByteArrayOutputStream();
+            for (ByteBuf more = decoder.readInbound(); more != null; more = decoder.readInbound()) {
+                rest.writeBytes(ByteBufUtil.getBytes(more));
+                more.release();
+            }
+            return Optional.of(new Read(client(header), rest.toByteArray()));
+        } finally {
+            header.release();
+        }
+    }
+
+    private static Optional<InetAddress> client(HAProxyMessage header) {
+        return switch (header.proxiedProtocol().addressFamily()) {
+            case AF_IPv4, AF_IPv6 -> Optional.of(InetAddress.ofLiteral(header.sourceAddress()));
+            case AF_UNSPEC, AF_UNIX -> Optional.empty();
+        };
+    }
+}

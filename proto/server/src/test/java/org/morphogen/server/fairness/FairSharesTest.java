@@ -1,0 +1,145 @@
+package org.morphogen.server.fairness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.morphogen.fixture.Seeds;
+import org.morphogen.server.fairness.FairShares.Share;
+import org.morphogen.server.fairness.FairShares.Victim;
+
+final class FairSharesTest {
+    private static final int LIMIT = 256;
+
+    private final FairShares shares = new FairShares(LIMIT, Victim.NEWEST, Runnable::run);
+    private int evictions;
+
+    @Test
+    void anIdleServerRefusesNobody() {
+        assertThat(takeAll(peer("192.0.2.1"))).hasSize(LIMIT);
+        assertThat(evictions).isZero();
+    }
+
+    @Test
+    void addressesThatTakeAllTheyCanLeaveRoomForANewcomer() {
+        List<List<Share>> greedy = IntStream.rangeClosed(1, 64)
+                .mapToObj(host -> takeAll(peer("192.0.2." + host)))
+                .toList();
+
+        assertThat(greedy).allSatisfy(taken -> assertThat(held(taken)).isBetween(2L, 6L));
+        assertThat(takeAll(peer("198.51.100.1"))).hasSizeGreaterThanOrEqualTo(3);
+        assertThat(shares.taken()).isEqualTo(LIMIT);
+    }
+
+    @Test
+    void theLargestHolderLosesItsNewest() {
+        Share modest = take(peer("192.0.2.2"), 100).orElseThrow();
+        List<Share> greedy = takeAll(peer("192.0.2.1"));
+
+        assertThat(take(peer("192.0.2.3"), 1)).isPresent();
+        assertThat(greedy).filteredOn(Share::isEvicted).containsExactly(greedy.getLast());
+        assertThat(modest.isEvicted()).isFalse();
+        assertThat(evictions).isOne();
+
+        greedy.getLast().close();
+        assertThat(greedy.getLast().resize(1)).isFalse();
+        assertThat(shares.taken()).as("an evicted share is given back once").isEqualTo(LIMIT);
+    }
+
+    @Test
+    void orItsIdlest() {
+        FairShares connections = new FairShares(3, Victim.IDLEST, Runnable::run);
+        List<Share> open = IntStream.range(0, 3)
+                .mapToObj(_ -> connections
+                        .take(peer("192.0.2.1").wholeAddress(), 1, () -> {})
+                        .orElseThrow())
+                .toList();
+        open.getFirst().touch();
+
+        assertThat(connections.take(peer("192.0.2.2"), 1, () -> {})).isPresent();
+        assertThat(open).extracting(Share::isEvicted).containsExactly(false, true, false);
+    }
+
+    @Test
+    void moreAddressesOfAnIpv6SiteGetItNoMore() {
+        List<Share> site = new ArrayList<>();
+        IntStream.range(0, 200).forEach(network -> site.addAll(takeAll(peer("2001:db8:1:" + network + "::1"))));
+
+        assertThat(takeAll(peer("2001:db8:2::1"))).hasSize(LIMIT / 2);
+        assertThat(held(site)).isEqualTo(LIMIT / 2);
+    }
+
+    @Test
+    void aTokenIsOneCallerFromAnyAddress() {
+        IntStream.rangeClosed(1, 50)
+                .forEach(host -> takeAll(peer("192.0.2." + host).withToken("greedy")));
+
+        assertThat(takeAll(peer("192.0.2.1").withToken("modest"))).hasSize(LIMIT / 2);
+    }
+
+    @Test
+    void connectionsOfOneAddressShareWhatItGets() {
+        takeAll(peer("192.0.2.1"));
+
+        assertThat(takeAll(peer("192.0.2.1"))).hasSize(LIMIT / 2);
+    }
+
+    @Test
+    void membersOfThePartyEvictAndAreNotEvicted() {
+        takeAll(peer("192.0.2.1"));
+        List<Share> member = takeAll(Peer.of(InetAddress.ofLiteral("192.0.2.2"), () -> true));
+
+        assertThat(member).hasSize(LIMIT);
+        assertThat(take(peer("192.0.2.3"), 1)).isEmpty();
+    }
+
+    @Test
+    void whatCanNeverFitEvictsNobody() {
+        takeAll(peer("192.0.2.1"));
+
+        assertThat(take(Peer.of(InetAddress.ofLiteral("192.0.2.2"), () -> true), LIMIT + 1))
+                .isEmpty();
+        assertThat(evictions).isZero();
+    }
+
+    @Test
+    void nothingIsLeftAfterAnyChanges() {
+        long seed = Seeds.seed();
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Share> all = new ArrayList<>();
+        for (int step = 0; step < 5_000; step++) {
+            all.add(shares.newShare(peer("192.0.2." + random.nextInt(8)), () -> {}));
+            var _ = all.get(random.nextInt(Math.max(0, all.size() - 30), all.size()))
+                    .resize(random.nextInt(60));
+            assertThat(shares.taken()).as("seed %d", seed).isBetween(0L, (long) LIMIT);
+        }
+        all.forEach(Share::close);
+
+        assertThat(shares.taken()).as("seed %d", seed).isZero();
+    }
+
+    private static long held(List<Share> taken) {
+        return taken.stream().filter(share -> !share.isEvicted()).count();
+    }
+
+    private Optional<Share> take(Peer peer, long amount) {
+        return shares.take(peer, amount, () -> evictions++);
+    }
+
+    private List<Share> takeAll(Peer peer) {
+        List<Share> taken = new ArrayList<>();
+        for (Optional<Share> next = take(peer, 1); next.isPresent(); next = take(peer, 1)) {
+            taken.add(next.get());
+        }
+        return taken;
+    }
+
+    private static Peer peer(String address) {
+        return Peer.of(InetAddress.ofLiteral(address));
+    }
+}

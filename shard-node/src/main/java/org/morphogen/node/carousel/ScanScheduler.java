@@ -1,0 +1,121 @@
+package org.morphogen.node.carousel;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.node.memory.ChunkRows;
+import org.morphogen.server.fairness.FairQueue;
+import org.morphogen.server.fairness.Peer;
+
+/**
+ * Decides which segment is scanned next, and for which queries. The first query of a {@link FairQueue} leads: the segment is one
+ * that it needs, of the chunk that most others need too. So a short query does not wait for a pass over other tables, and a long
+ * queue fills every batch. Depends on callers and public sizes alone. Guarded by the carousel's lock.
+ */
+final class ScanScheduler {
+    /** A caller's credit, in keys for each row of the node: a few of a wallet's waves. */
+    private static final int CREDIT_KEYS = 64;
+
+    private final int banks;
+    private final Set<Integer> attended;
+    private final Map<ChunkRows, SharedChunk> chunks = new IdentityHashMap<>();
+    private final FairQueue<ActiveScan> queue;
+    private final PassBudget budget = new PassBudget();
+    private List<ActiveScan> inOrder = List.of();
+    private long order;
+    private boolean isStale;
+
+    /**
+     * Creates a scheduler without queries.
+     *
+     * @param attended the memory banks near which a worker runs
+     * @param heldBytes returns the size of the node's chunks
+     */
+    ScanScheduler(int banks, Set<Integer> attended, LongSupplier heldBytes) {
+        this.banks = banks;
+        this.attended = Set.copyOf(attended);
+        this.queue = new FairQueue<>(ActiveScan::remainingCost, () -> (double) CREDIT_KEYS * heldBytes.getAsLong());
+    }
+
+    void add(Peer from, ActiveScan scan) {
+        for (ChunkScan chunkScan : scan.chunkScans()) {
+            chunks.computeIfAbsent(chunkScan.chunk().rows(), _ -> new SharedChunk())
+                    .add(chunkScan);
+        }
+        queue.add(from, scan);
+        isStale = true;
+    }
+
+    /** Forgets a query and the segments of it that no worker has taken, before their memory is released. */
+    void remove(ActiveScan scan) {
+        queue.remove(scan);
+        isStale = true;
+        // The order would keep the query's keys and chunks until the next segment is taken.
+        inOrder = List.of();
+        scan.chunkScans().stream().filter(one -> one.remaining() > 0).forEach(this::leave);
+    }
+
+    /**
+     * Stores the next segment for a worker near a memory bank in {@code into}; returns false if no query needs any. The worker
+     * reads another bank if its own has no work, or if no worker runs near that one: a slow remote read is better than none.
+     */
+    boolean take(SegmentTask into, int bank) {
+        if (isStale) {
+            reorder();
+        }
+        ChunkScan leader = leader(bank, false);
+        leader = leader == null ? leader(bank, true) : leader;
+        if (leader == null) {
+            return false;
+        }
+        shared(leader).take(leader, order, budget.keys(), into);
+        for (ChunkScan chunkScan : into.chunkScans()) {
+            if (chunkScan.remaining() == 0) {
+                leave(chunkScan);
+            }
+        }
+        return true;
+    }
+
+    PassBudget budget() {
+        return budget;
+    }
+
+    private void reorder() {
+        List<FairQueue.Place<ActiveScan>> places = queue.inOrder();
+        for (int rank = 0; rank < places.size(); rank++) {
+            places.get(rank).item().place(rank, places.get(rank).hasCredit());
+        }
+        inOrder = places.stream().map(FairQueue.Place::item).toList();
+        order++;
+        isStale = false;
+    }
+
+    private @Nullable ChunkScan leader(int ownBank, boolean anyBank) {
+        for (ActiveScan scan : inOrder) {
+            for (int i = 0; i < banks; i++) {
+                int bank = (ownBank + i) % banks;
+                if ((i == 0 || anyBank || !attended.contains(bank)) && scan.needs(bank)) {
+                    return scan.next(bank, chunkScan -> shared(chunkScan).queries());
+                }
+            }
+        }
+        return null;
+    }
+
+    private SharedChunk shared(ChunkScan chunkScan) {
+        return Objects.requireNonNull(chunks.get(chunkScan.chunk().rows()));
+    }
+
+    private void leave(ChunkScan chunkScan) {
+        SharedChunk shared = shared(chunkScan);
+        shared.remove(chunkScan);
+        if (shared.queries() == 0) {
+            chunks.remove(chunkScan.chunk().rows());
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package org.morphogen.node.carousel;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.morphogen.node.engine.SegmentKeyBatch;
+
+/** A chunk and the queries that need it. Guarded by the carousel's lock. */
+final class SharedChunk {
+    private static final Comparator<ChunkScan> IN_ORDER =
+            Comparator.comparingInt(chunkScan -> chunkScan.scan().rank());
+
+    private final List<ChunkScan> chunkScans = new ArrayList<>();
+    /** Segments are taken in a circle, so that a query that joins late has what the others had when they go on. */
+    private int next;
+
+    private long sortedFor = -1;
+
+    void add(ChunkScan chunkScan) {
+        chunkScans.add(chunkScan);
+    }
+
+    void remove(ChunkScan chunkScan) {
+        chunkScans.remove(chunkScan);
+    }
+
+    int queries() {
+        return chunkScans.size();
+    }
+
+    /**
+     * Stores the leading query's next segment in {@code into}. Other queries that need the segment ride along, in their order, as
+     * far as the batch has room.
+     *
+     * @param order changes whenever the queries' ranks do
+     * @param creditKeys the room for riders without credit beside a leader with credit, its own keys included
+     */
+    void take(ChunkScan leader, long order, int creditKeys, SegmentTask into) {
+        if (sortedFor != order) {
+            chunkScans.sort(IN_ORDER);
+            sortedFor = order;
+        }
+        int segment = leader.neededFrom(next);
+        next = segment + 1;
+        into.begin(leader.chunk(), segment);
+        into.add(leader);
+        for (ChunkScan rider : chunkScans) {
+            boolean slowsCredit = leader.scan().hasCredit() && !rider.scan().hasCredit();
+            int room = slowsCredit ? creditKeys : SegmentKeyBatch.MAX_KEYS;
+            if (rider.needs(segment) && into.keys() + rider.way().keysPerRow() <= room) {
+                into.add(rider);
+            }
+        }
+    }
+}
