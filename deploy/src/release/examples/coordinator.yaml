@@ -8,8 +8,11 @@ zookeeper:
   servers: ["127.0.0.1:2181"]
 httpListen: 127.0.0.1:9100
 
-# To follow the chain:
+# To follow the chain, and to know whether clients can look up at both parties:
 # ethereumNode: http://127.0.0.1:8545
+# otherParty:
+#   coordinators: ["coordinator-a.other-party.example:443"]
+#   tls: {publicTrust: true}
 
 # Beyond this machine, with certificates from `morphogen certificates make`, and a password that all processes share:
 # listen: 10.0.0.10:7100

@@ -16,6 +16,47 @@ groups:
         annotations:
           summary: "Clients cannot look up"
           action: "morphogen admin status says which party is at fault, and the way back."
+      - alert: MorphogenBlockGrowsOld
+        expr: min by (job) (morphogen_common_block_age_seconds) > 60
+        for: 20s
+        labels: { severity: warning }
+        annotations:
+          summary: "The newest block of both parties is {{ $value }} s old; wallets refuse it from 120 s on"
+          action: "morphogen admin status says which party stands still, and why."
+      - alert: MorphogenClientPortUnreachable
+        expr: max by (job) (morphogen_party_problems{kind="CLIENT_PORT_UNREACHABLE"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A process does not answer at the address that clients are given"
+          action: "morphogen admin status names it. Check its advertise setting, the firewall and the load balancer."
+      - alert: MorphogenProbeFails
+        expr: morphogen_probe_success == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A read from outside fails, or wallets refuse its block"
+          action: "The output of morphogen probe says why; morphogen admin status says which party is at fault."
+      - alert: MorphogenNearCapacity
+        expr: rate(morphogen_scan_busy_seconds_total[5m]) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} scans {{ $value | humanizePercentage }} of the time, so wallets wait"
+          action: "Add replicas or cores. If few callers cause it, set callerScanRate."
+      - alert: MorphogenCallersRefused
+        expr: rate(morphogen_refused_total{what=~"QUERY|CALL|CONNECTION"}[5m]) > 1 or morphogen_connections_open / morphogen_connections_limit > 0.8
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is short of places or connections, and evicts those who hold the most"
+          action: "Add replicas; for connections, raise the heap and the limit on open files."
+      - alert: MorphogenChunksDamaged
+        expr: increase(morphogen_chunks_damaged_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} found a damaged chunk and has mended it"
+          action: "Its log says whether in memory or on disk. Test that if it happens again."
       - alert: MorphogenOneReplicaLeft
         expr: min by (job) (morphogen_party_replicas_fewest) == 1 and on (job) max by (job) (morphogen_party_problems{kind="REPLICAS_MISSING"}) > 0
         for: 2m
@@ -36,7 +77,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has no connection to ZooKeeper"
-          action: "Start ZooKeeper, or mend the network between them. Lookups go on meanwhile."
+          action: "Start ZooKeeper, or mend the network between them. No block is applied meanwhile, so wallets fail after two minutes, and all lookups after a window."
       - alert: MorphogenBlocksStandStill
         expr: max by (job) (morphogen_party_stalled) == 1
         for: 2m

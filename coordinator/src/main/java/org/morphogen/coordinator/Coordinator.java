@@ -39,7 +39,6 @@ import org.morphogen.coordinator.membership.Membership;
 import org.morphogen.coordinator.membership.NodeWatch;
 import org.morphogen.coordinator.membership.SelfRegistration;
 import org.morphogen.coordinator.mirror.ZooKeeperMirror;
-import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.round.NoRounds;
 import org.morphogen.coordinator.round.PublicationFolder;
 import org.morphogen.coordinator.round.RoundChanges;
@@ -58,6 +57,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.server.listener.ListenerMetrics;
 import org.morphogen.server.listener.Listeners;
 import org.morphogen.server.metrics.Health;
 import org.morphogen.server.metrics.HealthEndpoint;
@@ -104,6 +104,8 @@ public final class Coordinator implements AutoCloseable {
     private final Optional<NewestBlockWatch> newestBlock;
     private final ChainFactsWatch chainFacts;
     private final ChangeLists changeLists;
+    private final ServedBlocks servedBlocks;
+    private final ClientWatch clients;
     private final PartyStateReader state;
     private final ProcessMetrics metrics;
     private final Maintenance maintenance;
@@ -127,6 +129,11 @@ public final class Coordinator implements AutoCloseable {
             this.newestBlock = settings.chain().openNodes().map(feed -> parts.add(new NewestBlockWatch(feed)));
             this.chainFacts = parts.add(new ChainFactsWatch(settings.chain().probes()));
             this.changeLists = changeLists();
+            createSnapshotDirectory();
+            this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
+            this.servedBlocks = parts.add(
+                    new ServedBlocks(cluster.view(), settings.chain()::openNodes, archiving.near(), timings.clock()));
+            this.clients = new ClientWatch(settings, cluster, library, servedBlocks, timings);
             this.state = partyState(admissions);
             this.metrics = new ProcessMetrics(settings.snapshots());
             this.maintenance = new Maintenance(
@@ -139,8 +146,6 @@ public final class Coordinator implements AutoCloseable {
                     timings.clock(),
                     metrics.registry());
             this.report = report(state, maintenance);
-            createSnapshotDirectory();
-            this.archiving = parts.add(new BlockArchiving(settings, cluster.membership()));
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
             // Calls may still run while everything else closes.
@@ -229,8 +234,9 @@ public final class Coordinator implements AutoCloseable {
                 () -> newestBlock.map(NewestBlockWatch::newest).orElse(OptionalLong.empty()),
                 settings.replicas(),
                 admissions,
-                new OtherPartyWatch(
-                        settings.party(), settings.otherParty(), timings.otherPartyTimeout(), timings.clock()));
+                clients.otherParty(),
+                clients::probes,
+                clients::blockAge);
     }
 
     private static PartyReport report(PartyStateReader state, Maintenance maintenance) {
@@ -249,9 +255,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private List<BindableService> publicServices() {
-        ServedBlocks blocks = parts.add(
-                new ServedBlocks(cluster.view(), settings.chain()::openNodes, archiving.near(), timings.clock()));
-        ClusterViewEndpoint views = new ClusterViewEndpoint(cluster.view(), blocks, changeLists);
+        ClusterViewEndpoint views = new ClusterViewEndpoint(cluster.view(), servedBlocks, changeLists);
         List<BindableService> open = new ArrayList<>(List.of(
                 PartyHeader.withParty(settings.party(), views),
                 PartyHeader.withParty(settings.party(), new SnapshotEndpoint(library)),
@@ -297,15 +301,20 @@ public final class Coordinator implements AutoCloseable {
      */
     private void startParts(Listeners listeners, ChainStepListener steps) {
         RecentBlocks blocks = new RecentBlocks(metrics.registry(), steps);
-        CoordinatorRegistration self =
-                new CoordinatorRegistration(settings.coordinatorId(), endpoint.toString(), Release.VERSION);
+        Listeners.PublicEndpoints open = listeners.publicEndpoints();
+        CoordinatorRegistration self = new CoordinatorRegistration(
+                settings.coordinatorId(),
+                endpoint.toString(),
+                Release.VERSION,
+                open.clients().orElse(endpoint).toString(),
+                open.web().map(Endpoint::toString).orElse(""));
         LeaderContext context = leaderContext(self, blocks);
         Duration interval = timings.pollInterval();
         parts.add(cluster.mirror());
         SelfRegistration registration = parts.add(new SelfRegistration(client, cluster.paths(), self));
         parts.add(cluster.watch());
         repeat("node-watch", interval, cluster.watch()::poll);
-        repeat("other-party", interval, state.otherParty()::poll);
+        parts.add(clients).start(self);
         parts.add(listeners, Listeners::stopAccepting);
         parts.add(leader);
         openMonitoring(blocks);
@@ -363,6 +372,7 @@ public final class Coordinator implements AutoCloseable {
         settings.httpListen().ifPresent(listen -> {
             new PartyMetrics(
                     metrics.registry(), report.condition(), state.connected(), state.leads(), cluster.leaders()::term);
+            ListenerMetrics.register(metrics.registry());
             archiving.measure(metrics.registry());
             if (settings.rounds().isOn()) {
                 RoundMetrics.register(metrics.registry(), roundReader());

@@ -10,6 +10,7 @@ import org.morphogen.coordinator.backup.BackupSettings;
 import org.morphogen.coordinator.epoch.ChainSettings;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.probe.ProbeSettings;
 import org.morphogen.coordinator.round.RoundSettings;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.listener.ListenerSettings;
@@ -36,6 +37,8 @@ import org.morphogen.transport.TlsSettings;
  * @param clients a port of its own for clients
  * @param web a port for web pages
  * @param otherParty how to read the other party's cluster view
+ * @param probe the lookups by which this coordinator finds out what clients get
+ * @param maxBlockAge the age from which wallets refuse a block; zero for none
  * @param retiredGenerationGrace how long a generation is still answered after the next one is served
  * @param loadTimeout how long a node that loads a generation may get nothing more of it
  * @param admission which nodes get something to hold
@@ -79,6 +82,14 @@ public record CoordinatorSettings(
         Optional<WebSocketSettings> web,
 
         Optional<OtherPartySettings> otherParty,
+        ProbeSettings probe,
+
+        @Setting(
+                value =
+                        "Age of the newest block of both parties from which this one is DOWN, since wallets refuse that block."
+                                + " Only with ethereumNode; 0 for a test chain that stands still.",
+                byDefault = "2min")
+        Duration maxBlockAge,
 
         @Setting(
                 value = "How long the party still answers a generation after it has switched to the next one, for"
@@ -172,6 +183,7 @@ public record CoordinatorSettings(
                 advertise.isEmpty() || advertise.get().port() > 0,
                 "advertise: port 0 cannot be reached; set the actual port");
         require(!retiredGenerationGrace.isNegative(), "retiredGenerationGrace: must not be negative");
+        require(!maxBlockAge.isNegative(), "maxBlockAge: must not be negative");
         require(loadTimeout.isPositive(), "loadTimeout: must be positive");
         require(healAfter.isPositive(), "healAfter: must be positive");
         require(!compareEvery.isNegative(), "compareEvery: must not be negative");

@@ -63,7 +63,7 @@ record HandmadeLeader(NodeWatch watch, GenerationControl control) implements Aut
         LeaderContext context = new LeaderContext(
                 client,
                 new ClusterState(PATHS, mirror, membership, new LeaderFinder(mirror, membership, PATHS), watch, view),
-                new CoordinatorRegistration("c9", "127.0.0.1:1", "1.0"),
+                new CoordinatorRegistration("c9", "127.0.0.1:1", "1.0", "", ""),
                 new SnapshotLibrary(party.snapshots()),
                 new OtherPartyWatch(0, Optional.empty(), second, MonotonicClock.SYSTEM),
                 2,

@@ -106,6 +106,8 @@ class LostRowsTest {
                         usual.clients(),
                         usual.web(),
                         usual.otherParty(),
+                        usual.probe(),
+                        usual.maxBlockAge(),
                         usual.retiredGenerationGrace(),
                         usual.loadTimeout(),
                         usual.admission(),

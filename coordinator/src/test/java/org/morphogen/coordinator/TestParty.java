@@ -37,6 +37,7 @@ import org.morphogen.coordinator.feed.Chains;
 import org.morphogen.coordinator.generation.LeaderTimings;
 import org.morphogen.coordinator.membership.Admission;
 import org.morphogen.coordinator.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.probe.ProbeSettings;
 import org.morphogen.coordinator.round.RoundSettings;
 import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
@@ -145,7 +146,7 @@ public final class TestParty implements AutoCloseable {
 
     /** Makes the next coordinator accept WebSockets there. */
     public void acceptBrowsers(Endpoint listen) {
-        web = Optional.of(new WebSocketSettings(listen, Optional.empty(), List.of()));
+        web = Optional.of(new WebSocketSettings(listen, Optional.empty(), List.of(), List.of()));
     }
 
     /** Makes coordinators that start from now on read the other party's view from that coordinator. */
@@ -397,6 +398,8 @@ public final class TestParty implements AutoCloseable {
                 Optional.empty(),
                 web,
                 otherParty,
+                ProbeSettings.NONE,
+                Duration.ZERO,
                 retiredGrace,
                 loadTimeout,
                 admission,

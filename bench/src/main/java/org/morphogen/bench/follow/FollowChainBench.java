@@ -199,8 +199,11 @@ public final class FollowChainBench implements AutoCloseable {
     }
 
     private void publish(LocalParty party, int nodes) throws IOException {
+        // Probes would count as the wallet's queries, and blocks come only when the benchmark makes them.
         Files.writeString(
-                party.coordinatorSettings(), "ethereumNode: " + ethereum.url() + "\n", StandardOpenOption.APPEND);
+                party.coordinatorSettings(),
+                "ethereumNode: " + ethereum.url() + "\nprobe: {parties: none}\nmaxBlockAge: 0\n",
+                StandardOpenOption.APPEND);
         party.start();
         try (PartyAdminClient admin = new PartyAdminClient(party)) {
             admin.awaitNodes(nodes, READY_TIMEOUT);

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.admin;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collection;
 import java.util.List;
@@ -29,6 +30,8 @@ import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
 import org.morphogen.coordinator.placement.AssignmentRecord;
+import org.morphogen.coordinator.probe.BlockAge;
+import org.morphogen.coordinator.probe.ProbeResults;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -45,6 +48,8 @@ import org.morphogen.server.zookeeper.RecordCodec;
  * @param replicas number of replicas of each chunk that the settings ask for
  * @param admissions which nodes may get something
  * @param otherParty reads the other party's cluster view
+ * @param probes what this coordinator's own lookups have found
+ * @param blockAge how old the block is that wallets get
  */
 public record PartyStateReader(
         String coordinatorId,
@@ -54,7 +59,9 @@ public record PartyStateReader(
         Supplier<OptionalLong> newestBlock,
         int replicas,
         AdmissionReader admissions,
-        OtherPartyWatch otherParty) {
+        OtherPartyWatch otherParty,
+        Supplier<ProbeResults> probes,
+        Supplier<BlockAge> blockAge) {
 
     private static final RecordCodec<GenerationRecord> GENERATION = new RecordCodec<>(GenerationRecord.class);
     private static final RecordCodec<ServingRecord> SERVING = new RecordCodec<>(ServingRecord.class);
@@ -234,7 +241,10 @@ public record PartyStateReader(
                 lastView,
                 observations(),
                 admission(),
-                otherParty.reach());
+                otherParty.reach(),
+                Sets.union(cluster.membership().coordinators().keySet(), Set.of(coordinatorId)),
+                probes.get(),
+                blockAge.get());
     }
 
     private Optional<PartyRecords> records() {

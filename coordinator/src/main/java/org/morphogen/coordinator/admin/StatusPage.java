@@ -233,7 +233,8 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
     }
 
     private static String blocks(List<TakenBlock> blocks, boolean leads) {
-        return blocks.isEmpty()
+        // What a former leader remembers is old.
+        return blocks.isEmpty() || !leads
                 ? "<h2>Last blocks</h2><p class=\"quiet\">"
                         + (leads ? "None since the start." : "The leader's page shows them.") + "</p>"
                 : table(

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.otherparty.OtherPartyView;
 import org.morphogen.coordinator.otherparty.OtherPartyWatch;
+import org.morphogen.coordinator.view.ViewBuilder;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -63,19 +64,10 @@ record OtherMatrix(OtherPartyWatch watch, ServedGeneration theirs, EpochBinding 
 
     private Shard shard(ChunkId chunk) {
         return theirs.getShardsList().stream()
-                .filter(shard -> holds(shard, chunk))
+                .filter(shard -> ViewBuilder.holds(shard, chunk))
                 .findFirst()
                 .orElseThrow(() -> FailureReason.PARTY_MISBEHAVES.because(
                         "The other party's view names no shard for chunk " + chunk + "."));
-    }
-
-    /** Does not list the shard's chunks, which could be too many: the view comes from somebody else. */
-    private static boolean holds(Shard shard, ChunkId chunk) {
-        return shard.getChunksList().stream()
-                .filter(way -> way.getTable().equals(chunk.table()) && way.getWay() == chunk.way())
-                .flatMap(way -> way.getRangesList().stream())
-                .anyMatch(range ->
-                        range.getFirst() <= chunk.index() && chunk.index() - range.getFirst() < range.getCount());
     }
 
     private static String endpoint(Shard shard) {

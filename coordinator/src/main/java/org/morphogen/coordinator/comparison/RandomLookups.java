@@ -30,7 +30,7 @@ import org.morphogen.snapshot.TableManifest;
  * rows, so a wrong row changes an answer with a probability of 255 in 256. Replicas of one party with equal rows give
  * equal answers; the answers of both parties add up to the rows that were looked up.
  */
-final class RandomLookups {
+public final class RandomLookups {
     private static final int LOOKUPS = 8;
 
     private final TableManifest table;
@@ -40,11 +40,21 @@ final class RandomLookups {
     private final List<List<List<ByteString>>> keys = List.of(new ArrayList<>(), new ArrayList<>());
 
     RandomLookups(TableManifest table, SecureRandom random) {
+        this(table, 0, table.rowsPerWay(), random);
+    }
+
+    /** Returns lookups of rows in the chunk with this index. */
+    public static RandomLookups inChunk(TableManifest table, int index, SecureRandom random) {
+        long first = table.geometry().firstRow(index);
+        return new RandomLookups(table, first, first + table.geometry().rows(index), random);
+    }
+
+    private RandomLookups(TableManifest table, long firstRow, long endRow, SecureRandom random) {
         this.table = table;
         this.rows = new long[table.ways()][];
         DpfKeyGenerator generator = new DpfKeyGenerator(random);
         for (int way = 0; way < table.ways(); way++) {
-            rows[way] = random.longs(LOOKUPS, 0, table.rowsPerWay()).toArray();
+            rows[way] = random.longs(LOOKUPS, firstRow, endRow).toArray();
             List<DpfKeyPair> pairs = new ArrayList<>();
             for (long row : rows[way]) {
                 pairs.add(generator.generate(table.geometry().domain(), row));
@@ -65,7 +75,7 @@ final class RandomLookups {
      * @param generation number that this party gives the generation
      * @param chunks chunks of the table that the node is to scan, ascending
      */
-    QueryRequest request(int party, long generation, EpochBinding at, List<ChunkId> chunks) {
+    public QueryRequest request(int party, long generation, EpochBinding at, List<ChunkId> chunks) {
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .setGeneration(generation)
                 .setEpoch(at.getEpoch())
@@ -89,7 +99,7 @@ final class RandomLookups {
      * Whether answers of both parties about these chunks add up: to a row with the right seal where it is in one of the
      * chunks, and to zeros where it is not.
      */
-    boolean addUp(AnswerRows ours, List<AnswerRows> theirs, List<ChunkId> chunks) {
+    public boolean addUp(AnswerRows ours, List<AnswerRows> theirs, List<ChunkId> chunks) {
         Map<Integer, byte[]> sums = new HashMap<>();
         for (AnswerRows answer : Stream.concat(Stream.of(ours), theirs.stream()).toList()) {
             for (WayRows way : answer.getWaysList()) {

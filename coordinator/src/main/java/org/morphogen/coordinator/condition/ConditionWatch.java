@@ -42,7 +42,10 @@ public final class ConditionWatch {
         ObservedParty now = party.get();
         List<Problem> problems = ProblemChecks.problems(now);
         Instant time = clock.instant();
-        PartyCondition.Builder checked = PartyCondition.newBuilder();
+        PartyCondition.Builder checked = PartyCondition.newBuilder()
+                .setProbes(ProbeChecks.coverage(now))
+                .setFollowsNoChain(!now.maintenance().fallbacks().followsChain());
+        now.blockAge().age().ifPresent(age -> checked.setBlockAgeSeconds(age.toSeconds()));
         new OtherPartyCheck(now).commonBlock().ifPresent(checked::setCommonBlock);
         PartyCondition condition = checked.setState(ProblemChecks.state(problems))
                 .addAllProblems(history.date(problems, time).stream()

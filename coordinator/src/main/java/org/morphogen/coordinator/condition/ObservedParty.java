@@ -3,16 +3,22 @@ package org.morphogen.coordinator.condition;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.morphogen.coordinator.generation.records.PartyRecords;
 import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.MissingChunks;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
+import org.morphogen.coordinator.otherparty.GenerationPair;
 import org.morphogen.coordinator.otherparty.OtherPartyReach;
+import org.morphogen.coordinator.probe.BlockAge;
+import org.morphogen.coordinator.probe.ClientAddress;
+import org.morphogen.coordinator.probe.ProbeResults;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.Replica;
 
 /**
  * A party as one coordinator sees it at one moment.
@@ -31,6 +37,9 @@ import org.morphogen.protocol.v1.EpochBinding;
  * @param nodes latest observation of each registered node, by id
  * @param admission which nodes may get something
  * @param otherParty what clients find at the other party
+ * @param coordinators ids of those that run, this one included
+ * @param probes what this coordinator's own lookups have found
+ * @param blockAge how old the block is that wallets get
  */
 public record ObservedParty(
         String coordinatorId,
@@ -45,9 +54,23 @@ public record ObservedParty(
         Optional<ClusterView> lastView,
         Map<String, NodeObservation> nodes,
         NodeAdmission admission,
-        OtherPartyReach otherParty) {
+        OtherPartyReach otherParty,
+        Set<String> coordinators,
+        ProbeResults probes,
+        BlockAge blockAge) {
     public ObservedParty {
         nodes = Map.copyOf(nodes);
+        coordinators = Set.copyOf(coordinators);
+    }
+
+    /** Returns the generations that clients query; empty if there are none, or the other party is not known. */
+    Optional<GenerationPair> used() {
+        return GenerationPair.used(view, otherParty.views());
+    }
+
+    /** Returns how a party's replica has failed this coordinator's lookups; empty unless it has. */
+    Optional<String> probeFailure(int ofParty, Replica replica) {
+        return Optional.ofNullable(probes.failed().get(ClientAddress.of(ofParty, replica)));
     }
 
     /** Returns why ZooKeeper's records cannot be right; empty while nothing contradicts them. */

@@ -1,14 +1,12 @@
 package org.morphogen.coordinator.condition;
 
 import com.google.protobuf.ByteString;
-import java.util.Comparator;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.morphogen.coordinator.otherparty.GenerationPair;
 import org.morphogen.failure.FailureText;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -16,29 +14,55 @@ import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.protocol.v1.Shard;
+import org.morphogen.server.metrics.LookupVerdict;
 
 /** Compares the views of both parties as a client does, since every lookup needs both. */
 record OtherPartyCheck(ObservedParty party) {
-    /** Of a party's view, clients consider the served generation and four earlier ones. */
-    private static final int MAX_GENERATIONS = 5;
-
     private static final int MAX_QUOTED_CHARS = 200;
     private static final int DIGEST_BYTES_SHOWN = 6;
 
-    /** A generation of each party. */
-    private record Pair(ServedGeneration own, ServedGeneration theirs) {
-        OptionalLong newestCommonBlock() {
-            Set<EpochBinding> listed = Set.copyOf(theirs.getWindowList());
-            return own.getWindowList().stream()
-                    .filter(listed::contains)
-                    .mapToLong(EpochBinding::getBlockNumber)
-                    .max();
-        }
-    }
+    /** A head that has stood for so long is not catching up. */
+    private static final Duration MOVING = Duration.ofMinutes(1);
 
     /** Returns the newest block that both parties list; empty if there is none, or the other party is not known. */
-    OptionalLong commonBlock() {
-        return used().map(Pair::newestCommonBlock).orElse(OptionalLong.empty());
+    Optional<Long> commonBlock() {
+        return party.used().flatMap(GenerationPair::newestCommon).map(EpochBinding::getBlockNumber);
+    }
+
+    /** Returns a problem if wallets refuse the block that lookups are answered for. */
+    Optional<Problem> oldBlock() {
+        Optional<GenerationPair> used = party.used();
+        if (!party.blockAge().isTooOld() || (used.isEmpty() && problem().isPresent())) {
+            return Optional.empty();
+        }
+        long block = commonBlock().orElse(party.headBlock());
+        String old = "Wallets refuse block %d, the newest that %s: it is %s old."
+                .formatted(
+                        block,
+                        used.isPresent() ? "both parties have" : "this party has",
+                        LookupVerdict.age(party.blockAge().age().orElseThrow()));
+        long theirHead =
+                used.map(pair -> pair.theirs().getHead().getBlockNumber()).orElse(block);
+        if (party.headBlock() > block && theirHead == block) {
+            return Optional.of(ProblemChecks.problem(
+                    Kind.BLOCK_TOO_OLD,
+                    other(),
+                    old + " It is the head of " + other() + "."
+                            + quoted(used.orElseThrow().theirs().getStalled()),
+                    tellThem()));
+        }
+        boolean isOwn = theirHead > block || party.blocksBehind().orElse(0) > 0;
+        return Optional.of(ProblemChecks.problem(
+                Kind.BLOCK_TOO_OLD,
+                isOwn ? own() : "",
+                old,
+                isOwn
+                        ? catchingUp()
+                        : obstacle()
+                                .orElse(
+                                        "Check that the execution client follows its chain, and this machine's clock. For a"
+                                                + " test chain that makes blocks on demand, set 'maxBlockAge: 0'.")));
     }
 
     Optional<Problem> problem() {
@@ -51,7 +75,7 @@ record OtherPartyCheck(ObservedParty party) {
                     .filter(why -> !why.isEmpty())
                     .map(this::silent);
         }
-        Optional<Pair> used = used();
+        Optional<GenerationPair> used = party.used();
         if (used.isPresent()) {
             return unanswered(used.get());
         }
@@ -59,8 +83,10 @@ record OtherPartyCheck(ObservedParty party) {
         if (!theirs.hasServing()) {
             return Optional.of(away("Nothing is served by " + other() + "." + quoted(theirs.getPaused()), ""));
         }
-        return Optional.of(
-                pairs(theirs).findFirst().map(this::apart).orElseGet(() -> differentSnapshots(theirs.getServing())));
+        return Optional.of(GenerationPair.all(party.view(), theirs)
+                .findFirst()
+                .map(this::apart)
+                .orElseGet(() -> differentSnapshots(theirs.getServing())));
     }
 
     private Problem silent(String why) {
@@ -74,40 +100,23 @@ record OtherPartyCheck(ObservedParty party) {
                 : away(description, " If its own status is fine, mend 'otherParty' here, or the network between you.");
     }
 
-    /** Returns the generations that clients query. */
-    private Optional<Pair> used() {
-        return party.otherParty().views().stream()
-                .flatMap(this::pairs)
-                .filter(pair -> pair.newestCommonBlock().isPresent())
-                .findFirst();
-    }
-
-    /** Returns the pairs with the same snapshot, the newest first. */
-    private Stream<Pair> pairs(ClusterView other) {
-        List<ServedGeneration> own = answered(party.view());
-        List<ServedGeneration> theirs = answered(other);
-        return IntStream.range(0, own.size())
-                .boxed()
-                .flatMap(i -> theirs.stream().map(one -> new Pair(own.get(i), one)))
-                .filter(pair ->
-                        pair.own().getSnapshotDigest().equals(pair.theirs().getSnapshotDigest()))
-                .sorted(Comparator.comparingInt(pair -> own.indexOf(pair.own()) + theirs.indexOf(pair.theirs())));
-    }
-
-    private static List<ServedGeneration> answered(ClusterView view) {
-        return Stream.concat(
-                        Stream.of(view.getServing()).filter(_ -> view.hasServing()), view.getEarlierList().stream())
-                .filter(generation -> generation.getWindowCount() > 0)
-                .limit(MAX_GENERATIONS)
-                .toList();
-    }
-
-    private Optional<Problem> unanswered(Pair used) {
-        if (lacksNode(used.theirs())) {
-            return Optional.of(away("No node of " + other() + " is ready for a part of the state.", ""));
+    private Optional<Problem> unanswered(GenerationPair used) {
+        int own = party.view().getParty();
+        Optional<Shard> theirs = unanswered(1 - own, used.theirs());
+        if (theirs.isPresent()) {
+            return Optional.of(theirs.get().getReplicasList().stream()
+                    .filter(Replica::getReady)
+                    .flatMap(replica -> party.probeFailure(1 - own, replica).stream())
+                    .findFirst()
+                    .map(why -> away(
+                            "No node of " + other() + " answers lookups in a part of the state. " + why,
+                            " If its own status is fine, 'morphogen probe' from a third place tells whether only this"
+                                    + " machine is kept out."))
+                    .orElseGet(() -> away("No node of " + other() + " is ready for a part of the state.", "")));
         }
         // Of the served generation, ShardCheck knows more than the view.
-        if (used.own().getGeneration() == party.view().getServing().getGeneration() || !lacksNode(used.own())) {
+        if (used.own().getGeneration() == party.view().getServing().getGeneration()
+                || unanswered(own, used.own()).isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(problem(
@@ -117,12 +126,16 @@ record OtherPartyCheck(ObservedParty party) {
                 "Start its nodes, or wait until both parties serve the same snapshot at the same block."));
     }
 
-    private static boolean lacksNode(ServedGeneration generation) {
+    /** Returns a shard none of whose replicas answers. */
+    private Optional<Shard> unanswered(int ofParty, ServedGeneration generation) {
         return generation.getShardsList().stream()
-                .anyMatch(shard -> shard.getReplicasList().stream().noneMatch(Replica::getReady));
+                .filter(shard -> shard.getReplicasList().stream()
+                        .noneMatch(replica -> replica.getReady()
+                                && party.probeFailure(ofParty, replica).isEmpty()))
+                .findFirst();
     }
 
-    private Problem apart(Pair pair) {
+    private Problem apart(GenerationPair pair) {
         long ownOldest = pair.own().getWindow(0).getBlockNumber();
         long theirOldest = pair.theirs().getWindow(0).getBlockNumber();
         long ownHead = pair.own().getHead().getBlockNumber();
@@ -145,13 +158,30 @@ record OtherPartyCheck(ObservedParty party) {
                         + " both.");
     }
 
+    /** Returns what to do for this party, which is behind. */
     private String catchingUp() {
+        Instant moved = Instant.ofEpochSecond(party.view().getServing().getHeadSince());
+        return obstacle()
+                .orElse(
+                        moved.plus(MOVING).isAfter(party.blockAge().now())
+                                ? "Wait: this party is catching up."
+                                : "This party's head does not move: check its execution client, and read the leader's log.");
+    }
+
+    /** Returns what to do if something is known to keep this party from new blocks. */
+    private Optional<String> obstacle() {
         if (!party.maintenance().fallbacks().followsChain()) {
-            return "This party follows no chain: set 'ethereumNode', and restart its coordinators.";
+            return Optional.of("This party follows no chain: set 'ethereumNode', and restart its coordinators.");
         }
-        return party.stalled().isEmpty()
-                ? "Wait: this party is catching up."
-                : "Mend what HEAD_STALLED names; this party then catches up by itself.";
+        String mend = "Mend what %s names; this party then catches up by itself.";
+        if (!party.zooKeeperConnected()) {
+            return Optional.of(mend.formatted(Kind.ZOOKEEPER_AWAY));
+        }
+        if (party.leader().isEmpty()) {
+            return Optional.of(mend.formatted(Kind.NO_LEADER));
+        }
+        return Optional.of(mend.formatted(Kind.HEAD_STALLED))
+                .filter(_ -> !party.stalled().isEmpty());
     }
 
     private Problem differentSnapshots(ServedGeneration theirs) {

@@ -10,6 +10,7 @@ import java.util.function.ToDoubleFunction;
 import org.morphogen.coordinator.epoch.StallReason;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyWarning;
+import org.morphogen.protocol.v1.ProbeCoverage;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.server.metrics.LookupVerdict;
 
@@ -55,8 +56,19 @@ public final class PartyMetrics {
         }
         party(
                 "morphogen.lookups.possible",
-                "1 while clients can look up; with otherParty, that party counts too.",
+                "1 while wallets can look up; with otherParty, that party counts too.",
                 _ -> LookupVerdict.isYes(watch.latest()) ? 1 : 0);
+        party(
+                "morphogen.common.block.age.seconds",
+                "Age of the newest block that both parties list.",
+                party -> party.blockAge()
+                        .age()
+                        .map(age -> (double) age.toSeconds())
+                        .orElse(Double.NaN));
+        party(
+                "morphogen.lookups.checked",
+                "1 while this coordinator's own lookups succeed at both parties.",
+                party -> ProbeChecks.coverage(party).equals(ProbeCoverage.getDefaultInstance()) ? 1 : 0);
         party(
                 "morphogen.party.replicas.fewest",
                 "Answering replicas of the shard that has the fewest.",

@@ -23,10 +23,14 @@ final class ProblemChecks {
     private static final List<Function<ObservedParty, Stream<Problem>>> CHECKS = List.of(
             ProblemChecks::generation,
             party -> ShardCheck.problems(party, Kind.SHARD_DOWN),
+            ProbeChecks::access,
             party -> new OtherPartyCheck(party).problem().stream(),
+            party -> new OtherPartyCheck(party).oldBlock().stream(),
+            ProbeChecks::ports,
             ProblemChecks::zooKeeper,
             RecordChecks::lost,
             ProblemChecks::differences,
+            ProbeChecks::seals,
             ProblemChecks::leader,
             ProblemChecks::head,
             ProblemChecks::lag,
@@ -51,8 +55,9 @@ final class ProblemChecks {
     /** A renewal within so many blocks, a day, comes soon enough for tables that fill. */
     private static final long RENEWAL_SOON_BLOCKS = 7_200;
 
-    /** Problems that make lookups fail. */
-    private static final Set<Kind> FATAL = Set.of(Kind.SHARD_DOWN, Kind.NO_COMMON_BLOCK, Kind.OTHER_PARTY_AWAY);
+    /** Problems that make wallets' lookups fail. */
+    private static final Set<Kind> FATAL = Set.of(
+            Kind.SHARD_DOWN, Kind.NO_COMMON_BLOCK, Kind.OTHER_PARTY_AWAY, Kind.NO_CLIENT_ACCESS, Kind.BLOCK_TOO_OLD);
 
     private ProblemChecks() {}
 
@@ -140,7 +145,7 @@ final class ProblemChecks {
                 : Stream.of(problem(
                                 Kind.HEAD_STALLED,
                                 "",
-                                "Lookups are answered for block "
+                                "This party's head is block "
                                         + party.headBlock()
                                         + ", and no newer one is taken in. "
                                         + party.stalled(),
@@ -156,7 +161,7 @@ final class ProblemChecks {
                 ? Stream.of(problem(
                         Kind.HEAD_BEHIND,
                         "",
-                        "Lookups are answered for block %d, and the execution client has %d blocks more."
+                        "This party's head is block %d, and the execution client has %d blocks more."
                                 .formatted(party.headBlock(), behind),
                         "After a publication, or when nodes were down, check again in a minute. If the number does"
                                 + " not fall, read the leader's log."))

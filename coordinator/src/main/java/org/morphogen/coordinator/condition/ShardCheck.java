@@ -18,7 +18,7 @@ import org.morphogen.snapshot.ChunkId;
 
 /**
  * Counts the replicas of each served shard that answer lookups. A replica counts if the view marks it as ready and the
- * node itself still reports that it holds the shard. The view alone is not enough, because it is not updated while
+ * node itself still reports that it holds the shard, and it has not failed this coordinator's lookups. The view alone is not enough, because it is not updated while
  * there is no leader.
  */
 final class ShardCheck {
@@ -62,6 +62,15 @@ final class ShardCheck {
                 .orElse(0);
     }
 
+    /** Returns whether a node should answer for some shard, by all that is known from inside the party. */
+    static boolean isReadyButForProbes(ObservedParty party, String nodeId) {
+        return party.view().getServing().getShardsList().stream()
+                .anyMatch(shard -> shard.getReplicasList().stream()
+                        .filter(replica -> replica.getNodeId().equals(nodeId))
+                        .anyMatch(replica ->
+                                new ShardCheck(party, shard).inside(replica).isEmpty()));
+    }
+
     private long ready() {
         return shard.getReplicasList().stream()
                 .filter(replica -> flaw(replica).isEmpty())
@@ -76,20 +85,30 @@ final class ShardCheck {
                     Kind.SHARD_DOWN,
                     name,
                     "No replica of " + name + " answers, so lookups fail: " + flaws() + ".",
-                    wayBack()));
+                    ports().orElseGet(this::wayBack)));
         }
         if (ready < party.replicas()) {
-            return Optional.of(ProblemChecks.problem(
-                    Kind.REPLICAS_MISSING,
-                    name,
-                    "%d of %d replicas of %s answer%s."
-                            .formatted(ready, party.replicas(), name, flaws().isEmpty() ? "" : ": " + flaws()),
-                    shard.getReplicasCount() < party.replicas()
-                            ? "It was placed on fewer nodes than 'replicas' asks for now: publish the snapshot again"
-                                    + " with 'morphogen admin publish NAME --again'."
-                            : "Start or repair these nodes; one that loads or catches up needs only time."));
+            return Optional.of(
+                    ProblemChecks.problem(
+                            Kind.REPLICAS_MISSING,
+                            name,
+                            "%d of %d replicas of %s answer%s."
+                                    .formatted(ready, party.replicas(), name, flaws().isEmpty() ? "" : ": " + flaws()),
+                            shard.getReplicasCount() < party.replicas()
+                                    ? "It was placed on fewer nodes than 'replicas' asks for now: publish the snapshot again"
+                                            + " with 'morphogen admin publish NAME --again'."
+                                    : ports().orElse(
+                                                    "Start or repair these nodes; one that loads or catches up needs only time.")));
         }
         return Optional.empty();
+    }
+
+    /** Returns advice if a replica lacks nothing but that clients reach it. */
+    private Optional<String> ports() {
+        return Optional.of("Mend what CLIENT_PORT_UNREACHABLE names.")
+                .filter(_ -> shard.getReplicasList().stream()
+                        .anyMatch(replica ->
+                                inside(replica).isEmpty() && flaw(replica).isPresent()));
     }
 
     private String wayBack() {
@@ -122,6 +141,11 @@ final class ShardCheck {
 
     /** Returns why a replica does not answer lookups; empty if it does. */
     private Optional<String> flaw(Replica replica) {
+        return inside(replica)
+                .or(() -> party.probeFailure(party.view().getParty(), replica).map(_ -> "does not answer clients"));
+    }
+
+    private Optional<String> inside(Replica replica) {
         @Nullable NodeObservation node = party.nodes().get(replica.getNodeId());
         if (node == null) {
             return Optional.of("is not registered");

@@ -1,10 +1,6 @@
 package org.morphogen.coordinator.otherparty;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,7 +40,6 @@ public final class OtherPartyWatch {
 
     private static final Duration QUERY_DEADLINE = Duration.ofSeconds(30);
 
-    private static final Duration PROBE_DEADLINE = Duration.ofSeconds(3);
     private static final String NOT_ASKED = "It has not been asked yet.";
 
     private final int party;
@@ -52,11 +47,10 @@ public final class OtherPartyWatch {
     private final Duration timeout;
     private final MonotonicClock clock;
     private volatile Answer last;
-    private volatile OtherPartyReach reach = OtherPartyReach.UNKNOWN;
+    private volatile OtherPartyReach reach;
     /** The view of each coordinator that answered when it was last asked. */
     private final Map<Endpoint, ClusterView> answering = new HashMap<>();
 
-    private final OtherNodes nodes = new OtherNodes(this::answers);
     private int calls;
     /** Calls in a row that failed. The party is silent once each of its coordinators has failed. */
     private int failures;
@@ -81,6 +75,7 @@ public final class OtherPartyWatch {
         this.timeout = timeout;
         this.clock = clock;
         this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
+        this.reach = settings.isPresent() ? new OtherPartyReach(true, List.of(), "") : OtherPartyReach.NOT_NAMED;
         settings.ifPresent(named -> named.coordinators().forEach(coordinator -> requireUsable(named, coordinator)));
     }
 
@@ -161,31 +156,8 @@ public final class OtherPartyWatch {
         List<ClusterView> views = answering.values().stream()
                 .sorted(Comparator.comparingLong(ClusterView::getVersion).reversed())
                 .toList();
-        views.stream().findFirst().ifPresent(nodes::tryNext);
         reach = new OtherPartyReach(
-                views.stream().map(nodes::corrected).toList(),
-                failures >= named.coordinators().size() ? last.problem() : "");
-    }
-
-    /** Any answer will do, a refusal too. */
-    private boolean answers(String node) {
-        try {
-            ManagedChannel channel = GrpcChannels.channel(
-                    Endpoint.parse(node), settings.orElseThrow().tls(), Thread::startVirtualThread);
-            try {
-                var _ = HealthGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(PROBE_DEADLINE)
-                        .check(HealthCheckRequest.getDefaultInstance());
-                return true;
-            } finally {
-                channel.shutdownNow();
-            }
-        } catch (StatusRuntimeException e) {
-            Status.Code code = e.getStatus().getCode();
-            return code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED;
-        } catch (IllegalArgumentException | MorphogenException e) {
-            return false;
-        }
+                true, views, failures >= named.coordinators().size() ? last.problem() : "");
     }
 
     private ClusterView read(Endpoint coordinator, OtherPartySettings named) {

@@ -84,19 +84,19 @@ public final class RoundControl implements AutoCloseable {
 
     /**
      * Puts a publication into a round. Returns the round as it is then; if the publisher had published before, nothing has
-     * changed.
+     * changed, unless that publication is lost.
      */
     RoundRecord publish(RoundId id, String publisher, Bytes32 sha256, PublicationFile file) {
         RoundRecord round = require(id);
+        if (round.lost().contains(publisher)) {
+            return publishAgain(round, publisher, sha256, file);
+        }
         if (round.publication(publisher).isPresent()) {
             return round;
         }
         requireWaitedFor(round, publisher);
         int records = records(round, file.bytes());
-        int kept = bringToHomes(round, sha256, file);
-        if (kept == 0) {
-            throw FailureReason.UNAVAILABLE.because("No node that holds this round could take the publication.");
-        }
+        bringToHomes(round, sha256, file);
         RoundRecord.Publication publication = new RoundRecord.Publication(publisher, sha256.hex(), records);
         Optional<RoundRecord> after = changing(() -> store.change(id, now -> {
             if (!now.missing().contains(publisher)) {
@@ -113,6 +113,19 @@ public final class RoundControl implements AutoCloseable {
         }
         wake(id);
         return after.get();
+    }
+
+    /** The other party's table stays as it is, so only the same records will do. */
+    private RoundRecord publishAgain(RoundRecord round, String publisher, Bytes32 sha256, PublicationFile file) {
+        if (!round.publication(publisher).orElseThrow().sha256().equals(sha256.hex())) {
+            throw FailureReason.ROUND_DIFFERS.because("This party has lost what '" + publisher
+                    + "' published in this round, and takes only the same pairs again.");
+        }
+        bringToHomes(round, sha256, file);
+        RoundRecord after = changing(() -> store.change(round.roundId(), now -> now.losing(sha256.hex(), false)))
+                .orElseThrow(RoundControl::unknown);
+        wake(round.roundId());
+        return after;
     }
 
     private static void requireWaitedFor(RoundRecord round, String publisher) {
@@ -162,13 +175,15 @@ public final class RoundControl implements AutoCloseable {
                 .with("limit", Long.toString(limit));
     }
 
-    /** Brings a publication to all nodes at the same time; returns how many have it on disk. */
-    private int bringToHomes(RoundRecord round, Bytes32 sha256, PublicationFile file) {
+    /** Brings a publication to all nodes at the same time; fails unless one has it on disk then. */
+    private void bringToHomes(RoundRecord round, Bytes32 sha256, PublicationFile file) {
         List<CompletableFuture<Boolean>> sent = round.homes().stream()
                 .map(home -> CompletableFuture.supplyAsync(
                         () -> bring(home, round, sha256, file), Thread::startVirtualThread))
                 .toList();
-        return (int) sent.stream().filter(CompletableFuture::join).count();
+        if (!sent.stream().map(CompletableFuture::join).toList().contains(true)) {
+            throw FailureReason.UNAVAILABLE.because("No node that holds this round could take the publication.");
+        }
     }
 
     private boolean bring(String home, RoundRecord round, Bytes32 sha256, PublicationFile file) {
@@ -184,6 +199,14 @@ public final class RoundControl implements AutoCloseable {
 
     /** Goes on without publishers who are missing; without names, all of them. */
     RoundRecord finish(RoundId id, List<String> without) {
+        List<String> lost = require(id).lost().stream()
+                .filter(publisher -> without.isEmpty() || without.contains(publisher))
+                .toList();
+        if (!lost.isEmpty()) {
+            throw FailureReason.ROUND_DIFFERS.because(
+                    "This party has lost the publication of " + String.join(", ", lost)
+                            + ", which the round cannot do without. Publish the same pairs again, or delete the round.");
+        }
         RoundRecord after = changing(() -> store.change(
                         id,
                         now -> now.without(now.missing().stream()

@@ -143,7 +143,10 @@ final class RoundKeeper implements Runnable {
         answers(home, false);
         if (response == null) {
             failed(round, home, FailureCodec.fromStatus("Node " + home, thrown));
-        } else if (response.getLackingCount() > 0) {
+            return;
+        }
+        noteKept(round, response);
+        if (response.getLackingCount() > 0) {
             long brought = response.getLackingList().stream()
                     .filter(lacking -> bring(round, home, Bytes32.of(lacking.toByteArray())))
                     .count();
@@ -151,6 +154,16 @@ final class RoundKeeper implements Runnable {
                 wake();
             }
         }
+    }
+
+    /** Notes that what a node does not lack is not lost: its disk may have come back. */
+    private void noteKept(RoundRecord round, HoldRoundResponse response) {
+        List<String> lacking = response.getLackingList().stream()
+                .map(sha256 -> Bytes32.of(sha256.toByteArray()).hex())
+                .toList();
+        round.publications().stream()
+                .filter(one -> round.lost().contains(one.publisher()) && !lacking.contains(one.sha256()))
+                .forEach(kept -> store.change(id, now -> now.losing(kept.sha256(), false)));
     }
 
     /** Notes whether a node answers for the round. */
@@ -191,12 +204,21 @@ final class RoundKeeper implements Runnable {
     private boolean bring(RoundRecord round, String home, Bytes32 publication) {
         List<String> others =
                 round.homes().stream().filter(other -> !other.equals(home)).toList();
+        boolean isFound = false;
         try (PublicationFile file = homes.get(others, id, publication)) {
+            isFound = true;
             homes.put(home, id, publication, file.path());
             return true;
         } catch (MorphogenException e) {
+            if (!isFound) {
+                store.change(id, now -> now.losing(publication.hex(), true));
+            }
             if (reported.add(home)) {
-                LOG.warn("Round {}: node {} lacks a publication, and nobody can bring it. {}", id, home, e.explain());
+                LOG.warn(
+                        "Round {}: node {} lacks a publication, and nobody can bring it; its publisher may publish it again. {}",
+                        id,
+                        home,
+                        e.explain());
             }
             return false;
         }

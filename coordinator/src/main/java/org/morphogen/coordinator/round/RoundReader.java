@@ -33,7 +33,7 @@ public record RoundReader(ZooKeeperMirror mirror, ClusterPaths paths, KnownNodes
     }
 
     long count(Round.State state) {
-        return rounds().filter(round -> round.state() == state).count();
+        return rounds().filter(round -> round.stated().state() == state).count();
     }
 
     Optional<Round> find(RoundId id) {
@@ -46,7 +46,8 @@ public record RoundReader(ZooKeeperMirror mirror, ClusterPaths paths, KnownNodes
         return rounds().filter(round -> round.name().equals(name)).findFirst().map(this::message);
     }
 
-    Round message(RoundRecord round) {
+    Round message(RoundRecord recorded) {
+        RoundRecord round = recorded.stated();
         Round.Builder message = Round.newBuilder()
                 .setId(ByteString.copyFrom(round.roundId().bytes()))
                 .setName(round.name())

@@ -1,5 +1,7 @@
 package org.morphogen.coordinator.round;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +24,7 @@ import org.morphogen.server.zookeeper.RecordCodec;
  * @param table the table that all homes must have, once one has made it
  * @param ready those of the homes that answer
  * @param deleted whether the round has ended, and is remembered only until its homes have dropped it
+ * @param lost the publishers whose publication no home has any more, and who may bring the same again
  */
 public record RoundRecord(
         String id,
@@ -35,7 +38,8 @@ public record RoundRecord(
         List<String> leftOut,
         Optional<Table> table,
         List<String> ready,
-        boolean deleted) {
+        boolean deleted,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> lost) {
     static final RecordCodec<RoundRecord> CODEC = new RecordCodec<>(RoundRecord.class);
 
     /** What one publisher has put into a round. */
@@ -57,7 +61,8 @@ public record RoundRecord(
                 List.of(),
                 Optional.empty(),
                 List.of(),
-                false);
+                false,
+                List.of());
     }
 
     RoundId roundId() {
@@ -102,21 +107,38 @@ public record RoundRecord(
         List<Publication> all = new ArrayList<>(publications);
         all.add(publication);
         all.sort(Comparator.comparingInt(one -> publishers.indexOf(one.publisher())));
-        return with(all, leftOut, table, ready);
+        return with(all, leftOut, table, ready, lost);
     }
 
     RoundRecord without(List<String> more) {
         List<String> all = new ArrayList<>(leftOut);
         all.addAll(more);
-        return with(publications, all, table, ready);
+        return with(publications, all, table, ready, lost);
     }
 
     RoundRecord made(Table made) {
-        return with(publications, leftOut, Optional.of(made), ready);
+        return with(publications, leftOut, Optional.of(made), ready, lost);
     }
 
     RoundRecord answering(List<String> now) {
-        return with(publications, leftOut, table, now);
+        return with(publications, leftOut, table, now, now.isEmpty() ? lost : List.of());
+    }
+
+    /** Returns the round in which the publications with this SHA-256 are lost, or are so no longer. */
+    RoundRecord losing(String sha256, boolean isLost) {
+        List<String> now = publications.stream()
+                .filter(one -> one.sha256().equals(sha256) ? isLost && ready.isEmpty() : lost.contains(one.publisher()))
+                .map(Publication::publisher)
+                .toList();
+        return with(publications, leftOut, table, ready, now);
+    }
+
+    /** Returns the round as clients are told of it: it waits again for the publishers whose publication is lost. */
+    RoundRecord stated() {
+        List<Publication> kept = publications.stream()
+                .filter(one -> !lost.contains(one.publisher()))
+                .toList();
+        return lost.isEmpty() ? this : with(kept, leftOut, Optional.empty(), ready, List.of());
     }
 
     RoundRecord delete() {
@@ -132,14 +154,16 @@ public record RoundRecord(
                 leftOut,
                 table,
                 List.of(),
-                true);
+                true,
+                List.of());
     }
 
     private RoundRecord with(
             List<Publication> newPublications,
             List<String> newLeftOut,
             Optional<Table> newTable,
-            List<String> newReady) {
+            List<String> newReady,
+            List<String> newLost) {
         return new RoundRecord(
                 id,
                 name,
@@ -152,6 +176,7 @@ public record RoundRecord(
                 List.copyOf(newLeftOut),
                 newTable,
                 List.copyOf(newReady),
-                deleted);
+                deleted,
+                newLost);
     }
 }

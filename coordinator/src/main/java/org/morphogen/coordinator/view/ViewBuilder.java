@@ -17,6 +17,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
+import org.morphogen.snapshot.ChunkId;
 
 /**
  * Builds the part of the cluster view that describes one generation to clients: its epochs, its shards and their nodes.
@@ -75,6 +76,15 @@ public final class ViewBuilder {
                                 .map(range -> new ConsecutiveChunks(
                                         way.getTable(), way.getWay(), range.getFirst(), range.getCount())))
                         .toList());
+    }
+
+    /** Returns whether a shard has a chunk. Does not list its chunks, which could be too many in somebody else's view. */
+    public static boolean holds(Shard shard, ChunkId chunk) {
+        return shard.getChunksList().stream()
+                .filter(way -> way.getTable().equals(chunk.table()) && way.getWay() == chunk.way())
+                .flatMap(way -> way.getRangesList().stream())
+                .anyMatch(range ->
+                        range.getFirst() <= chunk.index() && chunk.index() - range.getFirst() < range.getCount());
     }
 
     private Shard shard(ShardRecord record) {

@@ -9,8 +9,10 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,9 @@ import org.morphogen.coordinator.membership.CoordinatorRegistration;
 import org.morphogen.coordinator.membership.NodeAdmission;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.otherparty.OtherPartyReach;
+import org.morphogen.coordinator.probe.BlockAge;
+import org.morphogen.coordinator.probe.ClientAddress;
+import org.morphogen.coordinator.probe.ProbeResults;
 import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ChunkRange;
@@ -29,6 +34,7 @@ import org.morphogen.protocol.v1.GenerationStatus;
 import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyCondition.State;
+import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
@@ -37,17 +43,23 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
+import org.morphogen.server.metrics.LookupVerdict;
 import org.morphogen.server.zookeeper.NodeRegistration;
 
 /** A party with one shard of four chunks on one node, which asks for one replica and serves block 100. */
 class ConditionWatchTest {
     private static final Instant START = Instant.parse("2026-12-17T08:00:00Z");
 
+    private static final ClientAddress OWN_NODE = new ClientAddress(0, ClientAddress.Kind.NODE, "n1", "", false);
+    private static final ClientAddress OTHER_NODE = new ClientAddress(1, ClientAddress.Kind.NODE, "m1", "", false);
+
     private Instant now = START;
     private Bytes32 overflow = Bytes32.ZERO;
     private long comingBytes;
     private MaintenanceState maintenance = MaintenanceState.NONE;
-    private OtherPartyReach otherParty = OtherPartyReach.UNKNOWN;
+    private OtherPartyReach otherParty = OtherPartyReach.NOT_NAMED;
+    private ProbeResults probes = ProbeResults.NONE;
+    private Optional<Instant> blockTime = Optional.empty();
     private List<String> nodeIds = List.of("n1");
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
@@ -56,7 +68,7 @@ class ConditionWatchTest {
     @Test
     void aFewBlocksAreAlwaysUnderWay() {
         party = party(true, "", 105);
-        assertThat(watch.check()).isEqualTo(condition(State.SERVING));
+        assertServing();
 
         party = party(true, "", 106);
         assertThat(watch.check().getState()).isEqualTo(State.DEGRADED);
@@ -73,7 +85,7 @@ class ConditionWatchTest {
 
         now = START.plusSeconds(30);
         party = party(true, "", 100);
-        assertThat(watch.check()).isEqualTo(condition(State.SERVING));
+        assertServing();
         now = START.plusSeconds(50);
         party = party(false, "", 100);
         assertThat(since()).isEqualTo(START);
@@ -235,6 +247,59 @@ class ConditionWatchTest {
     }
 
     @Test
+    void yesNeedsALookupThatSucceeded() {
+        PartyCondition untried = beside(otherWithNode());
+        assertThat(verdict(untried)).startsWith("not checked at this party: a lookup is being tried.");
+        assertThat(LookupVerdict.isPending(untried)).isTrue();
+
+        probes = new ProbeResults(Set.of(OWN_NODE), Map.of(), Map.of(1, "it asks for a token"), Optional.empty());
+        assertThat(verdict(beside(otherWithNode())))
+                .isEqualTo("yes at this party, for block 100. The other party is not checked; it asks for a token.");
+
+        probes = new ProbeResults(Set.of(OWN_NODE, OTHER_NODE), Map.of(), Map.of(), Optional.empty());
+        blockTime = Optional.of(now.minusSeconds(7));
+        assertThat(verdict(beside(otherWithNode())))
+                .isEqualTo("yes, both parties answer for block 100, which is 7 s old.");
+    }
+
+    @Test
+    void aReadyNodeThatClientsCannotReachIsAnOutageAtBothParties() {
+        fail(OWN_NODE);
+        PartyCondition own = beside(otherWithNode());
+        assertThat(own.getState()).isEqualTo(State.DOWN);
+        assertThat(own.getProblemsList())
+                .extracting(Problem::getKind)
+                .containsExactly(Kind.SHARD_DOWN, Kind.CLIENT_PORT_UNREACHABLE);
+        assertThat(own.getProblems(1).getAdvice()).contains("clients.advertise", "firewall");
+
+        fail(OTHER_NODE);
+        assertThat(fatal(Kind.OTHER_PARTY_AWAY, otherWithNode()).getSubject()).isEqualTo("party 1");
+        assertThat(metrics(watch, true).scrape()).contains("morphogen_lookups_possible 0.0\n");
+    }
+
+    @Test
+    void aPartyWhoseCoordinatorsClientsCannotReachIsDown() {
+        fail(new ClientAddress(0, ClientAddress.Kind.COORDINATOR, "c1", "a:1", false));
+        assertThat(verdict(beside(otherWithNode()))).startsWith("no. No coordinator of this party answers");
+
+        fail(new ClientAddress(0, ClientAddress.Kind.COORDINATOR, "c1", "a:1", true));
+        PartyCondition browsersOnly = beside(otherWithNode());
+        assertThat(browsersOnly.getState()).isEqualTo(State.DEGRADED);
+        assertThat(browsersOnly.getProblems(0).getDescription()).startsWith("Browsers get no answer from c1");
+    }
+
+    @Test
+    void aBlockThatWalletsRefuseIsAnOutage() {
+        blockTime = Optional.of(now.minusSeconds(120));
+        assertThat(beside(otherWithNode()).getState()).isEqualTo(State.SERVING);
+
+        blockTime = Optional.of(now.minusSeconds(121));
+        assertThat(fatal(Kind.BLOCK_TOO_OLD, otherWithNode()).getDescription()).contains("121 s");
+        assertThat(metrics(watch, true).scrape())
+                .contains("morphogen_common_block_age_seconds 121.0\n", "morphogen_lookups_possible 0.0\n");
+    }
+
+    @Test
     void otherSnapshotsAndOtherStatesAreNoCommonBlock() {
         assertThat(fatal(Kind.NO_COMMON_BLOCK, other(97, 100).setSnapshotDigest(ByteString.copyFromUtf8("x")))
                         .getDescription())
@@ -252,7 +317,7 @@ class ConditionWatchTest {
                 .build();
         ClusterView cutOff = ClusterView.newBuilder().setServing(other(1, 2)).build();
 
-        assertThat(beside(new OtherPartyReach(List.of(cutOff, view), "")).getState())
+        assertThat(beside(new OtherPartyReach(true, List.of(cutOff, view), "")).getState())
                 .isEqualTo(State.SERVING);
     }
 
@@ -260,8 +325,8 @@ class ConditionWatchTest {
     void theOtherPartyIsAwayWithoutCoordinatorsGenerationOrNodes() {
         fatal(Kind.OTHER_PARTY_AWAY, other(97, 100).addShards(Shard.getDefaultInstance()));
         for (OtherPartyReach reach : List.of(
-                new OtherPartyReach(List.of(), "Nothing listens."),
-                new OtherPartyReach(List.of(ClusterView.getDefaultInstance()), ""))) {
+                new OtherPartyReach(true, List.of(), "Nothing listens."),
+                new OtherPartyReach(true, List.of(ClusterView.getDefaultInstance()), ""))) {
             assertThat(beside(reach).getProblemsList())
                     .extracting(Problem::getKind, Problem::getSubject)
                     .containsExactly(tuple(Kind.OTHER_PARTY_AWAY, "party 1"));
@@ -315,7 +380,9 @@ class ConditionWatchTest {
 
     private PartyCondition beside(ServedGeneration.Builder theirs) {
         return beside(new OtherPartyReach(
-                List.of(ClusterView.newBuilder().setParty(1).setServing(theirs).build()), ""));
+                true,
+                List.of(ClusterView.newBuilder().setParty(1).setServing(theirs).build()),
+                ""));
     }
 
     private PartyCondition beside(OtherPartyReach reach) {
@@ -343,8 +410,26 @@ class ConditionWatchTest {
         return Instant.ofEpochSecond(only.getSince());
     }
 
-    private static PartyCondition condition(State state) {
-        return PartyCondition.newBuilder().setState(state).build();
+    private void assertServing() {
+        PartyCondition condition = watch.check();
+        assertThat(condition.getState()).isEqualTo(State.SERVING);
+        assertThat(condition.getProblemsList()).isEmpty();
+        assertThat(condition.getWarningsList()).isEmpty();
+    }
+
+    private static String verdict(PartyCondition condition) {
+        return LookupVerdict.text(
+                PartyStatus.newBuilder().setCondition(condition).build());
+    }
+
+    private static ServedGeneration.Builder otherWithNode() {
+        return other(97, 100)
+                .addShards(Shard.newBuilder()
+                        .addReplicas(Replica.newBuilder().setNodeId("m1").setReady(true)));
+    }
+
+    private void fail(ClientAddress address) {
+        probes = new ProbeResults(Set.of(), Map.of(address, "a:1: nothing listens."), Map.of(), Optional.empty());
     }
 
     private ObservedParty party(boolean connected, String stalled, long newestBlock) {
@@ -375,7 +460,9 @@ class ConditionWatchTest {
         return new ObservedParty(
                 "c1",
                 connected,
-                connected ? Optional.of(new CoordinatorRegistration("c1", "127.0.0.1:2", "1.0")) : Optional.empty(),
+                connected
+                        ? Optional.of(new CoordinatorRegistration("c1", "127.0.0.1:2", "1.0", "", ""))
+                        : Optional.empty(),
                 1,
                 ClusterView.newBuilder().setVersion(3).setServing(serving).build(),
                 stalled,
@@ -393,7 +480,10 @@ class ConditionWatchTest {
                                         "",
                                         ""))),
                 NodeAdmission.OPEN,
-                otherParty);
+                otherParty,
+                Set.of("c1"),
+                probes,
+                new BlockAge(now, blockTime, Duration.ofMinutes(2)));
     }
 
     private static PrometheusMeterRegistry metrics(ConditionWatch watch, boolean connected) {

@@ -95,7 +95,7 @@ class LostAnswersTest {
         client.checkExists().creatingParentsIfNeeded().forPath(PATHS.coordinator("c1"));
         proxy.loseNextAnswer(OpCode.create2);
         try (SelfRegistration presence =
-                new SelfRegistration(client, PATHS, new CoordinatorRegistration("c1", "127.0.0.1:1", "1.0"))) {
+                new SelfRegistration(client, PATHS, new CoordinatorRegistration("c1", "127.0.0.1:1", "1.0", "", ""))) {
             presence.start();
 
             await().until(() -> proxy.hasLost() && client.checkExists().forPath(PATHS.coordinator("c1")) != null);
@@ -107,6 +107,6 @@ class LostAnswersTest {
         byte[] stored = "{\"coordinatorId\":\"c1\",\"endpoint\":\"127.0.0.1:1\"}".getBytes(StandardCharsets.UTF_8);
 
         assertThat(new RecordCodec<>(CoordinatorRegistration.class).decode("path", stored))
-                .isEqualTo(new CoordinatorRegistration("c1", "127.0.0.1:1", ""));
+                .isEqualTo(new CoordinatorRegistration("c1", "127.0.0.1:1", "", "", ""));
     }
 }

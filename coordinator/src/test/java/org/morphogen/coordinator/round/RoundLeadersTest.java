@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Tag;
@@ -206,6 +207,35 @@ class RoundLeadersTest {
 
             ids.forEach(id -> assertThatThrownBy(() -> party.leader().start("step", id, plan))
                     .hasMessageContaining("has ended"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRoundWhoseRowsAreLostTakesTheSamePublicationAgain() throws Exception {
+        try (TestZooKeeper zooKeeper = new TestZooKeeper(folder.resolve("zookeeper"));
+                Party party = new Party(zooKeeper, folder.resolve("publications"), 1)) {
+            RoundId id = new RoundId(1, 1);
+            Supplier<RoundRecord> stated =
+                    () -> party.leader().find(id).orElseThrow().stated();
+            party.leader().start("lost", id, new RoundPlan(List.of("a"), Long.BYTES, Duration.ofHours(1)));
+            byte[] records = new byte[RECORD_BYTES];
+            party.publish(id, "a", records);
+            await().until(() -> stated.get().ready().size() == 2);
+
+            party.nodes.values().forEach(RoundNode::loseDisk);
+            party.elect();
+
+            await().until(() -> stated.get().state() == Round.State.COLLECTING);
+            assertThat(stated.get().missing()).containsExactly("a");
+            assertThatThrownBy(() -> party.publish(id, "a", new byte[2 * RECORD_BYTES]))
+                    .hasMessageContaining("only the same pairs");
+            assertThatThrownBy(() -> party.leader().finish(id, List.of()))
+                    .hasMessageContaining("has lost the publication of a");
+
+            party.publish(id, "a", records);
+            await().until(() -> stated.get().state() == Round.State.READY
+                    && stated.get().ready().size() == 2);
         }
     }
 

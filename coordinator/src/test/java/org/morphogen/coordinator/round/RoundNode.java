@@ -89,6 +89,11 @@ final class RoundNode extends NodeControlServiceGrpc.NodeControlServiceImplBase 
         callsAway = calls;
     }
 
+    synchronized void loseDisk() {
+        disk.clear();
+        die(0);
+    }
+
     /** Returns whether anything of a round is on disk. */
     synchronized boolean holds(ByteString round) {
         return disk.containsKey(round);

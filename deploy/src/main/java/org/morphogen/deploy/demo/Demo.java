@@ -189,12 +189,14 @@ final class Demo implements AutoCloseable {
         return chosen;
     }
 
-    /** Adds the chain to the settings of both coordinators, so that both parties follow it. */
+    /** Adds the chain to the settings of both coordinators, so that both parties follow it, and names the other party. */
     private void follow(DemoChain chain) {
         for (int party = 0; party < 2; party++) {
             Path settings = cluster.party(party).coordinatorSettings();
             try {
-                Files.writeString(settings, chain.setting() + "\n", StandardOpenOption.APPEND);
+                String other = "otherParty:\n  coordinators: [\""
+                        + cluster.party(1 - party).coordinator() + "\"]\n";
+                Files.writeString(settings, chain.setting() + "\n" + other, StandardOpenOption.APPEND);
             } catch (IOException e) {
                 throw FailureReason.STORAGE_FAILED
                         .because("Cannot write " + settings + ".")

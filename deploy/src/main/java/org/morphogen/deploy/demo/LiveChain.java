@@ -119,7 +119,8 @@ final class LiveChain implements DemoChain {
 
     @Override
     public String setting() {
-        return "ethereumNode: \"" + node.process().url() + "\"";
+        // A chain without a wallet stands still after the story.
+        return "ethereumNode: \"" + node.process().url() + "\"" + (node.wallet().isEmpty() ? "\nmaxBlockAge: 0" : "");
     }
 
     @Override

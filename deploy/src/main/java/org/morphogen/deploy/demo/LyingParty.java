@@ -105,8 +105,9 @@ final class LyingParty implements AutoCloseable {
                             executor)
                     .start());
             WebSocketServer port = WebSocketServer.open(
-                    new WebSocketSettings(freeEndpoint.get(), Optional.empty(), List.of()),
+                    new WebSocketSettings(freeEndpoint.get(), Optional.empty(), List.of(), List.of()),
                     Optional.empty(),
+                    List.of(),
                     party,
                     services,
                     executor);

@@ -29,6 +29,7 @@ final class MorphogenCommand {
     static final List<Class<?>> SUBCOMMANDS = List.of(
             DemoCommand.class,
             QueryCommand.class,
+            ProbeCommand.class,
             GatewayCommand.class,
             TokensCommand.class,
             RoundCommand.class,

@@ -64,6 +64,7 @@ final class StartChecks {
         run(() -> settings.web().ifPresent(web -> WebSocketServer.check(web, settings.clients())));
         run(() -> ZooKeeperConnection.check(settings.zookeeper()));
         run(() -> settings.otherParty().ifPresent(other -> GrpcChannels.checkClient(other.tls())));
+        run(() -> GrpcChannels.checkClient(settings.probe().tls()));
         if (settings.otherParty()
                 .filter(other ->
                         other.coordinators().contains(settings.advertise().orElse(settings.listen())))

@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.PartySettings;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.deploy.cluster.Firewall;
 import org.morphogen.deploy.cluster.Kill;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
@@ -28,13 +30,13 @@ import org.morphogen.deploy.launch.Launched;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.disk.WorkFolder;
+import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
-import org.morphogen.settings.SettingsFile;
 import org.morphogen.snapshot.Manifest;
 
 /**
- * Party 1, of real processes, loses its execution client, then all nodes, then all disks. Status agrees with lookups at
+ * Party 1, of real processes, loses its port for clients, its execution client, then all nodes, then all disks. Status agrees with lookups at
  * both parties, a client that stays open names the cause as a new one does, and the advice alone brings the party back.
  */
 @SuppressWarnings("NullAway.Init")
@@ -55,7 +57,8 @@ class BadWeeksIT {
 
     @Test
     void statusAgreesWithLookupsAndItsAdviceBringsThePartyBack() throws Exception {
-        try (GeneratedChainServer ethereum0 = new GeneratedChainServer(chain);
+        try (ClosingStack parts = new ClosingStack(_ -> {});
+                GeneratedChainServer ethereum0 = new GeneratedChainServer(chain);
                 GeneratedChainServer ethereum1 = new GeneratedChainServer(chain);
                 LocalCluster parties =
                         new LocalCluster(new ClusterPlan(TestLauncher.path(), folder, 1, 1, new ByteSize(64 << 20)))) {
@@ -64,10 +67,8 @@ class BadWeeksIT {
             configure(0, ethereum0, "");
             Files.createDirectory(unlucky.coordinatorSettings().resolveSibling("backups"));
             configure(1, ethereum1, "backups: { to: backups, every: 1s }\n");
-            // Lookups that fail try until their time is over.
-            Files.writeString(
-                    cluster.clientSettings(),
-                    Files.readString(cluster.clientSettings()).replace("2min", "3s\nlookupDeadline: 3s"));
+            Firewall firewall = parts.add(new Firewall(cluster.freeEndpoint()));
+            append(unlucky.nodeSettings(0), firewall.settings());
             cluster.launch();
             Progress.publish(cluster.party(0), chain, 1);
             Progress.publish(unlucky, chain, 1);
@@ -77,11 +78,22 @@ class BadWeeksIT {
                 allIsWell();
                 assertThat(admin(0, "nodes").out().lines().filter(line -> line.contains(" " + Release.VERSION)))
                         .hasSize(2);
+                theNodesPortIsClosed(firewall);
                 theExecutionClientIsAway(ethereum1);
                 allNodesAreLost();
                 allDisksAreLost();
             }
         }
+    }
+
+    private void theNodesPortIsClosed(Firewall firewall) throws IOException {
+        firewall.set(Firewall.Rule.REJECT);
+        failing(1, "Clients get no answer from node-1a");
+        assertThat(failing(0, "OTHER_PARTY_AWAY")).contains("Tell the operator of party 1");
+        Launched probe = Launched.inJvm("probe", "--config=" + cluster.clientSettings());
+        assertThat(probe.code()).as(probe.toString()).isEqualTo(ExitCode.DOWN);
+        firewall.set(Firewall.Rule.PASS);
+        allIsWell();
     }
 
     private void theExecutionClientIsAway(GeneratedChainServer ethereum) {
@@ -143,11 +155,11 @@ class BadWeeksIT {
 
     private void allIsWell() {
         String yes = "lookups      yes, both parties answer for block "
-                + chain.last().info().number() + ".\n";
+                + chain.last().info().number() + "[,.](?s).*";
         for (int party : List.of(0, 1)) {
             await("yes at party " + party).untilAsserted(() -> {
                 Launched status = admin(party, "status");
-                assertThat(status.out()).startsWith(yes);
+                assertThat(status.out()).matches(yes);
                 assertThat(status.code()).isIn(ExitCode.OK, ExitCode.DEGRADED);
             });
         }
@@ -188,7 +200,9 @@ class BadWeeksIT {
     }
 
     private MorphogenClient connect() {
-        return MorphogenClient.connect(SettingsFile.load(cluster.clientSettings(), ClientSettings.class));
+        return MorphogenClient.connect(ClientSettings.of(
+                PartySettings.onLoopback(List.of(cluster.party(0).coordinator())),
+                PartySettings.onLoopback(List.of(unlucky.coordinator()))));
     }
 
     private void awaitBackup() {

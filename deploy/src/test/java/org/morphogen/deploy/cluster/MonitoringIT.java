@@ -97,6 +97,7 @@ class MonitoringIT {
                   listen: %s
                   certificate: %s
                   privateKey: %s
+                probe: {parties: none}
                 backups:
                   to: %s
                 """.formatted(
@@ -122,14 +123,16 @@ class MonitoringIT {
         }
     }
 
-    /** Every metric that a rule or the dashboard names must be one that some process has. */
+    /** Every metric that a rule or the dashboard names must be one that some process has. OutagesIT runs {@code morphogen probe}. */
     private static void namesAreThere(List<Endpoint> watched) throws Exception {
         StringBuilder metrics = new StringBuilder();
         for (Endpoint process : watched) {
             metrics.append(get(process, "/metrics"));
         }
         Set<String> known = names(metrics.toString());
-        assertThat(known).containsAll(names(Files.readString(MONITORING.resolve("alerts.yaml"))));
+        assertThat(names(Files.readString(MONITORING.resolve("alerts.yaml"))))
+                .filteredOn(name -> !name.startsWith("morphogen_probe_"))
+                .isSubsetOf(known);
         JsonNode dashboard =
                 new ObjectMapper().readTree(MONITORING.resolve("dashboard.json").toFile());
         Set<String> shown = names(dashboard.findValuesAsText("expr").toString());

@@ -8,6 +8,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.server.metrics.LookupVerdict;
 
 /** A party that served nothing serves a generation at once, and catches up afterwards. This looks at that part. */
 record CatchUpWait(AdminClient client, long generation) {
@@ -55,7 +56,9 @@ record CatchUpWait(AdminClient client, long generation) {
             if (isBehind) {
                 behindNanos = now;
             }
-            if (now - behindNanos > SETTLING.toNanos() || now - movedNanos > PATIENCE.toNanos()) {
+            boolean isSettled =
+                    now - behindNanos > SETTLING.toNanos() && !LookupVerdict.isPending(status.getCondition());
+            if (isSettled || now - movedNanos > PATIENCE.toNanos()) {
                 return status;
             }
             if (hasSeenIt && isBehind && now - reportedNanos >= BETWEEN_REPORTS.toNanos()) {

@@ -35,6 +35,10 @@ final class PartyStatusMerger {
         statuses.stream()
                 .filter(status -> !status.equals(main))
                 .forEach(status -> OWN.forEach(kind -> others.addAll(problems(status, kind))));
+        // Every coordinator's own lookups find that the parties' rows differ.
+        others.removeIf(problem -> problem.getKind() == Kind.ROWS_DIFFER
+                && problem.getSubject().isEmpty()
+                && !problems(main, Kind.ROWS_DIFFER).isEmpty());
         answers.forEach(answer -> answer.failure()
                 .ifPresent(failure -> others.add(silent(answer.coordinator().toString(), failure))));
         PartyCondition condition = others.isEmpty() ? main.getCondition() : with(others, main);

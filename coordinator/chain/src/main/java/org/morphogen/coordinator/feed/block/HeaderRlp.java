@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.feed.block;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,17 @@ public final class HeaderRlp {
 
     /** Returns the number of a header's block; fails with RlpException for what is no header. */
     public static long number(ByteString header) {
+        return quantity(header, "number");
+    }
+
+    /** Returns the timestamp of a header's block; fails likewise. */
+    public static Instant time(ByteString header) {
+        return Instant.ofEpochSecond(Math.clamp(quantity(header, "timestamp"), 0, Instant.MAX.getEpochSecond()));
+    }
+
+    private static long quantity(ByteString header, String field) {
         RlpReader fields = new RlpReader(header.toByteArray()).list();
-        for (int before = FIELDS.indexOf("number"); before > 0; before--) {
+        for (int before = FIELDS.indexOf(field); before > 0; before--) {
             fields.skip();
         }
         return fields.number();

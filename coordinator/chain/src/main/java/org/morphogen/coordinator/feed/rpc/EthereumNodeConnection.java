@@ -111,13 +111,12 @@ public final class EthereumNodeConnection implements AutoCloseable {
                         "did not complete the request: there is no connection",
                         "Check that it runs and can be reached at that host and port (geth: --http).",
                         refused);
-            case IOException io -> unavailable("did not complete the request: " + reason(io), io);
+            case IOException lost ->
+                unavailable(
+                        "did not complete the request: the connection was closed",
+                        "Check that it runs, and any proxy before it.",
+                        lost);
             default -> unavailable("sent a reply that could not be processed", failed);
         };
-    }
-
-    private static String reason(IOException io) {
-        String name = io.getClass().getSimpleName();
-        return io.getMessage() == null ? name : name + ", " + PrintableText.of(io.getMessage());
     }
 }

@@ -1,0 +1,93 @@
+package org.morphogen.coordinator;
+
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.morphogen.coordinator.blocks.ServedBlocks;
+import org.morphogen.coordinator.generation.ClusterState;
+import org.morphogen.coordinator.generation.LeaderTimings;
+import org.morphogen.coordinator.membership.CoordinatorRegistration;
+import org.morphogen.coordinator.otherparty.OtherPartySettings;
+import org.morphogen.coordinator.otherparty.OtherPartyWatch;
+import org.morphogen.coordinator.probe.BlockAge;
+import org.morphogen.coordinator.probe.BlockAgeWatch;
+import org.morphogen.coordinator.probe.ClientCalls;
+import org.morphogen.coordinator.probe.ProbeResults;
+import org.morphogen.coordinator.probe.Prober;
+import org.morphogen.coordinator.transfer.SnapshotLibrary;
+import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.server.lifecycle.ClosingStack;
+import org.morphogen.server.lifecycle.PeriodicTask;
+import org.morphogen.transport.TrustSettings;
+
+/** What a coordinator does to see both parties as clients do: it reads the other's view, probes, and dates their block. Thread-safe. */
+final class ClientWatch implements AutoCloseable {
+    private final ClusterState cluster;
+    private final LeaderTimings timings;
+    private final OtherPartyWatch otherParty;
+    private final Prober prober;
+    private final BlockAgeWatch blockAge;
+    private final ClosingStack parts = new ClosingStack(_ -> {});
+    private volatile Optional<CoordinatorRegistration> self = Optional.empty();
+
+    /** Creates an object that does nothing until {@link #start}. Fails with SETTINGS_INVALID. */
+    ClientWatch(
+            CoordinatorSettings settings,
+            ClusterState cluster,
+            SnapshotLibrary library,
+            ServedBlocks blocks,
+            LeaderTimings timings) {
+        this.cluster = cluster;
+        this.timings = timings;
+        this.otherParty = new OtherPartyWatch(
+                settings.party(), settings.otherParty(), timings.otherPartyTimeout(), timings.clock());
+        TrustSettings other = settings.otherParty().map(OtherPartySettings::tls).orElse(TrustSettings.NONE);
+        this.prober = new Prober(
+                settings.probe().parties(),
+                this::sight,
+                digest -> library.manifest(digest).manifest(),
+                parts.add(new ClientCalls(settings, settings.probe(), other)),
+                timings.clock());
+        this.blockAge = new BlockAgeWatch(
+                () -> settings.ethereumNode().flatMap(_ -> sight()),
+                blocks::headers,
+                settings.maxBlockAge(),
+                InstantSource.system());
+    }
+
+    private Optional<Prober.Sight> sight() {
+        Map<String, CoordinatorRegistration> coordinators =
+                new LinkedHashMap<>(cluster.membership().coordinators());
+        self.ifPresent(own -> coordinators.put(own.coordinatorId(), own));
+        return cluster.view()
+                .known()
+                .filter(ClusterView::hasServing)
+                .map(view -> new Prober.Sight(view, otherParty.reach().views(), List.copyOf(coordinators.values())));
+    }
+
+    void start(CoordinatorRegistration own) {
+        self = Optional.of(own);
+        parts.add(PeriodicTask.start("other-party", timings.clock(), timings.pollInterval(), otherParty::poll));
+        parts.add(PeriodicTask.start("probes", timings.clock(), timings.tick(), prober::poll));
+        parts.add(PeriodicTask.start("block-age", timings.clock(), timings.pollInterval(), blockAge::poll));
+    }
+
+    OtherPartyWatch otherParty() {
+        return otherParty;
+    }
+
+    ProbeResults probes() {
+        return prober.results();
+    }
+
+    BlockAge blockAge() {
+        return blockAge.age();
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,27 @@
+package org.morphogen.coordinator.probe;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the last round of probes has found.
+ *
+ * @param answered the addresses that have answered
+ * @param failed those that have failed twice in a row, each with a sentence that says how
+ * @param notChecked by party: why nothing can be tried there, in a few words
+ * @param wrongSeal a table whose rows the parties' answers did not add up to
+ */
+public record ProbeResults(
+        Set<ClientAddress> answered,
+        Map<ClientAddress, String> failed,
+        Map<Integer, String> notChecked,
+        Optional<String> wrongSeal) {
+    public static final ProbeResults NONE = new ProbeResults(Set.of(), Map.of(), Map.of(), Optional.empty());
+
+    public ProbeResults {
+        answered = Set.copyOf(answered);
+        failed = Map.copyOf(failed);
+        notChecked = Map.copyOf(notChecked);
+    }
+}

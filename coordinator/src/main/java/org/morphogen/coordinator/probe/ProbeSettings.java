@@ -1,0 +1,57 @@
+package org.morphogen.coordinator.probe;
+
+import java.util.Optional;
+import org.morphogen.server.grpc.ClientListenerSettings;
+import org.morphogen.settings.Setting;
+import org.morphogen.transport.TlsSettings;
+import org.morphogen.transport.TrustSettings;
+
+/**
+ * Settings for the lookups by which a coordinator finds out what clients get.
+ *
+ * @param parties whose addresses are tried
+ * @param tls how to call this party as a client
+ */
+public record ProbeSettings(
+        @Setting(
+                value =
+                        "Whose addresses for clients this coordinator tries with a lookup every 5 s. Set 'other' if it cannot"
+                                + " reach its own party's, as behind a NAT.",
+                byDefault = "both")
+        Parties parties,
+
+        TrustSettings tls) {
+    public static final ProbeSettings NONE = new ProbeSettings(Parties.NONE, TrustSettings.NONE);
+
+    /** The other party is tried only if the settings name it. */
+    public enum Parties {
+        BOTH,
+        OWN,
+        OTHER,
+        NONE;
+
+        boolean include(boolean own) {
+            return this == BOTH || this == (own ? OWN : OTHER);
+        }
+    }
+
+    /** Returns whether the settings say which certificates to believe. */
+    boolean namesTrust() {
+        return tls.trusted().isPresent() || tls.publicTrust();
+    }
+
+    /** Returns how to call this party: as the settings say, or else as a client of this coordinator's own port would have to. */
+    TrustSettings trust(TlsSettings own, Optional<ClientListenerSettings> clients) {
+        if (namesTrust()) {
+            return tls;
+        }
+        if (clients.isEmpty()) {
+            return new TrustSettings(
+                    own.trusted(), !own.isEmpty() && own.trusted().isEmpty(), tls.token());
+        }
+        ClientListenerSettings port = clients.get();
+        boolean speaksTls = port.certificate().isPresent()
+                || !port.advertise().orElse(port.listen()).isLoopback();
+        return new TrustSettings(Optional.empty(), speaksTls, tls.token());
+    }
+}

@@ -1,0 +1,86 @@
+package org.morphogen.deploy.launch;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.client.MorphogenClient;
+import org.morphogen.client.lookup.Address;
+import org.morphogen.coordinator.cli.ExitCode;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.snapshot.BlockInfo;
+
+/**
+ * What came of a proven read by a new client; also the JSON of {@code morphogen probe}.
+ *
+ * @param seconds until the answer or the failure, connecting included
+ * @param blockNumber null if the read has failed
+ * @param blockAgeSeconds null also if no party serves the block's header
+ */
+record OutsideProbe(
+        boolean success,
+        String message,
+        double seconds,
+        @Nullable Long blockNumber,
+        @Nullable Long blockAgeSeconds,
+        @JsonIgnore int exitCode) {
+    private static final int ADDRESS_BYTES = 20;
+
+    /**
+     * Reads a random account. The proof of its absence goes through the same tables as any other.
+     *
+     * @param maxAge zero for any
+     */
+    static OutsideProbe make(ClientSettings settings, Duration maxAge) {
+        byte[] address = new byte[ADDRESS_BYTES];
+        new SecureRandom().nextBytes(address);
+        long begin = System.nanoTime();
+        try (MorphogenClient client = MorphogenClient.connect(settings)) {
+            BlockInfo block = client.account(Address.of(address)).asOf().block();
+            double seconds = secondsSince(begin);
+            Optional<Duration> age = client.headers(List.of(block)).stream()
+                    .findFirst()
+                    .map(header -> Duration.between(header.time(), Instant.now()))
+                    .map(since -> since.isNegative() ? Duration.ZERO : since);
+            return of(block.number(), age, maxAge, seconds);
+        } catch (MorphogenException e) {
+            if (e.reason() == FailureReason.SETTINGS_INVALID) {
+                throw e;
+            }
+            int code = e.reason() == FailureReason.PROOF_INVALID ? ExitCode.UNREADABLE : ExitCode.DOWN;
+            return new OutsideProbe(false, "no. " + e.explain(), secondsSince(begin), null, null, code);
+        }
+    }
+
+    static OutsideProbe of(long block, Optional<Duration> age, Duration maxAge, double seconds) {
+        boolean isTooOld = maxAge.isPositive()
+                && age.filter(known -> known.compareTo(maxAge) > 0).isPresent();
+        String read = String.format(
+                Locale.ROOT,
+                "A proven read of block %d took %.2f s. %s",
+                block,
+                seconds,
+                age.map(known -> "That block is " + LookupVerdict.age(known) + " old.")
+                        .orElse("Its age is unknown, since no party serves its header."));
+        return new OutsideProbe(
+                !isTooOld,
+                isTooOld
+                        ? "no. " + read + " Wallets refuse it: 'morphogen admin status' says which party stands still."
+                        : "yes. " + read,
+                seconds,
+                block,
+                age.map(Duration::toSeconds).orElse(null),
+                isTooOld ? ExitCode.DOWN : ExitCode.OK);
+    }
+
+    private static double secondsSince(long nanos) {
+        return Math.round((System.nanoTime() - nanos) / 1e6) / 1e3;
+    }
+}

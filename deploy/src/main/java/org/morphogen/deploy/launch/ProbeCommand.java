@@ -1,0 +1,128 @@
+package org.morphogen.deploy.launch;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.coordinator.cli.CommandOutput;
+import org.morphogen.coordinator.cli.OutputFormat;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.server.metrics.Health;
+import org.morphogen.server.metrics.MonitoringServer;
+import org.morphogen.server.metrics.ProcessMetrics;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.GrpcChannels;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code morphogen probe}: finds out from outside what wallets get. picocli sets the fields. */
+@Command(
+        name = "probe",
+        description = {
+            "Read a random account with its proof, as a new client does, and say whether wallets would get it.",
+            "Run it outside both parties' networks."
+        },
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {
+            "0:the read succeeded, and its block is new enough",
+            "2:usage",
+            "4:it failed, or wallets refuse its block",
+            "6:a party corrupted its answer"
+        },
+        footer = "JSON: success, message, seconds, blockNumber, blockAgeSeconds; the last two are null if unknown.",
+        mixinStandardHelpOptions = true)
+final class ProbeCommand implements Callable<Integer> {
+    @ArgGroup(multiplicity = "1")
+    private QueryCommand.Parties parties = new QueryCommand.Parties();
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "Age from which wallets refuse a block (${DEFAULT-VALUE}); 0 for any.")
+    private int maxAgeSeconds;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description = "Go on probing, print each change, and serve /metrics there for Prometheus.")
+    private @Nullable String listen;
+
+    @Option(
+            names = "--every",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description = "With --listen: the pause between two reads (${DEFAULT-VALUE}).")
+    private int everySeconds;
+
+    @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+    private OutputFormat output = OutputFormat.TEXT;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (maxAgeSeconds < 0 || everySeconds < 1) {
+            throw FailureReason.SETTINGS_INVALID.because("--max-age must be 0 or more, and --every at least 1.");
+        }
+        ClientSettings settings = parties.settings();
+        GrpcChannels.checkClient(settings.party0().tls());
+        GrpcChannels.checkClient(settings.party1().tls());
+        if (listen != null) {
+            serve(settings, Endpoint.parse(listen));
+        }
+        OutsideProbe probe = OutsideProbe.make(settings, Duration.ofSeconds(maxAgeSeconds));
+        print(probe);
+        return probe.exitCode();
+    }
+
+    /** Runs until the process is ended. */
+    private void serve(ClientSettings settings, Endpoint at) throws InterruptedException {
+        AtomicReference<Optional<OutsideProbe>> last = new AtomicReference<>(Optional.empty());
+        ProcessMetrics metrics = new ProcessMetrics(Path.of("."));
+        Gauges gauges = new Gauges(metrics.registry(), last);
+        gauges.add(
+                "success", "1 if wallets would have got the last read.", probe -> Optional.of(probe.success() ? 1 : 0));
+        gauges.add("seconds", "Time of that read, connecting included.", probe -> Optional.of(probe.seconds()));
+        gauges.add("block", "Block that it read.", probe -> Optional.ofNullable(probe.blockNumber()));
+        gauges.add("block.age.seconds", "Age of that block.", probe -> Optional.ofNullable(probe.blockAgeSeconds()));
+        try (MonitoringServer _ =
+                MonitoringServer.open(at, at.host(), metrics, new Health(List::of, List::of), Map.of())) {
+            while (true) {
+                OutsideProbe probe = OutsideProbe.make(settings, Duration.ofSeconds(maxAgeSeconds));
+                if (!last.getAndSet(Optional.of(probe))
+                        .map(OutsideProbe::exitCode)
+                        .equals(Optional.of(probe.exitCode()))) {
+                    print(probe);
+                }
+                Thread.sleep(Duration.ofSeconds(everySeconds));
+            }
+        }
+    }
+
+    private record Gauges(MeterRegistry registry, AtomicReference<Optional<OutsideProbe>> last) {
+        void add(String name, String description, Function<OutsideProbe, Optional<Number>> value) {
+            Gauge.builder(
+                            "morphogen.probe." + name,
+                            () -> last.get().flatMap(value).orElse(Double.NaN))
+                    .description(description)
+                    .register(registry);
+        }
+    }
+
+    private void print(OutsideProbe probe) {
+        new CommandOutput(spec.commandLine().getOut(), output).print(probe, OutsideProbe::message);
+    }
+}
