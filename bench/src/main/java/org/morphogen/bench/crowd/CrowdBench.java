@@ -1,14 +1,18 @@
 package org.morphogen.bench.crowd;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.morphogen.bench.crowd.Script.Action;
@@ -38,12 +42,15 @@ public final class CrowdBench implements AutoCloseable {
     /** The first eighth of a trial fills the party, and is not measured. */
     private static final int LEAD_IN_SHARE = 8;
 
+    private static final Pattern PEAK_KIB = Pattern.compile("VmHWM:\\s*(\\d+)");
+
     private final Recorder recorder = new Recorder(System::nanoTime);
     private final List<RecordingNode> relays = new ArrayList<>();
     private final List<MeteredNode> nodes = new ArrayList<>();
     private final WalletBench parties;
     private final Target target;
     private final Script script;
+    private final Optional<Failover> failover;
     /** One more half hour joins it after each trial, so that the baseline is as warm as the trials. */
     private final Tally lone = new Tally();
 
@@ -52,12 +59,15 @@ public final class CrowdBench implements AutoCloseable {
      *
      * @param folder must be new
      * @param kept where the state is kept for later runs
+     * @param withFailover whether to measure {@link #failover}, which needs both parties
      */
-    public CrowdBench(Path folder, Path kept, int leaves, int shards) throws IOException, InterruptedException {
+    public CrowdBench(Path folder, Path kept, int leaves, int shards, boolean withFailover)
+            throws IOException, InterruptedException {
         parties = new WalletBench(folder, kept, leaves, PATIENCE, new WalletBench.Nodes(shards, this::before));
         try {
             LocalCluster cluster = parties.chain().cluster();
             script = record();
+            failover = withFailover ? Optional.of(Failover.measure(cluster)) : Optional.empty();
             cluster.party(1).processes().forEach(ChildProcess::kill);
             target = new Target(
                     cluster.party(0).coordinator(),
@@ -93,7 +103,9 @@ public final class CrowdBench implements AutoCloseable {
             throw new IllegalStateException(
                     "a refresh took a lookup, so a short session does not stand for half an hour");
         }
-        return recorder.script();
+        Script recorded = recorder.script();
+        recorder.beginAt(Script.LENGTH);
+        return recorded;
     }
 
     private void playAlone(Tally tally) throws InterruptedException {
@@ -118,17 +130,30 @@ public final class CrowdBench implements AutoCloseable {
                                         all -> Spread.of(all).median()))));
     }
 
-    /** Returns how many waves a wallet sends in its half hour. */
-    public int waves() {
-        return script.actions().stream().mapToInt(one -> one.waves().size()).sum();
+    /** Returns what a wallet sends in its half hour, and how long that takes alone; after a trial. */
+    public String describeScript() {
+        return "a wallet sends %d waves, with %s keys a row; lone ones take %s ms"
+                .formatted(
+                        script.actions().stream()
+                                .mapToInt(one -> one.waves().size())
+                                .sum(),
+                        script.keysPerRow(),
+                        loneNanos().values().stream()
+                                .map(nanos -> Math.round(nanos / 1e6))
+                                .sorted()
+                                .toList());
     }
 
-    /** Returns the milliseconds of a lone wave of each shape, ascending, after a trial. */
-    public List<Long> loneMillis() {
-        return loneNanos().values().stream()
-                .map(nanos -> Math.round(nanos / 1e6))
-                .sorted()
-                .toList();
+    public Optional<Failover> failover() {
+        return failover;
+    }
+
+    public BesideGreedy besideGreedy() throws InterruptedException {
+        return BesideGreedy.measure(target, script);
+    }
+
+    public Newcomers newcomers() throws IOException {
+        return Newcomers.measure(parties.chain().cluster().party(0), nodes.getFirst());
     }
 
     /** Puts a crowd on the party while blocks arrive. Fails if a sampled answer is wrong. */
@@ -152,23 +177,48 @@ public final class CrowdBench implements AutoCloseable {
                             .mapToObj(i -> (last.work().get(i) - first.work().get(i)) / seconds)
                             .toList(),
                     headDelay,
-                    last.ownCpu().minus(first.ownCpu()).toMillis() / 1e3 / seconds,
+                    new Trial.Load(
+                            IntStream.range(0, nodes.size())
+                                    .mapToDouble(i ->
+                                            (last.busy().get(i) - first.busy().get(i)) / seconds)
+                                    .max()
+                                    .orElseThrow(),
+                            residentBytes(),
+                            last.ownCpu().minus(first.ownCpu()).toMillis() / 1e3 / seconds),
                     check(tally.samples()),
                     tally.troubles());
         }
     }
 
-    private record Counters(long nanos, List<Double> work, Duration ownCpu) {}
+    private record Counters(long nanos, List<Double> work, List<Double> busy, Duration ownCpu) {}
 
     private Counters counters() throws IOException {
         List<Double> work = new ArrayList<>();
+        List<Double> busy = new ArrayList<>();
         for (MeteredNode node : nodes) {
-            work.add(node.usage().work());
+            work.add(node.metric("morphogen_answered_key_bytes_total"));
+            busy.add(node.metric("morphogen_scan_busy_seconds_total"));
         }
         return new Counters(
                 System.nanoTime(),
                 work,
+                busy,
                 ProcessHandle.current().info().totalCpuDuration().orElseThrow());
+    }
+
+    /** Returns the most that the nodes have had in memory beside their rows, as Linux tells it. */
+    private long residentBytes() throws IOException {
+        long bytes = 0;
+        for (ChildProcess process : parties.chain().cluster().party(0).processes()) {
+            if (process.name().contains("node-")) {
+                Matcher peak = PEAK_KIB.matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")));
+                bytes += peak.find() ? Long.parseLong(peak.group(1)) << 10 : 0;
+            }
+        }
+        for (MeteredNode node : nodes) {
+            bytes -= Math.round(node.metric("morphogen_chunk_memory_used"));
+        }
+        return bytes;
     }
 
     /** Returns the longest time that one took to become the head. */

@@ -60,25 +60,19 @@ final class ReplayingWallet implements AutoCloseable {
             if (!goesOn.getAsBoolean()) {
                 return;
             }
-            play(wave, at.getEpoch(), mark);
+            play(wave, at);
         }
     }
 
     /** The wave's time is without the client's own pauses, which would flatter every ratio. */
-    private void play(Wave wave, long epoch, ByteString mark) throws InterruptedException {
+    private void play(Wave wave, EpochBinding epoch) throws InterruptedException {
         long begin = System.nanoTime();
         long nanos = 0;
         for (RoundTrip trip : wave.roundTrips()) {
             Thread.sleep(trip.pause());
             long sent = System.nanoTime();
-            Optional<Failure> failure = ask(trip.queries().stream()
-                    .map(one -> new Sent<>(
-                            one.node(),
-                            one.request().toBuilder()
-                                    .setEpoch(epoch)
-                                    .setEpochMark(mark)
-                                    .build()))
-                    .toList());
+            Optional<Failure> failure =
+                    ask(trip.queries().stream().map(one -> at(epoch, one)).toList());
             if (failure.isPresent()) {
                 tally.failed(failure.get().getMessage());
                 tally.wave(wave.shape(), begin, Double.POSITIVE_INFINITY);
@@ -116,6 +110,19 @@ final class ReplayingWallet implements AutoCloseable {
             Thread.sleep(Duration.ofMillis(waitMillis));
             open = refused;
         }
+    }
+
+    private static Sent<QueryRequest> at(EpochBinding epoch, Sent<QueryRequest> query) {
+        return new Sent<>(
+                query.node(),
+                query.request().toBuilder()
+                        .setEpoch(epoch.getEpoch())
+                        .setEpochMark(epoch.getDigest().substring(0, Epoch.MARK_BYTES))
+                        .build());
+    }
+
+    CompletableFuture<QueryAnswer> sendAtHead(Sent<QueryRequest> query) throws InterruptedException {
+        return send(at(blocks.head(), query));
     }
 
     CompletableFuture<QueryAnswer> send(Sent<QueryRequest> query) {

@@ -1,20 +1,17 @@
 package org.morphogen.bench.launch;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.bench.crowd.CapacitySearch;
 import org.morphogen.bench.crowd.CrowdBench;
 import org.morphogen.bench.crowd.Trial;
-import org.morphogen.bench.measure.Goal;
-import org.morphogen.bench.measure.Result;
-import org.morphogen.bench.measure.Spread;
-import org.morphogen.bench.measure.Unit;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.server.disk.WorkFolder;
 import picocli.CommandLine.Command;
@@ -27,7 +24,9 @@ import picocli.CommandLine.Option;
         description = {
             "Many wallets at one party of real processes, each from a loopback address of its own, while blocks arrive.",
             "They replay what a real gateway sends in the half hour of 'bench wallet'. Each iteration tries one crowd, in a search",
-            "for the largest at which the p99 of a wave is within three times a lone wave's time. Then twice that crowd is tried.",
+            "for the largest at which the p99 of a wave is within three times a lone wave's time.",
+            "With one shard follow: a crowd that saturates the node, twice that crowd, greedy addresses, idle connections, and a",
+            "silent replica and coordinator.",
             "Needs Linux, and what 'bench wallet' needs."
         },
         mixinStandardHelpOptions = true)
@@ -53,6 +52,13 @@ final class CrowdCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "180", description = "How long each crowd stays (${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(
+            names = "--overload-seconds",
+            defaultValue = "300",
+            description =
+                    "How long the largest crowd stays (${DEFAULT-VALUE}); 0 leaves out all that follows the search.")
+    private int overloadSeconds;
+
     @Mixin
     private StateOptions state = new StateOptions();
 
@@ -65,107 +71,84 @@ final class CrowdCommand implements Callable<Integer> {
                 || wallets > CapacitySearch.MAX_WALLETS
                 || seconds < 1
                 || seconds > MAX_SECONDS
+                || overloadSeconds < 0
+                || overloadSeconds > MAX_SECONDS
                 || shards.stream().anyMatch(count -> count < 1 || count > MAX_SHARDS)) {
-            throw FailureReason.SETTINGS_INVALID.because("--wallets must be 1 to " + CapacitySearch.MAX_WALLETS
-                    + ", --seconds 1 to " + MAX_SECONDS + ", and --shards 1 to " + MAX_SHARDS + ".");
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "--wallets must be 1 to " + CapacitySearch.MAX_WALLETS + ", --seconds 1 to " + MAX_SECONDS
+                            + ", --overload-seconds 0 to " + MAX_SECONDS + ", and --shards 1 to " + MAX_SHARDS + ".");
         }
         double baseline = LanesCommand.saturatedWork(Math.min(MAX_BASELINE_BYTES, BYTES_PER_LEAF * state.leaves()));
-        List<Result> results = new ArrayList<>();
-        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        try (WorkFolder shared = WorkFolder.in(temporary, "morphogen-bench-")) {
+        CrowdResults results = new CrowdResults(baseline);
+        try (WorkFolder work = WorkFolder.in(Path.of(System.getProperty("java.io.tmpdir")), "morphogen-bench-")) {
             for (int count : shards) {
-                try (WorkFolder own = WorkFolder.in(shared.path(), "parties-");
-                        CrowdBench bench =
-                                new CrowdBench(own.path(), state.keep().orElse(shared.path()), state.leaves(), count)) {
-                    results.addAll(measure(bench, count, baseline));
+                Path own = Files.createDirectory(work.path().resolve("parties"));
+                boolean inFull = count == 1 && overloadSeconds > 0;
+                try (CrowdBench bench =
+                        new CrowdBench(own, state.keep().orElse(work.path()), state.leaves(), count, inFull)) {
+                    List<Trial> trials = search(bench, count, results);
+                    if (inFull) {
+                        beyondCapacity(bench, trials, baseline, results);
+                    }
                 }
+                WorkFolder.remove(own);
+            }
+        } finally {
+            // What was measured before a failure took minutes.
+            if (!results.rows().isEmpty()) {
+                report.show(
+                        String.format(
+                                Locale.ROOT,
+                                "a lone wave of the same shape; and the first case of 'bench lanes', %.0f GB times keys a second",
+                                baseline / 1e9),
+                        results.rows());
             }
         }
-        report.show(
-                String.format(
-                        Locale.ROOT,
-                        "a lone wave of the same shape; and the first case of 'bench lanes', %.0f GB times keys a second",
-                        baseline / 1e9),
-                results);
         return 0;
     }
 
-    private List<Result> measure(CrowdBench bench, int count, double baseline) throws Exception {
+    private List<Trial> search(CrowdBench bench, int count, CrowdResults results) throws Exception {
         String name = count + (count == 1 ? " shard" : " shards");
         report.progress(name + ": the party is ready");
-        List<Trial> trials = new ArrayList<>(List.of(trial(bench, wallets)));
+        List<Trial> trials = new ArrayList<>(List.of(trial(bench, wallets, seconds)));
         while (trials.size() < report.rounds()) {
-            trials.add(trial(bench, new CapacitySearch(trials).next()));
+            trials.add(trial(bench, new CapacitySearch(trials).next(), seconds));
         }
-        CapacitySearch search = new CapacitySearch(List.copyOf(trials));
-        int capacity = search.carried().map(Trial::wallets).orElse(0);
-        Optional<Trial> twice = search.tooLarge().isPresent() && capacity > 0
-                ? Optional.of(trial(bench, Math.min(CapacitySearch.MAX_WALLETS, 2 * capacity)))
-                : Optional.empty();
-        twice.ifPresent(trials::add);
-        String lone = "a wallet sends " + bench.waves() + " waves; lone ones take " + bench.loneMillis() + " ms";
-        String bound = search.tooLarge()
-                .map(trial -> "too many: " + text(trial))
-                .orElse("no crowd was too large; raise --wallets or --iterations");
-        List<Result> rows = new ArrayList<>();
-        rows.add(new Result(
-                name + ": wallets carried", one(capacity), Unit.COUNT, Optional.empty(), lone + "; " + bound));
-        search.carried()
-                .ifPresent(trial -> rows.add(Result.ratio(
-                        "  their p99 over a lone wave", one(trial.slowdown(0.99)), Optional.empty(), text(trial))));
-        // A node also counts its work for queries that it does not answer in time.
-        trials.stream()
-                .filter(trial -> trial.troubles().failures() == 0)
-                .max(Comparator.comparingDouble(Trial::totalWork))
-                .ifPresent(busiest -> rows.addAll(work(busiest, baseline)));
-        twice.ifPresent(trial -> rows.add(Result.ratio(
-                "  twice that crowd: arithmetic, over 'bench lanes'",
-                one(trial.totalWork() / baseline),
-                Optional.empty(),
-                text(trial))));
-        return rows;
+        results.capacity(name, new CapacitySearch(List.copyOf(trials)), bench.describeScript());
+        if (count > 1) {
+            results.balance(busiest(trials));
+        }
+        return trials;
     }
 
-    private static List<Result> work(Trial busiest, double baseline) {
-        boolean hasShards = busiest.work().size() > 1;
-        Result arithmetic = Result.ratio(
-                "  the most arithmetic, over 'bench lanes'",
-                one(busiest.totalWork() / baseline),
-                Optional.of(Goal.atLeast(0.8)).filter(_ -> !hasShards),
-                text(busiest));
-        Result balance = Result.ratio(
-                "  the busiest node's work over the mean",
-                one(busiest.imbalance()),
-                Optional.of(Goal.atMost(1.25)),
-                "");
-        return hasShards ? List.of(arithmetic, balance) : List.of(arithmetic);
+    private void beyondCapacity(CrowdBench bench, List<Trial> searched, double baseline, CrowdResults results)
+            throws Exception {
+        bench.failover().ifPresent(results::failover);
+        results.greedy(bench.besideGreedy());
+        results.newcomers(bench.newcomers());
+        // Twice the capacity may not even saturate the node. This crowd asks for all the arithmetic that it has.
+        Trial smallest = Collections.min(searched, Comparator.comparingInt(Trial::wallets));
+        int saturating =
+                (int) Math.min(CapacitySearch.MAX_WALLETS / 2, baseline * smallest.wallets() / smallest.totalWork());
+        int capacity =
+                new CapacitySearch(searched).carried().map(Trial::wallets).orElse(0);
+        List<Trial> trials = new ArrayList<>(searched);
+        trials.add(trial(bench, Math.max(1, saturating), seconds));
+        Trial before = busiest(trials);
+        Trial overload =
+                trial(bench, Math.min(CapacitySearch.MAX_WALLETS, 2 * Math.max(capacity, saturating)), overloadSeconds);
+        trials.add(overload);
+        results.peak(busiest(trials));
+        results.overload(overload, before);
     }
 
-    private Trial trial(CrowdBench bench, int size) throws Exception {
-        Trial trial = bench.trial(size, Duration.ofSeconds(seconds));
-        report.progress(text(trial));
+    private static Trial busiest(List<Trial> trials) {
+        return Collections.max(trials, Comparator.comparingDouble(Trial::totalWork));
+    }
+
+    private Trial trial(CrowdBench bench, int size, int length) throws Exception {
+        Trial trial = bench.trial(size, Duration.ofSeconds(length));
+        report.progress(CrowdResults.text(trial));
         return trial;
-    }
-
-    private static Spread one(double value) {
-        return new Spread(value, value, value);
-    }
-
-    private static String text(Trial trial) {
-        return String.format(
-                Locale.ROOT,
-                "%d wallets, %d waves, median %.2f, p99 %.2f, %.0f GB times keys a second, head within %.1f s,"
-                        + " clients %.2f cores, %d answers checked, %d refused, %d failed%s",
-                trial.wallets(),
-                trial.slowdowns().size(),
-                trial.slowdown(0.5),
-                trial.slowdown(0.99),
-                trial.totalWork() / 1e9,
-                trial.headDelay().toMillis() / 1e3,
-                trial.clientCores(),
-                trial.checkedAnswers(),
-                trial.troubles().refusals(),
-                trial.troubles().failures(),
-                trial.troubles().firstFailure().map(why -> " (" + why + ")").orElse(""));
     }
 }

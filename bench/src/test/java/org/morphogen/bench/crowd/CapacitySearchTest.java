@@ -21,7 +21,7 @@ class CapacitySearchTest {
                 slowdowns,
                 List.of(1.0, 3.0),
                 Duration.ZERO,
-                0,
+                new Trial.Load(0, 0, 0),
                 0,
                 new Trial.Troubles(0, failures, Optional.empty()));
     }
@@ -51,7 +51,8 @@ class CapacitySearchTest {
     void aCrowdIsNotCarriedIfTheHeadFallsBehind() {
         Trial.Troubles none = new Trial.Troubles(0, 0, Optional.empty());
 
-        assertThat(new Trial(1, List.of(1.0), List.of(1.0), Duration.ofSeconds(13), 0, 0, none).isCarried())
+        assertThat(new Trial(1, List.of(1.0), List.of(1.0), Duration.ofSeconds(13), new Trial.Load(0, 0, 0), 0, none)
+                        .isCarried())
                 .isFalse();
     }
 

@@ -1,0 +1,152 @@
+package org.morphogen.bench.launch;
+
+import com.google.errorprone.annotations.FormatMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.morphogen.bench.crowd.BesideGreedy;
+import org.morphogen.bench.crowd.CapacitySearch;
+import org.morphogen.bench.crowd.Failover;
+import org.morphogen.bench.crowd.Newcomers;
+import org.morphogen.bench.crowd.Trial;
+import org.morphogen.bench.measure.Goal;
+import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.measure.Unit;
+
+/** The rows of {@code bench crowd}, with their goals. Not thread-safe. */
+final class CrowdResults {
+    private final double baseline;
+    private final List<Result> rows = new ArrayList<>();
+
+    /** @param baseline the bytes times keys that a saturated node scans in a second */
+    CrowdResults(double baseline) {
+        this.baseline = baseline;
+    }
+
+    List<Result> rows() {
+        return List.copyOf(rows);
+    }
+
+    void capacity(String name, CapacitySearch search, String script) {
+        String bound = search.tooLarge()
+                .map(trial -> "too many: " + text(trial))
+                .orElse("no crowd was too large; raise --wallets or --iterations");
+        int wallets = search.carried().map(Trial::wallets).orElse(0);
+        rows.add(new Result(
+                name + ": wallets carried", one(wallets), Unit.COUNT, Optional.empty(), script + "; " + bound));
+        search.carried()
+                .ifPresent(trial -> rows.add(Result.ratio(
+                        "  their p99 over a lone wave", one(trial.slowdown(0.99)), Optional.empty(), text(trial))));
+    }
+
+    void balance(Trial trial) {
+        rows.add(Result.ratio(
+                "  the busiest node's work over the mean",
+                one(trial.imbalance()),
+                Optional.of(Goal.atMost(1.25)),
+                trial.work().stream().map(work -> Math.round(work / 1e9)).toList() + " GB times keys a second"));
+    }
+
+    void peak(Trial trial) {
+        rows.add(Result.ratio(
+                "  the most arithmetic, over 'bench lanes'",
+                one(trial.totalWork() / baseline),
+                Optional.of(Goal.atLeast(0.8)),
+                text(trial)));
+    }
+
+    void overload(Trial trial, Trial peak) {
+        rows.add(Result.ratio(
+                "  overloaded: arithmetic over the most before",
+                one(trial.totalWork() / peak.totalWork()),
+                Optional.of(Goal.atLeast(0.9)),
+                text(trial)));
+        rows.add(Result.ratio(
+                "  overloaded: a block's time to the head, over 12 s",
+                one(trial.headDelay().toMillis() / 12e3),
+                Optional.of(Goal.atMost(1)),
+                "the longest"));
+        rows.add(Result.ratio(
+                "  overloaded: memory, over that before",
+                one((double) trial.load().residentBytes() / peak.load().residentBytes()),
+                Optional.empty(),
+                format("%d MB beside the rows, at most", trial.load().residentBytes() / 1_000_000)));
+    }
+
+    void greedy(BesideGreedy found) {
+        double idle = found.idle().median();
+        Spread busy = found.busy();
+        rows.add(Result.ratio(
+                "  a small wave beside 32 greedy addresses",
+                new Spread(busy.least() / idle, busy.median() / idle, busy.most() / idle),
+                Optional.of(Goal.atMost(4)),
+                format("%.0f ms; idle %.0f ms", busy.median(), idle)));
+        rows.add(Result.ratio(
+                "  a wallet's first burst beside them",
+                one(found.burstBusy() / found.burstIdle()),
+                Optional.empty(),
+                format("%.0f ms; idle %.0f ms", found.burstBusy(), found.burstIdle())));
+        rows.add(new Result(
+                "  refusals and failures of those wallets",
+                one(found.troubles().refusals() + found.troubles().failures()),
+                Unit.COUNT,
+                Optional.of(Goal.atMost(0)),
+                found.troubles().firstFailure().orElse("")));
+    }
+
+    void newcomers(Newcomers found) {
+        rows.add(Result.ratio(
+                "  getting in beside idle connections, over 2 s",
+                one(found.longest().toMillis() / 2e3),
+                Optional.of(Goal.atMost(1)),
+                format(
+                        "client %d ms, node %d ms, administrator %d ms; %d connections from 64 addresses, %d open",
+                        found.client().toMillis(),
+                        found.node().toMillis(),
+                        found.administrator().toMillis(),
+                        found.idle(),
+                        found.open())));
+    }
+
+    void failover(Failover found) {
+        delay("one silent replica", found.silentReplica(), found.usual());
+        delay("one hung coordinator", found.hungCoordinator(), found.usual());
+    }
+
+    private void delay(String cause, Spread seconds, Spread usual) {
+        rows.add(Result.ratio(
+                "  a read's delay with " + cause + ", over 3 s",
+                one((seconds.most() - usual.median()) / 3),
+                Optional.of(Goal.atMost(1)),
+                format("at most %.2f s; usually %.2f s", seconds.most(), usual.median())));
+    }
+
+    static String text(Trial trial) {
+        return format(
+                "%d wallets, %d waves, median %.2f, p99 %.2f, %.0f GB times keys a second, scans busy %.2f, head within %.1f s,"
+                        + " clients %.2f cores, %d answers checked, %d refused, %d failed%s",
+                trial.wallets(),
+                trial.slowdowns().size(),
+                trial.slowdown(0.5),
+                trial.slowdown(0.99),
+                trial.totalWork() / 1e9,
+                trial.load().busy(),
+                trial.headDelay().toMillis() / 1e3,
+                trial.load().clientCores(),
+                trial.checkedAnswers(),
+                trial.troubles().refusals(),
+                trial.troubles().failures(),
+                trial.troubles().firstFailure().map(why -> " (" + why + ")").orElse(""));
+    }
+
+    private static Spread one(double value) {
+        return new Spread(value, value, value);
+    }
+
+    @FormatMethod
+    private static String format(String format, Object... values) {
+        return String.format(Locale.ROOT, format, values);
+    }
+}
