@@ -12,6 +12,16 @@ spec:
     - {name: grpc, port: 7100}
     - {name: monitoring, port: 9100}
 ---
+# All coordinators share it. Give it a storage class that outlasts this cluster, or set backups.to to a bucket.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: backups}
+spec:
+  accessModes: [ReadWriteMany]
+  resources:
+    # Three backups, and the next while it is written.
+    requests: {storage: 600Gi}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: coordinator}
@@ -57,7 +67,11 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: PARTY, value: "0"}
             - {name: DOMAIN, value: party.example}
+            - {name: OTHER_DOMAIN, value: other-party.example}
+            - {name: ETHEREUM_NODE, value: "http://geth-0.geth.ethereum.svc.cluster.local:8545"}
+            - {name: SPARE_ETHEREUM_NODE, value: "http://geth-1.geth.ethereum.svc.cluster.local:8545"}
             - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
           ports:
             - {name: grpc, containerPort: 7100}
@@ -85,11 +99,14 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: backups, mountPath: /backups}
             - {name: settings, mountPath: /settings}
             - {name: certificates, mountPath: /certificates}
             - {name: certificates-clients, mountPath: /certificates-clients}
             - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: backups
+          persistentVolumeClaim: {claimName: backups}
         - name: settings
           configMap: {name: settings}
         - name: certificates

@@ -15,12 +15,18 @@
 #
 #   kubectl --namespace morphogen create secret tls certificates-clients --cert=fullchain.pem --key=privkey.pem
 #
-# Your own choices stand in an overlay: image, DOMAIN, replicas, memory, storage. When the party runs, copy a snapshot to all
-# coordinators, and publish it:
+# Your own choices stand in an overlay:
 #
-#   for pod in coordinator-0 coordinator-1; do
-#     kubectl --namespace morphogen cp snapshots/mainnet $pod:/data/snapshots/mainnet
-#   done
+#   PARTY, DOMAIN                       your number, 0 or 1, and your domain; for coordinators and nodes
+#   OTHER_DOMAIN                        the other party's; if its coordinators have other names, change settings/coordinator.yaml
+#   ETHEREUM_NODE, SPARE_ETHEREUM_NODE  two execution clients, which you run beside this (docs/operating/geth.md)
+#   the claim "backups"                 its storage class
+#   image, replicas, memory, storage
+#
+# When the party runs, have one coordinator fetch a snapshot, and publish it. The other coordinator takes it from there.
+#
+#   kubectl --namespace morphogen exec coordinator-0 -- morphogen snapshot fetch https://example.org/snapshots/mainnet \
+#       --out /data/snapshots/mainnet --digest 64_HEX_DIGITS
 #   kubectl --namespace morphogen cp pki/admin.pem coordinator-0:/tmp/admin.pem
 #   kubectl --namespace morphogen cp pki/admin.key coordinator-0:/tmp/admin.key
 #   kubectl --namespace morphogen exec coordinator-0 -- morphogen admin --config /settings/admin.yaml publish mainnet
@@ -30,7 +36,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: morphogen
-resources: [zookeeper.yaml, coordinator.yaml, node.yaml, clients.yaml, network.yaml]
+resources: [zookeeper.yaml, coordinator.yaml, node.yaml, clients.yaml, network.yaml, monitoring.yaml]
 configMapGenerator:
   - name: settings
     files: [settings/coordinator.yaml, settings/node.yaml, settings/admin.yaml]

@@ -57,6 +57,10 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            # Replicas stand on different machines. Where pods carry their machine's zone as a label, name that instead.
+            - name: ZONE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - {name: PARTY, value: "0"}
             - {name: DOMAIN, value: party.example}
             - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
             - {name: CHUNK_MEMORY, value: 160GiB}

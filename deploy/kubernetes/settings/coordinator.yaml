@@ -1,9 +1,16 @@
-party: 0
+party: ${PARTY}
 coordinatorId: ${POD}
 listen: 0.0.0.0:7100
 advertise: ${POD}.coordinator.morphogen.svc.cluster.local:7100
 snapshots: /data/snapshots
 replicas: 2
+ethereumNode: ${ETHEREUM_NODE}
+spareEthereumNodes: ["${SPARE_ETHEREUM_NODE}"]
+otherParty:
+  coordinators: ["coordinator-0.${OTHER_DOMAIN}:443", "coordinator-1.${OTHER_DOMAIN}:443"]
+  tls: {publicTrust: true}
+backups:
+  to: /backups
 zookeeper:
   servers:
     - zookeeper-0.zookeeper.morphogen.svc.cluster.local:2281

@@ -1,8 +1,9 @@
-party: 0
+party: ${PARTY}
 nodeId: ${POD}
 listen: 0.0.0.0:7200
 advertise: ${POD}.node.morphogen.svc.cluster.local:7200
 dataDirectory: /data/node
+zone: ${ZONE}
 memory: ${CHUNK_MEMORY}
 windowMemory: 2GiB
 zookeeper:

@@ -67,14 +67,46 @@ class DeploymentFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"coordinator", "node"})
-    void settingsOfKubernetesAreRight(String kind) {
-        Record settings = load(
-                Path.of("kubernetes/settings", kind + ".yaml"),
-                kind,
-                Map.of("POD", kind + "-3", "DOMAIN", "party.example", "CHUNK_MEMORY", "128GiB"));
+    void settingsOfKubernetesAreRight(String kind) throws IOException {
+        Record settings = settingsInKubernetes(kind);
+
         assertThat(settings.toString()).contains(kind + "-3");
         assertThat(clients(settings).advertise()).contains(new Endpoint(kind + "-3.party.example", 443));
         assertThat(web(settings).advertise()).contains(new Endpoint(kind + "-3.party.example", 8443));
+    }
+
+    @Test
+    void thePartyInKubernetesFollowsAChainKnowsTheOtherPartyAndBacksUp() throws IOException {
+        CoordinatorSettings settings = (CoordinatorSettings) settingsInKubernetes("coordinator");
+
+        assertThat(settings.ethereumNode()).isPresent();
+        assertThat(settings.spareEthereumNodes()).hasSize(1);
+        assertThat(settings.otherParty().orElseThrow().coordinators())
+                .contains(new Endpoint("coordinator-0.other-party.example", 443));
+        assertThat(container("coordinator").findValuesAsText("mountPath"))
+                .contains(settings.backups().orElseThrow().to());
+    }
+
+    private static Record settingsInKubernetes(String kind) throws IOException {
+        return load(Path.of("kubernetes/settings", kind + ".yaml"), kind, environment(kind));
+    }
+
+    private static JsonNode container(String kind) throws IOException {
+        return YAML.readerFor(JsonNode.class)
+                .<JsonNode>readValues(Path.of("kubernetes", kind + ".yaml").toFile())
+                .readAll()
+                .getLast()
+                .at("/spec/template/spec/containers/0");
+    }
+
+    /** What Kubernetes fills in is the name of the fourth pod. */
+    private static Map<String, String> environment(String kind) throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        container(kind)
+                .get("env")
+                .forEach(one -> environment.put(
+                        one.get("name").asText(), one.path("value").asText(kind + "-3")));
+        return environment;
     }
 
     private static ClientListenerSettings clients(Record settings) {
@@ -96,16 +128,8 @@ class DeploymentFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"coordinator", "node"})
     void kubernetesHasTheHeapOfTheGuideAndRoomForIt(String kind) throws IOException {
-        JsonNode container = YAML.readerFor(JsonNode.class)
-                .<JsonNode>readValues(Path.of("kubernetes", kind + ".yaml").toFile())
-                .readAll()
-                .getLast()
-                .at("/spec/template/spec/containers/0");
-        Map<String, String> environment = new HashMap<>();
-        container
-                .get("env")
-                .forEach(one -> environment.put(
-                        one.get("name").asText(), one.path("value").asText()));
+        JsonNode container = container(kind);
+        Map<String, String> environment = environment(kind);
         String heap = environment.getOrDefault("MORPHOGEN_JAVA_OPTS", "");
 
         assertThat(Files.readString(Path.of("../docs/operating/sizing.md")))
@@ -138,7 +162,7 @@ class DeploymentFilesTest {
         int code = kustomize.waitFor();
         String documents = Files.readString(out);
         assertThat(code).as(documents).isZero();
-        assertThat(documents).contains("kind: StatefulSet", "name: node-3", "image: morphogen:");
+        assertThat(documents).contains("kind: StatefulSet", "kind: PodMonitor", "name: node-3", "image: morphogen:");
         requireOpenPorts(out);
     }
 
