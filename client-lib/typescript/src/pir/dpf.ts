@@ -1,4 +1,5 @@
-import { unsafe as aes } from '@noble/ciphers/aes.js';
+// The library's `unsafe` object has the same functions, but brings CMAC and decryption into a bundle.
+import { _encryptBlock as encryptBlock, _expandKeyLE as expandKey } from '@noble/ciphers/aes.js';
 import { concatBytes, hexToBytes } from '@noble/hashes/utils.js';
 
 const BLOCK = 16;
@@ -6,12 +7,15 @@ const ROWS_PER_LEAF = 128;
 const HEAD = 3;
 const VERSION = 1;
 
-const LEFT = aes.expandKeyLE(hexToBytes('fda2b6a5d0085f93e53da0f6cc37e05b'));
-const RIGHT = aes.expandKeyLE(hexToBytes('0b4d6ff6e01feae26c02bbdeaeb694ef'));
-const VALUE = aes.expandKeyLE(hexToBytes('981c1db20111a346e323548c58d1a505'));
+const LEFT = expandKey(hexToBytes('fda2b6a5d0085f93e53da0f6cc37e05b'));
+const RIGHT = expandKey(hexToBytes('0b4d6ff6e01feae26c02bbdeaeb694ef'));
+const VALUE = expandKey(hexToBytes('981c1db20111a346e323548c58d1a505'));
 
 /** Words of a block of 16 bytes, little endian. */
 const WORDS = 4;
+
+const block = new Uint8Array(BLOCK);
+const blockWords = new DataView(block.buffer);
 
 /** Returns the depth of a key's tree over so many rows. */
 export function depthOf(rows: number): number {
@@ -106,11 +110,15 @@ function hash(key: Uint32Array, blocks: Uint32Array, from: number, into: Uint32A
   const w1 = blocks[from + 3];
   const w2 = w0 ^ blocks[from];
   const w3 = w1 ^ blocks[from + 1];
-  const { s0, s1, s2, s3 } = aes.encrypt(key, w0, w1, w2, w3);
-  into[at] = s0 ^ w0;
-  into[at + 1] = s1 ^ w1;
-  into[at + 2] = s2 ^ w2;
-  into[at + 3] = s3 ^ w3;
+  blockWords.setUint32(0, w0, true);
+  blockWords.setUint32(4, w1, true);
+  blockWords.setUint32(8, w2, true);
+  blockWords.setUint32(12, w3, true);
+  encryptBlock(key, block);
+  into[at] = blockWords.getUint32(0, true) ^ w0;
+  into[at + 1] = blockWords.getUint32(4, true) ^ w1;
+  into[at + 2] = blockWords.getUint32(8, true) ^ w2;
+  into[at + 3] = blockWords.getUint32(12, true) ^ w3;
 }
 
 function write(block: Uint32Array, into: DataView, at: number): void {
