@@ -22,8 +22,8 @@ import org.morphogen.server.fairness.Peer;
  * and shares each pass over memory with the others; {@link ScanScheduler} decides who goes first. Workers, which are threads,
  * take segments one after another, so a slow worker delays only its own segment.
  *
- * <p>Cancelled and expired queries are dropped before each segment. The caller limits how many queries are active.
- * Thread-safe; listeners are called on the workers' threads.
+ * <p>Cancelled and expired queries are dropped before each segment, and before another query joins. The caller limits how many
+ * queries are active. Thread-safe; listeners are called on the workers' threads, or on one that submits a query.
  */
 public final class Carousel implements AutoCloseable {
     /** The deadline of a query that may take any time. */
@@ -85,20 +85,24 @@ public final class Carousel implements AutoCloseable {
         long now = nanoTime.getAsLong();
         long withinNanos = deadlineMillis > FOREVER_NANOS / 1_000_000 ? FOREVER_NANOS : deadlineMillis * 1_000_000;
         ActiveScan scan = new ActiveScan(request, banks, listener, now, now + withinNanos);
+        List<ActiveScan> done;
         lock.lock();
         try {
-            if (!stopped) {
+            if (stopped) {
+                scan.abort(ScanAbort.STOPPED);
+                done = List.of(scan);
+            } else {
                 scheduler.add(from, scan);
                 active.add(scan);
                 counters.started(scan);
+                // A query that was evicted for this one must give its memory back now, however slow the workers are.
+                done = abortDue(now);
                 scanAdded.signalAll();
-                return;
             }
         } finally {
             lock.unlock();
         }
-        scan.abort(ScanAbort.STOPPED);
-        scan.notifyListener();
+        done.forEach(ActiveScan::notifyListener);
     }
 
     /**
@@ -118,8 +122,7 @@ public final class Carousel implements AutoCloseable {
     public CarouselState state() {
         lock.lock();
         try {
-            return counters.state(
-                    active.size(), workers.size(), scheduler.budget().keys());
+            return counters.state(workers.size(), scheduler.budget().keys());
         } finally {
             lock.unlock();
         }
@@ -157,7 +160,8 @@ public final class Carousel implements AutoCloseable {
         while (!taken) {
             lock.lock();
             try {
-                done = abortDue();
+                long now = nanoTime.getAsLong();
+                done = now - lastCheckNanos < CHECK_NANOS ? List.of() : abortDue(now);
                 taken = scheduler.take(into, bank);
                 if (taken) {
                     into.takenAt(nanoTime.getAsLong());
@@ -216,11 +220,7 @@ public final class Carousel implements AutoCloseable {
      * Aborts cancelled and expired queries. Returns those that no worker uses any more, so that their listeners can be
      * called.
      */
-    private List<ActiveScan> abortDue() {
-        long now = nanoTime.getAsLong();
-        if (now - lastCheckNanos < CHECK_NANOS) {
-            return List.of();
-        }
+    private List<ActiveScan> abortDue(long now) {
         lastCheckNanos = now;
         List<ActiveScan> done = new ArrayList<>(0);
         for (Iterator<ActiveScan> scans = active.iterator(); scans.hasNext(); ) {
@@ -239,6 +239,9 @@ public final class Carousel implements AutoCloseable {
     }
 
     private void abort(ActiveScan scan, ScanAbort why) {
+        if (!scan.isAborted()) {
+            counters.left(scan);
+        }
         scheduler.remove(scan);
         scan.abort(why);
     }
@@ -254,9 +257,10 @@ public final class Carousel implements AutoCloseable {
     private void countOutcome(ActiveScan scan) {
         ScanAbort why = scan.abortReason();
         if (why == null) {
+            counters.left(scan);
             counters.completed(scan, nanoTime.getAsLong() - scan.startedNanos());
         } else {
-            counters.aborted(scan, why);
+            counters.aborted(why);
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.function.LongConsumer;
 
 /** Counts queries and scanned segments for {@link CarouselState}. Guarded by the carousel's lock. */
 final class ScanCounters {
+    private int queries;
     private int keys;
     private long segments;
     private long bytes;
@@ -24,7 +25,14 @@ final class ScanCounters {
     }
 
     void started(ActiveScan scan) {
+        queries++;
         keys += scan.request().keys();
+    }
+
+    /** Notes that a query needs no further segment. A worker may still scan one for it. */
+    void left(ActiveScan scan) {
+        queries--;
+        keys -= scan.request().keys();
     }
 
     void begun(long waitNanos) {
@@ -39,15 +47,13 @@ final class ScanCounters {
     }
 
     void completed(ActiveScan scan, long turnNanos) {
-        keys -= scan.request().keys();
         arrived++;
         answeredKeyBytes += scan.request().keyBytes();
         lastTurnNanos = turnNanos;
         turns.accept(turnNanos);
     }
 
-    void aborted(ActiveScan scan, ScanAbort why) {
-        keys -= scan.request().keys();
+    void aborted(ScanAbort why) {
         switch (why) {
             case CANCELLED -> cancelled++;
             case EXPIRED -> expired++;
@@ -55,7 +61,7 @@ final class ScanCounters {
         }
     }
 
-    CarouselState state(int queries, int threads, int passKeys) {
+    CarouselState state(int threads, int passKeys) {
         return new CarouselState(
                 queries,
                 keys,

@@ -86,7 +86,7 @@ final class QueryAdmission {
 
         private Place(Peer from) {
             this.from = from;
-            // The scan finds out by itself, when it asks whether the query is cancelled.
+            // The carousel finds out by itself, when it asks whether the query is cancelled.
             this.query = queries.newShare(from, () -> {});
             this.itsKeys = keys.newShare(from, () -> {});
         }

@@ -1,6 +1,7 @@
 package org.morphogen.node.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +76,10 @@ final class TwoNodes implements AutoCloseable {
             assertThat(node.state().queries()).as("queries aboard").isZero();
             assertThat(node.state().failed()).as("queries that a defect ended").isZero();
             node.holder().generations().drop(1, party, GENERATION);
-            assertThat(node.holder().budget().usedBytes()).as("bytes of chunks").isZero();
+            // A worker may still be in the last segment of a cancelled query.
+            await().untilAsserted(() -> assertThat(node.holder().budget().usedBytes())
+                    .as("bytes of chunks")
+                    .isZero());
         }
     }
 

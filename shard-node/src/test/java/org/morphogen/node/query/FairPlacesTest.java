@@ -64,22 +64,24 @@ class FairPlacesTest {
         engine.shut();
         try (QueryClient greedy = new QueryClient(node.endpoint());
                 QueryClient modest = new QueryClient(node.endpoint())) {
-            for (int id = 0; id <= PLACES; id++) {
+            // The scanning threads wait in the first query's segments, so that none is in the newest's.
+            greedy.send(query(0));
+            await().until(() -> engine.waiting() == 3);
+            for (int id = 1; id <= PLACES; id++) {
                 greedy.send(query(id));
             }
             assertBusy(greedy.answer(PLACES));
             await().until(() -> node.state().queries() == PLACES);
             long refused = RefusalCounters.total(Refusal.QUERY);
             modest.send(query(0));
-            // The scan is shut, so it has not noticed the eviction yet.
-            await().until(() -> node.state().queries() == PLACES + 1);
+            assertBusy(greedy.answer(PLACES - 1));
+            assertThat(node.state().queries()).isEqualTo(PLACES);
             engine.open();
 
             assertThat(modest.answer(0).hasRows()).isTrue();
             for (int id = 0; id < PLACES - 1; id++) {
                 assertThat(greedy.answer(id).hasRows()).as("query %d", id).isTrue();
             }
-            assertBusy(greedy.answer(PLACES - 1));
             assertThat(RefusalCounters.total(Refusal.QUERY)).isEqualTo(refused + 1);
         }
     }
@@ -94,8 +96,9 @@ class FairPlacesTest {
             assertThat(client.answer(0).hasRows()).isTrue();
 
             client.send(query(1));
-            assertBusy(client.answer(1));
-            assertThat(client.answer(1).getFailure().getMessage()).contains("more than the party's operator allows");
+            QueryAnswer refused = client.answer(1);
+            assertBusy(refused);
+            assertThat(refused.getFailure().getMessage()).contains("more than the party's operator allows");
         }
     }
 

@@ -127,17 +127,18 @@ class QueryStreamTest {
         engine.shut();
         try (QueryClient second = new QueryClient(node.endpoint());
                 QueryClient third = new QueryClient(node.endpoint())) {
-            sendAndAwaitScan(client, 1, 2, 3);
-            sendAndAwaitScan(second, 4, 5);
+            sendAndAwaitScan(client, 1, 2);
+            sendAndAwaitScan(second, 3, 4);
+            sendAndAwaitScan(third, 5, 6);
 
-            QueryAnswer busy = third.ask(query(6));
+            QueryAnswer busy = third.ask(query(7));
             assertThat(busy.getFailure().getReason()).isEqualTo(FailureReason.BUSY.name());
             assertThat(busy.getFailure().getFactsMap()).containsKey("retryAfterMillis");
             engine.open();
 
             assertRows(client.answer(1));
-            assertRows(second.answer(5));
-            assertRows(third.ask(query(7)));
+            assertRows(second.answer(4));
+            assertRows(third.ask(query(8)));
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.morphogen.node.engine.ScalarEngine;
+import org.morphogen.node.fixture.GatedEngine;
 import org.morphogen.node.fixture.QueryClient;
 import org.morphogen.node.fixture.QueryNode;
 import org.morphogen.node.fixture.SnapshotServer;
@@ -32,6 +32,7 @@ class SlowReaderTest {
     @TempDir
     private Path folder;
 
+    private final GatedEngine engine = new GatedEngine();
     private SyntheticSnapshot snapshot;
     private TableManifest table;
     private QueryNode node;
@@ -47,7 +48,7 @@ class SlowReaderTest {
         node = new QueryNode(
                 0,
                 folder.resolve("node"),
-                new ScalarEngine(),
+                engine,
                 new QueryLimits(2 * QUERIES, 2 * QUERIES * KEYS, QUERIES, MAX_UNREAD_BYTES, Optional.empty()));
         try (SnapshotServer server = new SnapshotServer(snapshot.folder())) {
             node.holder().generations().hold(1, snapshot.assignment(0, 1, server.endpoint()));
@@ -57,6 +58,7 @@ class SlowReaderTest {
 
     @AfterEach
     void stop() {
+        engine.open();
         node.close();
     }
 
@@ -104,9 +106,13 @@ class SlowReaderTest {
             finished.send(wide(100).setQueryId(1).build());
             finished.halfClose();
             await().until(() -> node.state().completed() == 1);
+            engine.shut();
             for (int id = 0; id < QUERIES; id++) {
                 slow.send(request.toBuilder().setQueryId(id).build());
             }
+            await().until(() -> node.state().queries() == QUERIES);
+            engine.open();
+            await().until(() -> node.state().queries() == 0);
             assertThat(quick.ask(request).hasRows()).isTrue();
             finished.read();
             slow.read();
