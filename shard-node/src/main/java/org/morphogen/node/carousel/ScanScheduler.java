@@ -2,7 +2,6 @@ package org.morphogen.node.carousel;
 
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -22,7 +21,7 @@ final class ScanScheduler {
 
     private final int banks;
     private final Set<Integer> attended;
-    private final Map<ChunkRows, SharedChunk> chunks = new IdentityHashMap<>();
+    private final IdentityHashMap<ChunkRows, SharedChunk> chunks = new IdentityHashMap<>();
     private final FairQueue<ActiveScan> queue;
     private final PassBudget budget = new PassBudget();
     private List<ActiveScan> inOrder = List.of();

@@ -127,11 +127,11 @@ final class ShardCall {
                 shareMillis,
                 Deadline.after(shareMillis, TimeUnit.MILLISECONDS));
         running.add(attempt);
-        var _ = attempt.answer().whenComplete((_, _) -> ended.add(attempt));
+        var unused = attempt.answer().whenComplete((rows, failure) -> ended.add(attempt));
         // A replica that is not ready, or has just failed, would only use up the allowance.
         hedge = Optional.ofNullable(unasked.peek())
                 .filter(next -> next.ready() && !streams.avoided().contains(next.endpoint()))
-                .map(_ -> Deadline.after(hedgeMillis, TimeUnit.MILLISECONDS));
+                .map(next -> Deadline.after(hedgeMillis, TimeUnit.MILLISECONDS));
     }
 
     private Deadline nextTimer() {

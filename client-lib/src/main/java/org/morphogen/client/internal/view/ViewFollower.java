@@ -210,7 +210,7 @@ final class ViewFollower implements AutoCloseable {
     private boolean readAll(ManagedChannel channel) {
         CompletableFuture<Boolean> isHung = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, patience.firstView().toNanos(), TimeUnit.NANOSECONDS);
-        var _ = isHung.thenAccept(hung -> {
+        var unused = isHung.thenAccept(hung -> {
             if (hung) {
                 channel.shutdownNow();
             }

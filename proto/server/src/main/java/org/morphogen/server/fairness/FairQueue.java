@@ -29,7 +29,7 @@ public final class FairQueue<T> {
     private final ToDoubleFunction<T> remaining;
     private final DoubleSupplier credit;
     private final Flow all = new Flow(null, "");
-    private final Map<T, Flow> items = new IdentityHashMap<>();
+    private final IdentityHashMap<T, Flow> items = new IdentityHashMap<>();
     private final SequencedSet<Flow> idle = new LinkedHashSet<>();
 
     /**

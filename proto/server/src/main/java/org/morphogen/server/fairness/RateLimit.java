@@ -33,7 +33,8 @@ public final class RateLimit {
         if (peer.isCertified()) {
             return;
         }
-        long untilFull = (long) Math.min(MAX_DEBT_NANOS, nanosUntilFull(peer) + 1e9 * amount / perSecond);
+        long untilFull =
+                (long) Math.min((double) MAX_DEBT_NANOS, (double) nanosUntilFull(peer) + 1e9 * amount / perSecond);
         fullAtNanos.putLast(peer.path().getFirst(), clock.nanos() + untilFull);
         if (fullAtNanos.size() > MAX_CALLERS) {
             fullAtNanos.pollFirstEntry();
