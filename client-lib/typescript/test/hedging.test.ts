@@ -41,8 +41,8 @@ for (const { name, steps } of shared.avoiding) {
       } else {
         now += step.pass;
         assert.deepEqual(
-          ['a', 'b'].filter((node) => avoided.contains(node)),
-          step.avoided,
+          ['a', 'b'].filter((node) => (step.avoided ? avoided.contains(node) : avoided.hasJustFailed(node))),
+          step.avoided ?? step.justFailed,
         );
       }
     }

@@ -5,14 +5,17 @@ const QUERIES_AFTER_SILENCE = 100;
 
 /** The nodes of one party that are asked last for a while. */
 export class AvoidedNodes {
-  private readonly avoided = new Map<string, { readonly millis: number; readonly queries: number }>();
+  private readonly avoided = new Map<string, { readonly millis: number; readonly queries: number; failedAt: number }>();
   private queries = 0;
 
   constructor(private readonly now: () => number = () => Date.now()) {}
 
   /** Notes that a node has refused a call, or is not there. */
   failed(node: string): void {
-    if (!this.contains(node)) {
+    const before = this.avoided.get(node);
+    if (before !== undefined && this.contains(node)) {
+      before.failedAt = this.now();
+    } else {
       this.avoid(node, AFTER_FAILURE_MILLIS, 0);
     }
   }
@@ -33,8 +36,13 @@ export class AvoidedNodes {
     return until !== undefined && (this.now() < until.millis || this.queries < until.queries);
   }
 
+  /** Returns whether a node has failed or was silent so recently that a hedge to it would be wasted. */
+  hasJustFailed(node: string): boolean {
+    return this.now() - (this.avoided.get(node)?.failedAt ?? -Infinity) < AFTER_FAILURE_MILLIS;
+  }
+
   private avoid(node: string, millis: number, queries: number): void {
     [...this.avoided.keys()].filter((one) => !this.contains(one)).forEach((one) => this.avoided.delete(one));
-    this.avoided.set(node, { millis: this.now() + millis, queries: this.queries + queries });
+    this.avoided.set(node, { millis: this.now() + millis, queries: this.queries + queries, failedAt: this.now() });
   }
 }

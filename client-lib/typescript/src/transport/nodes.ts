@@ -106,7 +106,7 @@ export class Nodes {
       },
       hedgeMillis,
       // A replica that has just failed would only use up the allowance.
-      mayHedge: (next) => !this.avoided.contains(next) && this.hedging.tryHedge(),
+      mayHedge: (next) => !this.avoided.hasJustFailed(next) && this.hedging.tryHedge(),
       goesOn: (node, failure) => {
         refusals.set(node, failure);
         if (failure.reason === 'DEADLINE_PASSED') {

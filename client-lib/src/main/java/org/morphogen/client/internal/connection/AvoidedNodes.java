@@ -19,7 +19,7 @@ public final class AvoidedNodes {
     private final Map<Endpoint, Until> avoided = new HashMap<>();
     private long queries;
 
-    private record Until(long nanos, long queries) {}
+    private record Until(long nanos, long queries, long failedNanos) {}
 
     AvoidedNodes(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -27,14 +27,19 @@ public final class AvoidedNodes {
 
     /** Notes that a node has refused a call, or is not there. */
     public synchronized void failed(Endpoint node) {
-        if (!contains(node)) {
-            avoided.put(node, new Until(nanoTime.getAsLong() + AFTER_FAILURE.toNanos(), 0));
-        }
+        long now = nanoTime.getAsLong();
+        Until before = avoided.get(node);
+        avoided.put(
+                node,
+                before != null && contains(node)
+                        ? new Until(before.nanos(), before.queries(), now)
+                        : new Until(now + AFTER_FAILURE.toNanos(), 0, now));
     }
 
     /** Notes that a node has not answered in time, or that another has overtaken it. */
     public synchronized void wasSilent(Endpoint node) {
-        avoided.put(node, new Until(nanoTime.getAsLong() + AFTER_SILENCE.toNanos(), queries + QUERIES_AFTER_SILENCE));
+        long now = nanoTime.getAsLong();
+        avoided.put(node, new Until(now + AFTER_SILENCE.toNanos(), queries + QUERIES_AFTER_SILENCE, now));
     }
 
     /** Notes that a node has answered a query. */
@@ -46,6 +51,12 @@ public final class AvoidedNodes {
     public synchronized boolean contains(Endpoint node) {
         Until until = avoided.get(node);
         return until != null && (nanoTime.getAsLong() - until.nanos() < 0 || queries < until.queries());
+    }
+
+    /** Returns whether a node has failed or was silent so recently that a hedge to it would be wasted. */
+    public synchronized boolean hasJustFailed(Endpoint node) {
+        Until until = avoided.get(node);
+        return until != null && nanoTime.getAsLong() - until.failedNanos() < AFTER_FAILURE.toNanos();
     }
 
     synchronized void keepOnly(Set<Endpoint> nodes) {

@@ -130,7 +130,7 @@ final class ShardCall {
         var unused = attempt.answer().whenComplete((rows, failure) -> ended.add(attempt));
         // A replica that is not ready, or has just failed, would only use up the allowance.
         hedge = Optional.ofNullable(unasked.peek())
-                .filter(next -> next.ready() && !streams.avoided().contains(next.endpoint()))
+                .filter(next -> next.ready() && !streams.avoided().hasJustFailed(next.endpoint()))
                 .map(next -> Deadline.after(hedgeMillis, TimeUnit.MILLISECONDS));
     }
 

@@ -183,6 +183,6 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
 
     @Override
     public String toString() {
-        return "PartyRounds[" + coordinators + "]";
+        return "PartyRounds[party " + coordinators.party() + "]";
     }
 }

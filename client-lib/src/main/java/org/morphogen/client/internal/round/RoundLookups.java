@@ -1,6 +1,7 @@
 package org.morphogen.client.internal.round;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.security.SecureRandom;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.morphogen.client.internal.connection.BusyRetries;
 import org.morphogen.client.internal.connection.NodeStreams;
 import org.morphogen.client.internal.query.BatchSizes;
 import org.morphogen.dpf.DpfKeyCodec;
@@ -130,12 +132,13 @@ final class RoundLookups {
         return handle;
     }
 
-    /** Asks one home of a party, and, if it fails, the next with the same bytes. */
+    /** Asks one home of a party, and, if it fails, the next with the same bytes. If the last is busy, begins again. */
     private CompletableFuture<byte[]> ask(int party, QueryRequest request, int answerBytes) {
         List<Endpoint> homes = homes(party);
         // A silent node leaves time for the others.
         long shareMillis = connections.deadline().toMillis() / homes.size();
-        return askNext(party, homes.iterator(), request, shareMillis)
+        Deadline deadline = Deadline.after(connections.deadline().toMillis(), TimeUnit.MILLISECONDS);
+        return BusyRetries.whileBusy(() -> askNext(party, homes.iterator(), request, shareMillis), deadline)
                 .thenApply(answer -> rows(party, answer, answerBytes));
     }
 

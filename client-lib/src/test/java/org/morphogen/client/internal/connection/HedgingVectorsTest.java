@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,8 +72,9 @@ final class HedgingVectorsTest {
                 avoided.answered(node(step.get("answered").asText()));
             } else {
                 nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(step.get("pass").asLong()));
-                assertThat(Stream.of("a", "b").filter(name -> avoided.contains(node(name))))
-                        .isEqualTo(step.get("avoided")
+                Predicate<Endpoint> listed = step.has("avoided") ? avoided::contains : avoided::hasJustFailed;
+                assertThat(Stream.of("a", "b").filter(name -> listed.test(node(name))))
+                        .isEqualTo(step.get(step.has("avoided") ? "avoided" : "justFailed")
                                 .valueStream()
                                 .map(JsonNode::asText)
                                 .toList());
