@@ -32,6 +32,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
 
     private final int party;
     private final boolean namesTrust;
+    private final boolean wantsToken;
     private final TrustSettings own;
     private final TrustSettings other;
     private final BrowserCalls browser;
@@ -40,6 +41,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     public ClientCalls(ListenerSettings coordinator, ProbeSettings probe, TrustSettings other) {
         this.party = coordinator.party();
         this.namesTrust = probe.namesTrust();
+        this.wantsToken = coordinator.clients().flatMap(port -> port.tokens()).isPresent();
         this.own = probe.trust(coordinator.tls(), coordinator.clients());
         this.other = other;
         GrpcChannels.checkClient(probe.tls());
@@ -103,7 +105,11 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     public Optional<String> excuse(ClientAddress address, MorphogenException failure) {
         boolean isOwn = address.party() == party;
         if (failure.reason() == FailureReason.NOT_ALLOWED) {
-            return Optional.of("it wants a token in '" + (isOwn ? "probe" : "otherParty") + ".tls.token'");
+            // A token that is refused, or a refusal by a party that asks for none, is what clients get too.
+            boolean lacksToken =
+                    isOwn ? wantsToken && own.token().isEmpty() : other.token().isEmpty();
+            return Optional.of("it wants a token in '" + (isOwn ? "probe" : "otherParty") + ".tls.token'")
+                    .filter(_ -> lacksToken);
         }
         boolean lacksTrust = failure.reason() == FailureReason.SETTINGS_INVALID
                 || Throwables.getCausalChain(failure).stream().anyMatch(CertPathBuilderException.class::isInstance);

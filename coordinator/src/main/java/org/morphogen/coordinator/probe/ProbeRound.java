@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.morphogen.coordinator.comparison.RandomLookups;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.AnswerRows;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -82,6 +83,13 @@ final class ProbeRound {
                 probe.run();
             } catch (MorphogenException e) {
                 failures.putIfAbsent(address, e);
+            } catch (RuntimeException e) {
+                // The other party chooses its addresses, and must not be able to end the round with one.
+                failures.putIfAbsent(
+                        address,
+                        FailureReason.UNAVAILABLE
+                                .because(address.endpoint() + " cannot be called: " + e.getMessage())
+                                .causedBy(e));
             }
             return address;
         });

@@ -39,6 +39,10 @@ public final class Prober {
     /** The other party chooses what stands in its addresses. */
     private static final int MAX_SENTENCE_CHARS = 500;
 
+    private static final String SEE_LOG = "the probes broke off; see this coordinator's log";
+    private static final ProbeResults BROKEN_OFF =
+            new ProbeResults(Set.of(), Map.of(), Map.of(0, SEE_LOG, 1, SEE_LOG), Optional.empty());
+
     private final ProbeSettings.Parties parties;
     private final Supplier<Optional<Sight>> sight;
     private final Function<Bytes32, Manifest> manifests;
@@ -111,11 +115,16 @@ public final class Prober {
         earliestNanos = clock.nanos() + SOON.toNanos();
         dueNanos = clock.nanos() + INTERVAL.toNanos();
         int party = now.get().own().getParty();
-        ProbeRound round = new ProbeRound(calls);
-        coordinators.forEach(round::addView);
-        Map<Integer, String> notChecked = addLookups(round, now.get(), sides);
-        round.run();
-        results = judge(round, notChecked);
+        try {
+            ProbeRound round = new ProbeRound(calls);
+            coordinators.forEach(round::addView);
+            Map<Integer, String> notChecked = addLookups(round, now.get(), sides);
+            round.run();
+            results = judge(round, notChecked);
+        } catch (RuntimeException e) {
+            results = BROKEN_OFF;
+            throw e;
+        }
         boolean soon = failedLast.stream()
                 .anyMatch(
                         address -> address.party() == party || !results.failed().containsKey(address));

@@ -89,6 +89,19 @@ class ProberTest {
     }
 
     @Test
+    void anAddressThatCannotBeCalledHidesNoOtherFailure() throws Exception {
+        other = view(1, List.of(replica("unix")));
+        calls.failing.put("own:443", FailureReason.UNAVAILABLE);
+        Prober prober = prober(ProbeSettings.Parties.BOTH);
+        prober.poll();
+        pollAfter(prober, 1);
+
+        assertThat(prober.results().failed().keySet())
+                .extracting(ClientAddress::endpoint)
+                .containsExactlyInAnyOrder("own:443", "unix:443");
+    }
+
+    @Test
     void aWrongSumFailsNoAddress() throws Exception {
         Prober prober = prober(ProbeSettings.Parties.BOTH);
         prober.poll();
@@ -177,6 +190,9 @@ class ProberTest {
         @Override
         public void readView(ClientAddress address) {
             called.add(address.endpoint());
+            if (address.endpoint().startsWith("unix:")) {
+                throw new IllegalArgumentException("not a socket");
+            }
             FailureReason reason = failing.get(address.endpoint());
             if (reason != null) {
                 throw reason.because(address.endpoint() + " fails");
