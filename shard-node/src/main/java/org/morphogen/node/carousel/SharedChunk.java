@@ -33,7 +33,8 @@ final class SharedChunk {
      * far as the batch has room.
      *
      * @param order changes whenever the queries' ranks do
-     * @param creditKeys the room for riders without credit beside a leader with credit, its own keys included
+     * @param creditKeys the room for large riders, and for those without credit, beside a leader with credit; its own keys
+     *     count too
      */
     void take(ChunkScan leader, long order, int creditKeys, SegmentTask into) {
         if (sortedFor != order) {
@@ -44,8 +45,11 @@ final class SharedChunk {
         next = segment + 1;
         into.begin(leader.chunk(), segment);
         into.add(leader);
+        int modestKeys = Math.max(creditKeys, 2 * leader.way().keysPerRow());
         for (ChunkScan rider : chunkScans) {
-            boolean slowsCredit = leader.scan().hasCredit() && !rider.scan().hasCredit();
+            // Everybody has credit at a node that was idle, so credit alone does not make a rider modest.
+            boolean isModest = rider.scan().hasCredit() && rider.way().keysPerRow() <= modestKeys;
+            boolean slowsCredit = leader.scan().hasCredit() && !isModest;
             int room = slowsCredit ? creditKeys : SegmentKeyBatch.MAX_KEYS;
             if (rider.needs(segment) && into.keys() + rider.way().keysPerRow() <= room) {
                 into.add(rider);

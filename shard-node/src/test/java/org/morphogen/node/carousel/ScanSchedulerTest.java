@@ -79,6 +79,16 @@ class ScanSchedulerTest {
     }
 
     @Test
+    void largeQueriesThatFindTheNodeIdleDoNotLengthenAModestOnesPass() {
+        IntStream.rangeClosed(1, 4).forEach(host -> add(host, table, 55));
+        ActiveScan modest = add(100, table, 2);
+
+        take(0);
+
+        assertThat(taken.chunkScans()).extracting(ChunkScan::scan).containsExactly(modest);
+    }
+
+    @Test
     void aLongQueueFillsEveryBatch() {
         List<ActiveScan> all = IntStream.rangeClosed(1, 96)
                 .mapToObj(host -> add(host, table, 8))

@@ -1,5 +1,6 @@
 package org.morphogen.server.fairness;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
  * A limited resource that a server's clients hold, such as connections or places in a queue. Anybody may take what is free.
@@ -19,10 +21,14 @@ import org.jspecify.annotations.Nullable;
  * evict anybody. Thread-safe.
  */
 public final class FairShares {
+    /** Among equal holders nobody is the largest, so a full pool would stay with those who came first. */
+    private static final long TURN_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final long limit;
     private final Victim victim;
     private final Executor evictions;
-    private final Holder all = new Holder(null, "");
+    private final MonotonicClock clock;
+    private final Holder all;
     private long holders;
     private long taken;
     /** Counts the shares that were taken, and so tells which was used last without a clock. */
@@ -38,13 +44,15 @@ public final class FairShares {
 
     public FairShares(long limit, Victim victim) {
         // Whoever takes a share holds locks of its own call, and an eviction needs those of another.
-        this(limit, victim, Thread::startVirtualThread);
+        this(limit, victim, Thread::startVirtualThread, MonotonicClock.SYSTEM);
     }
 
-    FairShares(long limit, Victim victim, Executor evictions) {
+    FairShares(long limit, Victim victim, Executor evictions, MonotonicClock clock) {
         this.limit = limit;
         this.victim = victim;
         this.evictions = evictions;
+        this.clock = clock;
+        this.all = new Holder(null, "");
     }
 
     /**
@@ -100,9 +108,17 @@ public final class FairShares {
             if (level.bySize.first().held > (own == null ? 0 : own.held) + more) {
                 return level.bySize.first();
             }
+            if (own == null && level.equals(all) && hasHadItsTurn(all.bySize.first(), more)) {
+                return all.bySize.first();
+            }
             level = own;
         }
         return null;
+    }
+
+    /** Queries end by themselves; connections and streams may not. */
+    private boolean hasHadItsTurn(Holder oldest, long wanted) {
+        return victim == Victim.IDLEST && oldest.held >= wanted && clock.nanos() - oldest.sinceNanos >= TURN_NANOS;
     }
 
     /** What one client holds for one purpose. Thread-safe. */
@@ -176,6 +192,7 @@ public final class FairShares {
         private final @Nullable Holder parent;
         private final Object key;
         private final long number = holders++;
+        private final long sinceNanos = clock.nanos();
         private final Map<Object, Holder> children = new HashMap<>();
         private final NavigableSet<Holder> bySize =
                 new TreeSet<>(Comparator.<Holder>comparingLong(one -> -one.held).thenComparingLong(one -> one.number));

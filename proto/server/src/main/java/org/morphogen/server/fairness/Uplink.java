@@ -42,7 +42,13 @@ public final class Uplink {
         if (ceiling.isPresent()) {
             Duration debt = ceiling.get().debt(to);
             ceiling.get().charge(to, bytes);
-            clock.sleep(debt);
+            try {
+                clock.sleep(debt);
+            } catch (InterruptedException e) {
+                // Otherwise calls that time out and are retried would raise the debt without end.
+                ceiling.get().charge(to, -bytes);
+                throw e;
+            }
         }
         for (int left = bytes; left > 0 && rate.isPresent(); left -= TURN_BYTES) {
             int now = Math.min(left, TURN_BYTES);

@@ -3,6 +3,7 @@ package org.morphogen.server.fairness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,8 @@ import org.morphogen.server.fairness.FairShares.Victim;
 final class FairSharesTest {
     private static final int LIMIT = 256;
 
-    private final FairShares shares = new FairShares(LIMIT, Victim.NEWEST, Runnable::run);
+    private long nanos;
+    private final FairShares shares = new FairShares(LIMIT, Victim.NEWEST, Runnable::run, () -> nanos);
     private int evictions;
 
     @Test
@@ -37,6 +39,21 @@ final class FairSharesTest {
     }
 
     @Test
+    void equalHoldersKeepAFullPoolForTenSecondsAlone() {
+        FairShares two = new FairShares(2, Victim.IDLEST, Runnable::run, () -> nanos);
+        Share first = two.take(peer("192.0.2.1"), 1, () -> {}).orElseThrow();
+        nanos += Duration.ofSeconds(5).toNanos();
+        Share second = two.take(peer("192.0.2.2"), 1, () -> {}).orElseThrow();
+        assertThat(two.take(peer("192.0.2.3"), 1, () -> {})).isEmpty();
+
+        nanos += Duration.ofSeconds(5).toNanos();
+
+        assertThat(two.take(peer("192.0.2.2"), 1, () -> {})).isEmpty();
+        assertThat(two.take(peer("192.0.2.3"), 1, () -> {})).isPresent();
+        assertThat(List.of(first, second)).filteredOn(Share::isEvicted).containsExactly(first);
+    }
+
+    @Test
     void theLargestHolderLosesItsNewest() {
         Share modest = take(peer("192.0.2.2"), 100).orElseThrow();
         List<Share> greedy = takeAll(peer("192.0.2.1"));
@@ -53,7 +70,7 @@ final class FairSharesTest {
 
     @Test
     void orItsIdlest() {
-        FairShares connections = new FairShares(3, Victim.IDLEST, Runnable::run);
+        FairShares connections = new FairShares(3, Victim.IDLEST, Runnable::run, () -> nanos);
         List<Share> open = IntStream.range(0, 3)
                 .mapToObj(_ -> connections
                         .take(peer("192.0.2.1").wholeAddress(), 1, () -> {})

@@ -1,6 +1,7 @@
 package org.morphogen.server.fairness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.time.Duration;
@@ -23,7 +24,10 @@ final class RatesTest {
         }
 
         @Override
-        public void sleep(Duration time) {
+        public void sleep(Duration time) throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             now += time.toNanos();
         }
     };
@@ -43,6 +47,18 @@ final class RatesTest {
         now += Duration.ofHours(1).toNanos();
         limit.charge(one, 610);
         assertThat(limit.debt(one)).as("an hour's pause saves up no more").hasSeconds(1);
+    }
+
+    @Test
+    void aCancelledCallIsNotCharged() throws InterruptedException {
+        Uplink line = new Uplink(Optional.empty(), MEBIBYTE, clock);
+        line.await(one, 70 << 20);
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> line.await(one, 50 << 20)).isInstanceOf(InterruptedException.class);
+
+        line.await(one, 1);
+
+        assertThat(Duration.ofNanos(now - begin)).hasSeconds(10);
     }
 
     @Test
