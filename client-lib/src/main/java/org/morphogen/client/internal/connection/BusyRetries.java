@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.failure.MorphogenException;
 
@@ -48,8 +47,8 @@ public final class BusyRetries {
                 return CompletableFuture.failedFuture(failed);
             }
             Executor later = CompletableFuture.delayedExecutor(pause.get().toMillis(), TimeUnit.MILLISECONDS);
-            return CompletableFuture.supplyAsync(() -> whileBusy(call, deadline, retries + 1), later)
-                    .thenCompose(Function.identity());
+            return CompletableFuture.runAsync(() -> {}, later)
+                    .thenCompose(paused -> whileBusy(call, deadline, retries + 1));
         });
     }
 }
