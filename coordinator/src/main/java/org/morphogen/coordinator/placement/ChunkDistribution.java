@@ -3,65 +3,96 @@ package org.morphogen.coordinator.placement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
- * Divides a list of chunks among groups of nodes. Each group gets consecutive chunks, possibly none, in proportion to
- * its free memory and never more than fit into it. Group g gets chunks {@code ends[g-1]} to {@code ends[g]-1}.
+ * Divides a list of chunks among groups of nodes. Each group gets consecutive chunks, possibly none, and never more than fit
+ * into its memory. Group g gets chunks {@code ends[g-1]} to {@code ends[g]-1}.
  *
- * <p>The boundary between two groups is the end of the chunk that is nearest to the exact proportion, moved only as far
- * as the memory of this group and of the later ones requires. A division is found whenever one exists for the groups in
- * the given order.
+ * <p>The busiest group sets a party's throughput, so its load over its size is the least that memory allows. Within that, each
+ * boundary is the end of the chunk that is nearest to the exact proportion. A division is found whenever one exists for the
+ * groups in the given order.
  */
 final class ChunkDistribution {
+    /** Enough to reach a double's precision from any start. */
+    private static final int BISECTIONS = 128;
+
     /** {@code bytesBefore[i]} is the size of all chunks before chunk i. */
     private final long[] bytesBefore;
 
+    private final long[] loadBefore;
     private final long[] roomBytes;
+    private final long[] sizes;
 
-    private ChunkDistribution(List<SizedChunk> chunks, long[] roomBytes) {
-        this.bytesBefore = new long[chunks.size() + 1];
-        for (int i = 0; i < chunks.size(); i++) {
-            bytesBefore[i + 1] = bytesBefore[i] + chunks.get(i).bytes();
-        }
-        this.roomBytes = roomBytes;
+    private ChunkDistribution(
+            List<SizedChunk> chunks,
+            ToLongFunction<SizedChunk> load,
+            List<NodeGroup> groups,
+            ToLongFunction<NodeGroup> size) {
+        this.bytesBefore = sumsBefore(chunks, SizedChunk::bytes);
+        this.loadBefore = sumsBefore(chunks, load);
+        this.roomBytes = groups.stream().mapToLong(NodeGroup::roomBytes).toArray();
+        this.sizes = groups.stream().mapToLong(size).toArray();
     }
 
-    /**
-     * Returns for each group of nodes the number of the chunk after its last one; empty if the groups have too little
-     * memory.
-     */
-    static Optional<int[]> ends(List<SizedChunk> chunks, long[] roomBytes) {
-        return new ChunkDistribution(chunks, roomBytes).ends();
+    /** Balances arithmetic. Returns the groups' ends; empty if they have too little memory. */
+    static Optional<int[]> byWork(List<SizedChunk> chunks, List<NodeGroup> groups) {
+        return new ChunkDistribution(chunks, SizedChunk::work, groups, NodeGroup::size).ends();
+    }
+
+    /** Like {@link #byWork}, but balances memory, for nodes that are short of it. */
+    static Optional<int[]> byBytes(List<SizedChunk> chunks, List<NodeGroup> groups) {
+        return new ChunkDistribution(chunks, SizedChunk::bytes, groups, NodeGroup::roomBytes).ends();
+    }
+
+    private static long[] sumsBefore(List<SizedChunk> chunks, ToLongFunction<SizedChunk> value) {
+        long[] sums = new long[chunks.size() + 1];
+        for (int i = 0; i < chunks.size(); i++) {
+            sums[i + 1] = sums[i] + value.applyAsLong(chunks.get(i));
+        }
+        return sums;
     }
 
     private Optional<int[]> ends() {
-        int[] earliest = earliestStarts();
-        if (earliest[0] > 0) {
+        int count = loadBefore.length - 1;
+        double tooLow = 0;
+        double limit = loadBefore[count];
+        if (earliestStarts(limit)[0] > 0) {
             return Optional.empty();
         }
-        int[] ends = new int[roomBytes.length];
-        double share = bytesBefore[bytesBefore.length - 1]
-                / (double) Math.max(1, Arrays.stream(roomBytes).sum());
+        for (int i = 0; i < BISECTIONS; i++) {
+            double middle = (tooLow + limit) / 2;
+            if (earliestStarts(middle)[0] > 0) {
+                tooLow = middle;
+            } else {
+                limit = middle;
+            }
+        }
+        int[] earliest = earliestStarts(limit);
+        int[] ends = new int[sizes.length];
+        double share =
+                loadBefore[count] / (double) Math.max(1, Arrays.stream(sizes).sum());
         double target = 0;
         int start = 0;
-        for (int g = 0; g < roomBytes.length; g++) {
-            target += share * roomBytes[g];
-            int last = lastWithin(bytesBefore[start] + roomBytes[g]);
+        for (int g = 0; g < sizes.length; g++) {
+            target += share * sizes[g];
+            int last = start;
+            while (last < count && fits(g, start, last + 1, limit)) {
+                last++;
+            }
             start = Math.clamp(nearest(target), Math.max(start, earliest[g + 1]), last);
             ends[g] = start;
         }
         return Optional.of(ends);
     }
 
-    /**
-     * Returns for each group g of nodes the first chunk from which groups g, g+1, ... can hold all remaining chunks.
-     */
-    private int[] earliestStarts() {
-        int[] starts = new int[roomBytes.length + 1];
-        starts[roomBytes.length] = bytesBefore.length - 1;
-        for (int g = roomBytes.length - 1; g >= 0; g--) {
+    /** Returns for each group g of nodes the first chunk from which groups g, g+1, ... can take all remaining chunks. */
+    private int[] earliestStarts(double limit) {
+        int[] starts = new int[sizes.length + 1];
+        starts[sizes.length] = bytesBefore.length - 1;
+        for (int g = sizes.length - 1; g >= 0; g--) {
             int start = starts[g + 1];
-            while (start > 0 && bytesBefore[starts[g + 1]] - bytesBefore[start - 1] <= roomBytes[g]) {
+            while (start > 0 && fits(g, start - 1, starts[g + 1], limit)) {
                 start--;
             }
             starts[g] = start;
@@ -69,14 +100,16 @@ final class ChunkDistribution {
         return starts;
     }
 
-    private int lastWithin(long bytes) {
-        int found = Arrays.binarySearch(bytesBefore, bytes);
-        return found >= 0 ? found : -found - 2;
+    /** @param limit the most load for each unit of a group's size */
+    private boolean fits(int group, int start, int end, double limit) {
+        return bytesBefore[end] - bytesBefore[start] <= roomBytes[group]
+                && loadBefore[end] - loadBefore[start] <= limit * sizes[group];
     }
 
-    private int nearest(double bytes) {
-        int below = lastWithin((long) bytes);
-        boolean up = below + 1 < bytesBefore.length && bytesBefore[below + 1] - bytes < bytes - bytesBefore[below];
+    private int nearest(double load) {
+        int found = Arrays.binarySearch(loadBefore, (long) load);
+        int below = found >= 0 ? found : -found - 2;
+        boolean up = below + 1 < loadBefore.length && loadBefore[below + 1] - load < load - loadBefore[below];
         return up ? below + 1 : below;
     }
 }

@@ -33,6 +33,14 @@ final class DraftShard {
         return bytes;
     }
 
+    long work() {
+        return workOfLast(chunks.size());
+    }
+
+    long workOfLast(int count) {
+        return last(count).stream().mapToLong(SizedChunk::work).sum();
+    }
+
     long bytesOfLast(int count) {
         return bytes(last(count));
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Moves chunks so that nodes hold alike, one improvement at a time. Moves little: chunks that stay where they are cost nothing.
@@ -54,19 +55,23 @@ final class EvenLoad {
     }
 
     /**
-     * Returns how many chunks to take from each shard for a new one, so that this gets about a share of all; none if chunks are
+     * Returns how many chunks to take from each shard for a new one, so that this gets about a share of all work; none if chunks are
      * too large for that, or the room too small.
      */
     private Map<DraftShard, Integer> parts(double share, long room) {
         Map<DraftShard, Integer> parts = new LinkedHashMap<>();
         long taken = 0;
+        long left = room;
         double wanted = 0;
         for (DraftShard shard : draft.shards()) {
-            wanted += share * shard.bytes();
-            int count = lastChunks(shard, Math.min((long) wanted, room) - taken);
+            wanted += share * shard.work();
+            int count = Math.min(
+                    lastChunks(shard, SizedChunk::work, (long) wanted - taken),
+                    lastChunks(shard, SizedChunk::bytes, left));
             if (count > 0) {
                 parts.put(shard, count);
-                taken += shard.bytesOfLast(count);
+                taken += shard.workOfLast(count);
+                left -= shard.bytesOfLast(count);
             }
         }
         return taken < wanted / 2 ? Map.of() : parts;
@@ -99,14 +104,13 @@ final class EvenLoad {
                 .toList();
     }
 
-    /** Returns how many of a shard's last chunks have about so many bytes; at least one chunk stays. */
-    private static int lastChunks(DraftShard shard, long bytes) {
-        List<SizedChunk> chunks = shard.chunks();
-        long left = bytes;
+    /** Returns how many of a shard's last chunks stay within an amount of some measure; at least one chunk stays. */
+    private static int lastChunks(DraftShard shard, ToLongFunction<SizedChunk> measure, long amount) {
+        List<SizedChunk> chunks = shard.chunks().reversed();
+        long left = amount;
         int count = 0;
-        while (count < chunks.size() - 1
-                && chunks.get(chunks.size() - 1 - count).bytes() <= left) {
-            left -= chunks.get(chunks.size() - 1 - count).bytes();
+        while (count < chunks.size() - 1 && measure.applyAsLong(chunks.get(count)) <= left) {
+            left -= measure.applyAsLong(chunks.get(count));
             count++;
         }
         return count;
@@ -150,7 +154,9 @@ final class EvenLoad {
     private boolean move(PlannedNode from, PlannedNode to) {
         long half = Math.min((draft.load(from) - draft.load(to)) / 2, draft.free(to));
         for (DraftShard shard : draft.held(from).toList()) {
-            int count = shard.isHeldBy(to.nodeId()) || draft.inZone(to, shard) > 0 ? 0 : lastChunks(shard, half);
+            int count = shard.isHeldBy(to.nodeId()) || draft.inZone(to, shard) > 0
+                    ? 0
+                    : lastChunks(shard, SizedChunk::bytes, half);
             if (count > 0) {
                 DraftShard part = shard.splitOff(count);
                 part.add(to.nodeId());

@@ -15,6 +15,16 @@ record NodeGroup(List<NodeCapacity> nodes, long roomBytes) {
     }
 
     /**
+     * Returns the size of the smallest machine. Free memory would not do for a share of the work: an earlier generation has
+     * taken more of it on some nodes than on others.
+     */
+    long size() {
+        return roomBytes == 0
+                ? 0
+                : nodes.stream().mapToLong(NodeCapacity::limitBytes).min().orElseThrow();
+    }
+
+    /**
      * Forms groups of {@code replicas} nodes, so that no node is in two groups; some nodes may be left over. The nodes of a
      * group are in different zones if there are such.
      *

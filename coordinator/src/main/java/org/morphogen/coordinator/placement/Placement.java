@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,9 +38,15 @@ public final class Placement {
      */
     public static List<ShardRecord> place(Collection<NodeCapacity> nodes, List<SizedChunk> chunks, int replicas) {
         List<NodeCapacity> ordered = nodes.stream().sorted(LARGEST_FIRST).toList();
-        return Stream.concat(Stream.of(NodeGroup.disjoint(ordered, replicas)), rings(ordered, replicas))
-                .flatMap(groups -> drafts(groups, chunks).stream())
-                .findFirst()
+        List<NodeGroup> disjoint = NodeGroup.disjoint(ordered, replicas);
+        return ChunkDistribution.byWork(chunks, disjoint)
+                .map(ends -> drafts(disjoint, chunks, ends))
+                .or(() -> rings(ordered, replicas)
+                        .flatMap(ring ->
+                                ChunkDistribution.byBytes(chunks, ring)
+                                        .map(ends -> drafts(ring, chunks, ends))
+                                        .stream())
+                        .findFirst())
                 .map(drafts -> withSpareNodes(drafts, ordered))
                 .orElseThrow(() -> lacking(ordered, chunks, replicas));
     }
@@ -55,19 +60,16 @@ public final class Placement {
                 .mapToObj(left -> NodeGroup.withRing(ordered.subList(0, ordered.size() - left), replicas));
     }
 
-    private static Optional<List<Draft>> drafts(List<NodeGroup> groups, List<SizedChunk> chunks) {
-        long[] roomBytes = groups.stream().mapToLong(NodeGroup::roomBytes).toArray();
-        return ChunkDistribution.ends(chunks, roomBytes).map(ends -> {
-            List<Draft> drafts = new ArrayList<>();
-            for (int g = 0; g < ends.length; g++) {
-                List<SizedChunk> run = chunks.subList(g == 0 ? 0 : ends[g - 1], ends[g]);
-                if (!run.isEmpty()) {
-                    drafts.add(new Draft(
-                            drafts.size(), new ArrayList<>(groups.get(g).nodes()), run));
-                }
+    private static List<Draft> drafts(List<NodeGroup> groups, List<SizedChunk> chunks, int[] ends) {
+        List<Draft> drafts = new ArrayList<>();
+        for (int g = 0; g < ends.length; g++) {
+            List<SizedChunk> run = chunks.subList(g == 0 ? 0 : ends[g - 1], ends[g]);
+            if (!run.isEmpty()) {
+                drafts.add(
+                        new Draft(drafts.size(), new ArrayList<>(groups.get(g).nodes()), run));
             }
-            return drafts;
-        });
+        }
+        return drafts;
     }
 
     private static List<ShardRecord> withSpareNodes(List<Draft> drafts, List<NodeCapacity> ordered) {

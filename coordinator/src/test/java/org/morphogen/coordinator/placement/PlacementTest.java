@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -73,6 +74,77 @@ class PlacementTest {
                 assertThat((double) loads[g]).as(about + ", group " + g).isBetween(share - largest, share + largest);
             }
         }
+    }
+
+    /** The state of {@code bench crowd}, whose small branch tables take nearly a third of the arithmetic. */
+    @Test
+    void balancesWorkAndNotBytes() {
+        List<SizedChunk> chunks = new ArrayList<>();
+        addTable(chunks, "account-branches", 560, 27_520);
+        addTable(chunks, "account-groups", 4096, 90_624);
+        addTable(chunks, "code", 2048, 1792);
+        addTable(chunks, "slot-branches", 560, 127_360);
+        addTable(chunks, "slot-groups", 4096, 324_224);
+        Map<String, Integer> measuredKeys = Map.of(
+                "account-branches", 1024, "account-groups", 114, "code", 104, "slot-branches", 896, "slot-groups", 116);
+        List<NodeCapacity> nodes =
+                IntStream.range(0, 4).mapToObj(i -> node("n" + i, 8L << 30)).toList();
+
+        LongSummaryStatistics work = Placement.place(nodes, chunks, 1).stream()
+                .mapToLong(shard -> chunks.stream()
+                        .filter(chunk -> shard.chunks().contains(chunk.id()))
+                        .mapToLong(chunk -> chunk.bytes()
+                                * measuredKeys.getOrDefault(chunk.id().table(), 0))
+                        .sum())
+                .summaryStatistics();
+
+        assertThat(work.getCount()).isEqualTo(4);
+        assertThat(work.getMax() / work.getAverage()).isLessThan(1.25);
+    }
+
+    private static void addTable(List<SizedChunk> chunks, String name, int rowBytes, int rows) {
+        int chunkRows = Integer.highestOneBit((1 << 30) / rowBytes);
+        for (int way = 0; way < 3; way++) {
+            for (int first = 0; first < rows; first += chunkRows) {
+                chunks.add(new SizedChunk(
+                        new ChunkId(name, way, first / chunkRows),
+                        (long) Math.min(chunkRows, rows - first) * rowBytes,
+                        WalletLoad.keysPerRow(name, rows, rowBytes)));
+            }
+        }
+    }
+
+    @Test
+    void branchesOfMainnetsSizeWeighLessBecauseTheyHaveLanes() {
+        assertThat(WalletLoad.keysPerRow("slot-branches", 127_360, 560)).isEqualTo(128);
+        assertThat(WalletLoad.keysPerRow("slot-branches", 8_000_000, 560)).isEqualTo(28);
+        assertThat(WalletLoad.keysPerRow("slot-groups", 7_000_000, 4096)).isEqualTo(16);
+    }
+
+    @Test
+    void workIsBalancedOnlyAsFarAsMemoryAllows() {
+        List<SizedChunk> chunks = IntStream.range(0, 8)
+                .mapToObj(i -> new SizedChunk(new ChunkId("t", 0, i), 10, i < 2 ? 3 : 1))
+                .toList();
+
+        assertThat(chunkCounts(List.of(node("a", 60), node("b", 60)), chunks)).containsExactly(2, 6);
+        assertThat(chunkCounts(List.of(node("a", 50), node("b", 50)), chunks)).containsExactly(3, 5);
+    }
+
+    @Test
+    void equalMachinesGetEqualWorkWhateverTheyStillHold() {
+        List<SizedChunk> chunks =
+                IntStream.range(0, 8).mapToObj(i -> chunk(0, i, 10)).toList();
+        List<NodeCapacity> nodes =
+                List.of(NodeCapacity.of("a", "127.0.0.1:1", 120, 10), NodeCapacity.of("b", "127.0.0.1:1", 120, 70));
+
+        assertThat(chunkCounts(nodes, chunks)).containsExactly(4, 4);
+    }
+
+    private static List<Integer> chunkCounts(List<NodeCapacity> nodes, List<SizedChunk> chunks) {
+        return Placement.place(nodes, chunks, 1).stream()
+                .map(shard -> shard.chunks().size())
+                .toList();
     }
 
     @Test

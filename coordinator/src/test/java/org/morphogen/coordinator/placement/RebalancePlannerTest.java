@@ -110,6 +110,23 @@ final class RebalancePlannerTest {
     }
 
     @Test
+    void aNewNodeTakesItsShareOfTheWork() {
+        List<SizedChunk> chunks = IntStream.range(0, 8)
+                .mapToObj(i -> new SizedChunk(new ChunkId("t", 0, i), 10, i < 2 ? 3 : 1))
+                .toList();
+        AssignmentRecord present = new AssignmentRecord(
+                1, 1, Placement.place(List.of(new NodeCapacity("a", "127.0.0.1:1", 80)), chunks, 1));
+        Map<String, PlannedNode> nodes = new HashMap<>();
+        List.of("a", "b").forEach(id -> nodes.put(id, new PlannedNode(id, "127.0.0.1:1", "", 80, Standing.IN_USE)));
+
+        AssignmentRecord next = new RebalancePlanner(chunks, nodes, 1)
+                .after(present, (node, _) -> node.equals("a"), true)
+                .orElseThrow();
+
+        assertThat(next.chunksOf("b")).hasSize(6);
+    }
+
+    @Test
     void aFourthNodeRelievesThreeThatShare() {
         Cluster cluster = new Cluster(2, 3, 90, 70 * 10);
         assertThat(cluster.present.shards()).hasSize(3);

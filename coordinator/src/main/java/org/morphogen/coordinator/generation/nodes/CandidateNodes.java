@@ -84,7 +84,7 @@ public record CandidateNodes(List<NodeCapacity> nodes, String limits) {
             return new NodeCapacity(nodeId, endpoint, 0);
         }
         NodeCapacity disk = status.hasDiskFreeBytes()
-                ? NodeCapacity.of(nodeId, endpoint, status.getDiskFreeBytes() + replacedBytes, comingBytes)
+                ? memory.withAtMost(status.getDiskFreeBytes() + replacedBytes - comingBytes)
                 : memory;
         if (disk.freeBytes() >= memory.freeBytes()) {
             return memory;
