@@ -34,7 +34,7 @@ final class SharedChunk {
      *
      * @param order changes whenever the queries' ranks do
      * @param creditKeys the room for large riders, and for those without credit, beside a leader with credit; its own keys
-     *     count too
+     *     count too, and each modest rider adds twice its own
      */
     void take(ChunkScan leader, long order, int creditKeys, SegmentTask into) {
         if (sortedFor != order) {
@@ -46,13 +46,17 @@ final class SharedChunk {
         into.begin(leader.chunk(), segment);
         into.add(leader);
         int modestKeys = Math.max(creditKeys, 2 * leader.way().keysPerRow());
+        int limitedRoom = creditKeys;
         for (ChunkScan rider : chunkScans) {
+            int keys = rider.way().keysPerRow();
             // Everybody has credit at a node that was idle, so credit alone does not make a rider modest.
-            boolean isModest = rider.scan().hasCredit() && rider.way().keysPerRow() <= modestKeys;
+            boolean isModest = rider.scan().hasCredit() && keys <= modestKeys;
             boolean slowsCredit = leader.scan().hasCredit() && !isModest;
-            int room = slowsCredit ? creditKeys : SegmentKeyBatch.MAX_KEYS;
-            if (rider.needs(segment) && into.keys() + rider.way().keysPerRow() <= room) {
+            int room = slowsCredit ? Math.min(limitedRoom, SegmentKeyBatch.MAX_KEYS) : SegmentKeyBatch.MAX_KEYS;
+            if (rider.needs(segment) && into.keys() + keys <= room) {
                 into.add(rider);
+                // The others may double what the modest take. Else a crowd would keep every batch small.
+                limitedRoom += isModest ? 2 * keys : 0;
             }
         }
     }

@@ -79,6 +79,21 @@ class ScanSchedulerTest {
     }
 
     @Test
+    void theMoreModestCallersShareAPassTheMoreOthersRideAlong() {
+        for (int host = 1; host <= 32; host++) {
+            for (int i = 0; i < 32; i++) {
+                add(host, table, 8);
+            }
+        }
+        IntStream.range(0, 20 * SEGMENTS).forEach(_ -> take(0));
+
+        IntStream.range(100, 105).forEach(host -> add(host, table, 8));
+        take(0);
+
+        assertThat(taken.keys()).isEqualTo(scheduler.budget().keys() + 2 * 4 * 8);
+    }
+
+    @Test
     void largeQueriesThatFindTheNodeIdleDoNotLengthenAModestOnesPass() {
         IntStream.rangeClosed(1, 4).forEach(host -> add(host, table, 55));
         ActiveScan modest = add(100, table, 2);
