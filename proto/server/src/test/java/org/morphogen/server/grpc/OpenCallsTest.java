@@ -75,9 +75,10 @@ final class OpenCallsTest {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws InterruptedException {
         channels.forEach(ManagedChannel::shutdownNow);
-        server.shutdownNow();
+        // A server that outlives its executor logs into the next test.
+        server.shutdownNow().awaitTermination();
         executor.shutdownNow();
     }
 
