@@ -183,7 +183,8 @@ final class RecordBinder {
         return Arrays.stream(type.getRecordComponents()).allMatch(component -> {
             Setting setting = component.getAnnotation(Setting.class);
             return component.getType() == Optional.class
-                    || (setting != null && !setting.byDefault().isEmpty());
+                    || (setting != null && !setting.byDefault().isEmpty())
+                    || (setting == null && component.getType().isRecord() && allDefaulted(component.getType()));
         });
     }
 
