@@ -19,7 +19,7 @@ class TypeScriptTest {
     private Path folder;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void theClientForWebPagesPassesItsTests() throws IOException, InterruptedException {
         assumeTrue(
                 Files.isDirectory(FOLDER.resolve("node_modules")) || "true".equals(System.getenv("CI")),

@@ -160,7 +160,7 @@ class PartyConditionTest {
 
             assertThat(condition.getState()).isEqualTo(State.DEGRADED);
             assertThat(condition.getProblems(0).getDescription())
-                    .startsWith("Lookups are answered for block 5, and no newer one is taken in.")
+                    .startsWith("This party's head is block 5, and no newer one is taken in.")
                     .contains("is not on the chain");
         }
     }

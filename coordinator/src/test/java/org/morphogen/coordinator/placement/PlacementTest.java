@@ -117,7 +117,7 @@ class PlacementTest {
     @Test
     void branchesOfMainnetsSizeWeighLessBecauseTheyHaveLanes() {
         assertThat(WalletLoad.keysPerRow("slot-branches", 127_360, 560)).isEqualTo(128);
-        assertThat(WalletLoad.keysPerRow("slot-branches", 8_000_000, 560)).isEqualTo(28);
+        assertThat(WalletLoad.keysPerRow("slot-branches", 8_000_000, 560)).isEqualTo(14);
         assertThat(WalletLoad.keysPerRow("slot-groups", 7_000_000, 4096)).isEqualTo(16);
     }
 

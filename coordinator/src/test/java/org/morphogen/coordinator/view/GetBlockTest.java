@@ -2,6 +2,7 @@ package org.morphogen.coordinator.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,8 +74,10 @@ class GetBlockTest {
     @Test
     void blocksOfManyPartsComeOverGrpcAndWebSocket() throws Exception {
         for (long number : List.of(HEAD, 1L)) {
-            assertThat(party.unpacked("c1", stub -> stub.getBlock(request(number))))
-                    .isEqualTo(chain.payload(number));
+            // A fetch that outlasts the first call's wait goes on, and a wallet asks again.
+            byte[] block = await().atMost(Duration.ofMinutes(2))
+                    .until(() -> party.unpacked("c1", stub -> stub.getBlock(request(number))), got -> got.length > 0);
+            assertThat(block).isEqualTo(chain.payload(number));
             assertThat(overWebSocket(request(number))).isEqualTo(chain.payload(number));
         }
         GetBlockRequest unknown = request(1).toBuilder().setBlockNumber(2).build();

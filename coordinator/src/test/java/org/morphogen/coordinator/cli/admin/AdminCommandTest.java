@@ -78,7 +78,8 @@ class AdminCommandTest {
         assertThat(admin("status")).isZero();
         assertThat(out.lines())
                 .containsExactly(
-                        "lookups      yes at this party, for block 5. The other party is not checked; that needs 'otherParty'.",
+                        "lookups      not checked at this party: 'probe.parties' leaves it out. It lists block 5."
+                                + " This party follows no chain; set 'ethereumNode'.",
                         "party        0",
                         "state        SERVING",
                         "leader       c1 at " + coordinator.endpoint(),
