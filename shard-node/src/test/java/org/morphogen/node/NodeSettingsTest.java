@@ -37,7 +37,7 @@ class NodeSettingsTest {
         assertThat(settings.scanThreadCount(new ScalarEngine()))
                 .isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(settings.tls().isEmpty()).isTrue();
-        assertThat(settings.queryLimits().maxQueriesInFlight()).isEqualTo(256);
+        assertThat(settings.queryLimits().maxQueriesInFlight()).isEqualTo(1024);
     }
 
     @Test

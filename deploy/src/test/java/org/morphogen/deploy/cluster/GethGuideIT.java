@@ -64,7 +64,7 @@ class GethGuideIT {
                 // In archive mode geth first indexes its history.
                 await().ignoreExceptions()
                         .until(() -> geth.call("eth_getBalance", PAYEE, "0x1").isTextual());
-                assertThat(run("Check", party, environment))
+                assertThat(run("Name", party, environment))
                         .contains("Geth/v1.17.11", "1337", "a snapshot of block 0 or later")
                         .doesNotContain("wrong:");
                 cluster.restartCoordinator(0);

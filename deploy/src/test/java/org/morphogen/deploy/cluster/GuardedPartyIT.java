@@ -109,6 +109,9 @@ class GuardedPartyIT {
         append(
                 party.coordinatorSettings(),
                 tls(own, "c") + door(known, coordinatorDoor) + "httpListen: " + http(cluster) + "\n");
+        append(
+                party.coordinatorSettings(),
+                "probe: {tls: {trusted: %s/authority.pem, token: \"%s\"}}\n".formatted(known, TOKEN));
         append(party.nodeSettings(0), tls(own, node(number)) + door(known, nodeDoor));
         for (String person : List.of("o", "v")) {
             Files.writeString(
@@ -221,7 +224,8 @@ class GuardedPartyIT {
         assertThat(get("/metrics"))
                 .contains("morphogen_certificate_days{file=\"" + folder.resolve("own-0/c.pem") + "\"} 39")
                 .contains("morphogen_party_state{state=\"SERVING\"} 1.0");
-        assertThat(get("/")).contains("Can clients look up? <strong>yes", "<meter", "node-0a");
+        await().untilAsserted(
+                        () -> assertThat(get("/")).contains("Can clients look up? <strong>yes", "<meter", "node-0a"));
     }
 
     private String get(String path) throws IOException, InterruptedException {
