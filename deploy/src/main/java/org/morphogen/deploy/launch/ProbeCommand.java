@@ -22,6 +22,7 @@ import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -69,6 +70,9 @@ final class ProbeCommand implements Callable<Integer> {
     @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
     private OutputFormat output = OutputFormat.TEXT;
 
+    @Mixin
+    private ServerProcess process = new ServerProcess();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -100,6 +104,7 @@ final class ProbeCommand implements Callable<Integer> {
         gauges.add("block.age.seconds", "Age of that block.", probe -> Optional.ofNullable(probe.blockAgeSeconds()));
         try (MonitoringServer _ =
                 MonitoringServer.open(at, at.host(), metrics, new Health(List::of, List::of), Map.of())) {
+            process.endWithOwner();
             while (true) {
                 OutsideProbe probe = OutsideProbe.make(settings, Duration.ofSeconds(maxAgeSeconds));
                 if (!last.getAndSet(Optional.of(probe))

@@ -31,7 +31,8 @@ final class ServerProcess {
         }
     }
 
-    private void endWithOwner() {
+    /** Ends this process with the one that {@code --exit-with} names, if any. */
+    void endWithOwner() {
         if (ownerPid < 0) {
             return;
         }

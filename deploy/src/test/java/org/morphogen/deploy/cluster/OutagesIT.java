@@ -45,7 +45,6 @@ import org.morphogen.transport.Endpoint;
  * Two parties of real processes follow a geth, and a wallet asks a real gateway; all have their default times. In each outage of
  * party 1, both parties' status and metric come to say what the wallet gets. The test prints how long that took.
  */
-@Tag("long")
 @SuppressWarnings("NullAway.Init")
 class OutagesIT {
     private static final Duration UNTIL_TOO_OLD = Duration.ofMinutes(5);
@@ -65,17 +64,23 @@ class OutagesIT {
     private Endpoint outside;
 
     @Test
+    void aPortThatOnlyClientsCannotReachIsAnOutage() throws Exception {
+        try (parts) {
+            start();
+            recovers("the start");
+            aNodesPortCloses(Rule.REJECT);
+        }
+    }
+
+    @Test
+    @Tag("long")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void statusSaysWhatAWalletGets() throws Exception {
         try (parts) {
             start();
             recovers("the start");
             for (Rule rule : List.of(Rule.REJECT, Rule.DROP)) {
-                beforeNode.set(rule);
-                fails("the node's port: " + rule, "Clients get no answer from node-1a");
-                assertThat(balance()).contains("\"error\"");
-                beforeNode.set(Rule.PASS);
-                recovers("the node's port");
+                aNodesPortCloses(rule);
 
                 beforeCoordinator.set(rule);
                 fails("the coordinator's port: " + rule, "Clients get no answer from coordinator-1");
@@ -96,6 +101,14 @@ class OutagesIT {
             cluster.party(1).startZooKeeper();
             recovers("ZooKeeper");
         }
+    }
+
+    private void aNodesPortCloses(Rule rule) throws IOException {
+        beforeNode.set(rule);
+        fails("the node's port: " + rule, "Clients get no answer from node-1a");
+        assertThat(balance()).contains("\"error\"");
+        beforeNode.set(Rule.PASS);
+        recovers("the node's port");
     }
 
     private void aNodeStartsBehindAClosedPort() throws Exception {
