@@ -38,7 +38,7 @@ groups:
           summary: "A read from outside fails, or wallets refuse its block"
           action: "The output of morphogen probe says why; morphogen admin status says which party is at fault."
       - alert: MorphogenNearCapacity
-        expr: rate(morphogen_scan_busy_seconds_total[5m]) > 0.5
+        expr: rate(morphogen_scan_busy_seconds_total[5m]) > 0.35
         for: 10m
         labels: { severity: warning }
         annotations:
