@@ -27,6 +27,11 @@
       <groupId>org.morphogen</groupId>
       <artifactId>morphogen-server</artifactId>
     </dependency>
+    <!-- Java's own HTTP client speaks no SOCKS. -->
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-client</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-server</artifactId>

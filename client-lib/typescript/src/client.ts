@@ -16,6 +16,7 @@ import { PAUSE_MILLIS } from './read/pause.js';
 import { askForAccounts, askForCode, type Wanted } from './read/question.js';
 import { rehearse } from './read/rehearsal.js';
 import { isExposed, requireSeparate } from './transport/separation.js';
+import { bypassesTor, requireReachable } from './transport/tor.js';
 import { invalidProof } from './trie/verifier.js';
 import type { BlockInfo } from './view/view.js';
 import { warnOnce } from './warning.js';
@@ -28,8 +29,13 @@ export interface Settings {
   readonly headers?: Headers | undefined;
   /** What the operators of party 0 and party 1 have given to this client, if they want to know who asks. */
   readonly tokens?: readonly [string, string] | undefined;
-  /** For programs outside of browsers, e.g. the class of the package `ws`. */
-  readonly webSocket?: WebSocketClass | undefined;
+  /** For programs outside of browsers, e.g. the class of the package `ws`; or one class for each party. */
+  readonly webSocket?: WebSocketClass | readonly [WebSocketClass, WebSocketClass] | undefined;
+  /**
+   * Says that connections go through Tor: in Tor Browser, or by `webSocket`. Parties may then be onion services, and time
+   * limits fit a slow line.
+   */
+  readonly tor?: boolean | undefined;
   /** Where to note corrupted answers; `localStorage` unless you say otherwise. Extensions have to bring their own. */
   readonly notes?: Notes | undefined;
   /** Length of the longest code that the chain allows; 24576 unless you, or both parties, state a higher one. */
@@ -100,7 +106,9 @@ export class Client implements Reader {
       throw new MorphogenError('REQUEST_INVALID', 'parties: name a coordinator of each party.');
     }
     requireSeparate(coordinators);
-    if (coordinators.flat().some(isExposed)) {
+    const { tor = false } = settings;
+    requireReachable(coordinators.flat(), tor);
+    if (coordinators.flat().some((url) => isExposed(url, tor))) {
       warnOnce('a party is reached in plain text. Who reads both connections learns what is looked up: use https://.');
     }
     this.vouching = new Vouching(settings.headers);
@@ -112,17 +120,11 @@ export class Client implements Reader {
     if (typeof roundPause !== 'number' || !(roundPause >= 1 && roundPause <= 1000)) {
       throw new MorphogenError('REQUEST_INVALID', 'roundPause: must be 1 to 1000 milliseconds.');
     }
-    const webSocket = settings.webSocket ?? globalThis.WebSocket;
-    if (webSocket === undefined) {
-      throw new MorphogenError(
-        'REQUEST_INVALID',
-        "webSocket: is needed outside of browsers, e.g. that of the package 'ws'.",
-      );
-    }
-    const doors = coordinators.map((_, party): Door => ({
+    const doors = webSocketsOf(settings).map((webSocket, party): Door => ({
       party,
       token: settings.tokens?.[party] ?? '',
       webSocket,
+      tor,
     }));
     this.parties = [new Party(doors[0], coordinators[0]), new Party(doors[1], coordinators[1])];
     this.nodes = [new Nodes(doors[0], schemeOf(coordinators[0])), new Nodes(doors[1], schemeOf(coordinators[1]))];
@@ -337,6 +339,25 @@ export function wantedOf({ address, slots = [] }: AccountSlots): Wanted {
       digitsOf('slot', typeof slot === 'bigint' ? `0x${slot.toString(16).padStart(64, '0')}` : slot, 32),
     ),
   };
+}
+
+/** Returns the class of each party's connections. */
+function webSocketsOf(settings: Settings): readonly WebSocketClass[] {
+  const webSocket = settings.webSocket ?? globalThis.WebSocket;
+  const classes = typeof webSocket === 'object' ? webSocket : [webSocket, webSocket];
+  if (settings.tor && bypassesTor() && classes[0] === classes[1]) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      "webSocket: with 'tor', Node.js needs two classes that connect through Tor, one for each party. See the README.",
+    );
+  }
+  if (classes.length !== 2 || classes.some((one) => typeof one !== 'function')) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      "webSocket: is needed outside of browsers, e.g. that of the package 'ws'.",
+    );
+  }
+  return classes;
 }
 
 function webSocketUrl(url: string): string {

@@ -1,5 +1,6 @@
 import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { asFailure, misbehaves, MorphogenError, reported } from '../failure.js';
+import { stretched } from './tor.js';
 
 /** As much of a WebSocket as a client needs. Browsers have it; in Node.js, the package `ws` does. */
 export type WebSocketClass = new (url: string, protocols: string[]) => Socket;
@@ -20,6 +21,8 @@ export interface Door {
   /** What the party's operator has given to this client; empty if nothing. */
   readonly token: string;
   readonly webSocket: WebSocketClass;
+  /** Whether its connections go through Tor. */
+  readonly tor?: boolean;
 }
 
 /** What becomes of a call. */
@@ -178,8 +181,9 @@ export function ask<T>(
       ended: (failure) =>
         finish(() => (failure === undefined && atEnd ? resolve(atEnd()) : reject(failure ?? early()))),
     });
-    const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no answer within ${millis} ms.`);
-    const timer = setTimeout(() => finish(() => reject(late())), millis);
+    const limit = stretched(millis, door);
+    const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no answer within ${limit} ms.`);
+    const timer = setTimeout(() => finish(() => reject(late())), limit);
     call.send(request);
   });
 }

@@ -12,6 +12,7 @@ import {
   type WayRows,
   withId,
 } from './messages.js';
+import { isExposed } from './separation.js';
 import { firstAnswer } from './side-by-side.js';
 import type { Replica } from '../view/view.js';
 import { shuffled } from '../read/batch.js';
@@ -156,7 +157,9 @@ export class Nodes {
   }
 
   private urlOf(node: string): string {
-    return `${this.scheme}://${node}`;
+    const url = `${this.scheme}://${node}`;
+    // An onion service needs no TLS, but its view may name a node beyond an exit relay.
+    return this.door.tor && isExposed(url, true) ? `wss://${node}` : url;
   }
 
   private stream(node: string): NodeStream {

@@ -5,6 +5,7 @@ import { type PartyView, readView } from '../view/view.js';
 import { ask, Call, type Door } from './call.js';
 import { fetchRequest, readPiece } from './messages.js';
 import { firstAnswer } from './side-by-side.js';
+import { stretched } from './tor.js';
 
 const GET = 'morphogen.v1.ClusterViewService/Get';
 const WATCH = 'morphogen.v1.ClusterViewService/Watch';
@@ -55,7 +56,7 @@ export class Party {
     try {
       const { process } = await firstAnswer(this.coordinators, {
         ask: (url, isOver) => this.follow(url, isOver),
-        hedgeMillis: HEDGE_MILLIS,
+        hedgeMillis: stretched(HEDGE_MILLIS, this.door),
         mayHedge: () => true,
         goesOn: (_, failure) => failure.isForAnotherCoordinator && !this.isClosed,
       });
@@ -163,8 +164,9 @@ export class Party {
         resolve();
       };
       const call = new Call(this.door, url, WATCH, { received, ended: end });
-      const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no view within ${PATIENCE_MILLIS} ms.`);
-      const timer = setTimeout(() => end(late()), PATIENCE_MILLIS);
+      const limit = stretched(PATIENCE_MILLIS, this.door);
+      const late = () => new MorphogenError('DEADLINE_PASSED', `${call.name}: no view within ${limit} ms.`);
+      const timer = setTimeout(() => end(late()), limit);
       isOver.addEventListener('abort', () => this.watch === call || end());
       call.send(EMPTY_REQUEST);
     });

@@ -1,4 +1,5 @@
 import { MorphogenError } from '../failure.js';
+import { isOnion } from './tor.js';
 import type { PartyView } from '../view/view.js';
 
 /**
@@ -24,9 +25,10 @@ export function requireSeparate(coordinators: readonly [string[], string[]], vie
 }
 
 /** Returns whether others on the network could read what is sent to this URL. */
-export function isExposed(address: string): boolean {
+export function isExposed(address: string, tor = false): boolean {
   const { protocol, hostname } = new URL(address);
-  return !/^(https|wss):$/.test(protocol) && !/^(localhost\.?|127(\.\d+){3}|\[::1\])$/.test(hostname);
+  const isPrivate = tor ? isOnion(address) : /^(localhost\.?|127(\.\d+){3}|\[::1\])$/.test(hostname);
+  return !/^(https|wss):$/.test(protocol) && !isPrivate;
 }
 
 /** Returns host and port as all spellings of them have it. */

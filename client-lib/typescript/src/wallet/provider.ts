@@ -2,6 +2,7 @@ import { type Client, connect } from '../client.js';
 import type { Events } from '../provider.js';
 import { usualNotes } from '../read/corruption.js';
 import { plainReader } from '../read/plain-reader.js';
+import { stretched } from '../transport/tor.js';
 import type { Requests } from '../view/headers.js';
 import { warnOnce } from '../warning.js';
 import { SYSTEM_CLOCK } from './clock.js';
@@ -81,7 +82,11 @@ class Provider implements WalletProvider {
         this.emit('problem', problem);
       },
     };
-    this.node = new WalletNode(peers, { ...settings, timeoutMillis: TIMEOUT_MILLIS }, SYSTEM_CLOCK);
+    this.node = new WalletNode(
+      peers,
+      { ...settings, timeoutMillis: stretched(TIMEOUT_MILLIS, settings) },
+      SYSTEM_CLOCK,
+    );
     this.timer = setInterval(() => void this.node.tick(), TICK_MILLIS);
     // In Node.js, it must not keep a program running whose connections are closed.
     (this.timer as unknown as { unref?: () => void }).unref?.();

@@ -2,6 +2,7 @@ import type { Settings } from '../client.js';
 import { MorphogenError } from '../failure.js';
 import type { Events } from '../provider.js';
 import { isExposed } from '../transport/separation.js';
+import { bypassesTor, requireReachable } from '../transport/tor.js';
 import type { Requests } from '../view/headers.js';
 import { contractListOf, type PublicContracts } from './contracts/contract-list.js';
 import type { Fork } from './evm/forks.js';
@@ -44,11 +45,20 @@ export interface WalletSettings extends Settings {
 }
 
 export function requireValid(settings: WalletSettings): void {
-  const { parties, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
+  const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
   if (logContractsOf(settings.publicLogs).length > 0 && (settings.upstream ?? settings.fallback) === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
   }
-  if (parties.flat().some(isExposed)) {
+  for (const name of ['fallback', 'upstream'] as const) {
+    if (tor && bypassesTor() && typeof settings[name] === 'string') {
+      throw new MorphogenError(
+        'REQUEST_INVALID',
+        `${name}: in Node.js, a URL would be called without Tor. Give an object with request(), as the README shows.`,
+      );
+    }
+  }
+  requireReachable(parties.flat(), tor);
+  if (parties.flat().some((url) => isExposed(url, tor))) {
     throw new MorphogenError(
       'REQUEST_INVALID',
       'parties: use https://. Who reads both connections in plain text learns what is looked up.',

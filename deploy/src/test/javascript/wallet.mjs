@@ -8,8 +8,9 @@ import { mainnet } from 'viem/chains';
 const [url, token, payee] = process.argv.slice(2);
 const account = privateKeyToAccount(`0x${'11'.repeat(32)}`);
 const transport = http(url, { timeout: 60_000 });
-const chain = createPublicClient({ chain: mainnet, transport, pollingInterval: 500 });
-const wallet = createWalletClient({ account, chain: mainnet, transport });
+const network = { ...mainnet, id: await createPublicClient({ transport }).getChainId() };
+const chain = createPublicClient({ chain: network, transport, pollingInterval: 500 });
+const wallet = createWalletClient({ account, chain: network, transport });
 const abi = parseAbi(['function balanceOf(address) view returns (uint256)']);
 
 const before = await chain.getBalance(account);

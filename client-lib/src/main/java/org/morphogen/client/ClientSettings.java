@@ -1,10 +1,13 @@
 package org.morphogen.client;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.morphogen.client.internal.query.LookupLimits;
 import org.morphogen.client.internal.state.StateReaderSettings;
 import org.morphogen.client.internal.view.PartySeparationCheck;
 import org.morphogen.settings.Setting;
+import org.morphogen.transport.Route;
+import org.morphogen.transport.SocksProxy;
 
 /**
  * Settings of a light client.
@@ -22,6 +25,7 @@ import org.morphogen.settings.Setting;
  *     slots of a question
  * @param maxCodeBytes length of the longest code that the chain allows. The client always fetches that much, so that
  *     nobody can tell one code from another by its length
+ * @param proxy takes every connection, and resolves every name. Time limits are then three times as long
  */
 public record ClientSettings(
         PartySettings party0,
@@ -49,7 +53,12 @@ public record ClientSettings(
                 value =
                         "Length of the longest code that the chain allows, in bytes; a higher one that both parties state, up to 65536, replaces it.",
                 byDefault = "24576")
-        int maxCodeBytes) {
+        int maxCodeBytes,
+
+        @Setting(
+                "SOCKS5 proxy for every connection, such as socks5h://127.0.0.1:9050 for Tor. Time limits are then three times as"
+                        + " long.")
+        Optional<SocksProxy> proxy) {
     public ClientSettings {
         if (connectTimeout.isNegative()
                 || connectTimeout.isZero()
@@ -67,19 +76,64 @@ public record ClientSettings(
                 });
     }
 
+    /** Creates settings without a proxy. */
+    public ClientSettings(
+            PartySettings party0,
+            PartySettings party1,
+            Duration connectTimeout,
+            Duration lookupDeadline,
+            int maxAttempts,
+            int maxKeysPerMessage,
+            Duration roundPause,
+            int maxCodeBytes) {
+        this(
+                party0,
+                party1,
+                connectTimeout,
+                lookupDeadline,
+                maxAttempts,
+                maxKeysPerMessage,
+                roundPause,
+                maxCodeBytes,
+                Optional.empty());
+    }
+
     /** Returns settings for these parties, with defaults for everything else. */
     public static ClientSettings of(PartySettings party0, PartySettings party1) {
         return new ClientSettings(
                 party0, party1, Duration.ofSeconds(10), Duration.ofSeconds(30), 3, 256, Duration.ofMillis(20), 24_576);
     }
 
+    /** Returns the same settings with this proxy. */
+    public ClientSettings withProxy(SocksProxy socks) {
+        return new ClientSettings(
+                party0,
+                party1,
+                connectTimeout,
+                lookupDeadline,
+                maxAttempts,
+                maxKeysPerMessage,
+                roundPause,
+                maxCodeBytes,
+                Optional.of(socks));
+    }
+
+    Duration effectiveConnectTimeout() {
+        return Route.stretched(connectTimeout, proxy);
+    }
+
+    Duration effectiveLookupDeadline() {
+        Duration stretched = Route.stretched(lookupDeadline, proxy);
+        return stretched.compareTo(LookupLimits.LONGEST) < 0 ? stretched : LookupLimits.LONGEST;
+    }
+
     /** Returns the settings of lookups with proofs. */
     StateReaderSettings stateReaderSettings() {
-        return new StateReaderSettings(roundPause, maxCodeBytes, lookupDeadline);
+        return new StateReaderSettings(roundPause, maxCodeBytes, effectiveLookupDeadline());
     }
 
     /** Returns the settings that limit each lookup: deadline, attempts, and keys per message. */
     LookupLimits lookupLimits() {
-        return new LookupLimits(lookupDeadline, maxAttempts, maxKeysPerMessage);
+        return new LookupLimits(effectiveLookupDeadline(), maxAttempts, maxKeysPerMessage);
     }
 }

@@ -46,6 +46,10 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.row.RowSchema;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.SocksProxy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A light client: looks keys up at two parties, neither of which learns the keys.
@@ -74,6 +78,7 @@ import org.morphogen.snapshot.BlockInfo;
  * question with proofs about the newest block begins anew, twice at most, if its block is gone between its rounds.
  */
 public final class MorphogenClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MorphogenClient.class);
     private static final int SECRET_BYTES = 32;
 
     private final CommonViewFollower views;
@@ -94,7 +99,7 @@ public final class MorphogenClient implements AutoCloseable {
      */
     private record Choices(ReplicaOrder order, LaneChoice.Chooser lanes, Duration hedgeDeadline) {
         static Choices usual(ClientSettings settings) {
-            return new Choices(ReplicaOrder.RANDOM, LaneChoice::of, settings.lookupDeadline());
+            return new Choices(ReplicaOrder.RANDOM, LaneChoice::of, settings.effectiveLookupDeadline());
         }
     }
 
@@ -110,8 +115,10 @@ public final class MorphogenClient implements AutoCloseable {
         this.executor = executor;
         this.blockParts = new BlockPartFetcher(views.parties());
         this.streams = List.of(
-                new NodeStreams(0, settings.party0().tls(), executor, observer, new Hedging(choices.hedgeDeadline())),
-                new NodeStreams(1, settings.party1().tls(), executor, observer, new Hedging(choices.hedgeDeadline())));
+                new NodeStreams(
+                        0, views.parties().get(0).dialer(), executor, observer, new Hedging(choices.hedgeDeadline())),
+                new NodeStreams(
+                        1, views.parties().get(1).dialer(), executor, observer, new Hedging(choices.hedgeDeadline())));
         DpfKeyGenerator generator = new DpfKeyGenerator(new SecureRandom());
         this.lookups = new Lookups(
                 views, streams, generator, choices.order(), choices.lanes(), settings.lookupLimits(), executor);
@@ -171,19 +178,22 @@ public final class MorphogenClient implements AutoCloseable {
         return connect(
                 settings,
                 Optional.empty(),
-                new Choices(ReplicaOrder.RANDOM, lanes, settings.lookupDeadline()),
+                new Choices(ReplicaOrder.RANDOM, lanes, settings.effectiveLookupDeadline()),
                 QueryObserver.NONE);
     }
 
     private static MorphogenClient connect(
             ClientSettings settings, Optional<HeaderSource> headers, Choices choices, QueryObserver observer) {
+        if (settings.proxy().isEmpty() && System.getProperty("socksProxyHost") != null) {
+            LOG.warn("Java's socksProxyHost does not hide this client's address. Use --proxy, or the setting 'proxy'.");
+        }
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         CommonViewFollower views = CommonViewFollower.connect(
-                coordinators(0, settings.party0(), executor),
-                coordinators(1, settings.party1(), executor),
-                Deadline.after(settings.connectTimeout().toNanos(), TimeUnit.NANOSECONDS));
+                coordinators(0, settings.party0(), settings.proxy(), executor),
+                coordinators(1, settings.party1(), settings.proxy(), executor),
+                Deadline.after(settings.effectiveConnectTimeout().toNanos(), TimeUnit.NANOSECONDS));
         return new MorphogenClient(settings, views, executor, headers, choices, observer);
     }
 
@@ -289,7 +299,7 @@ public final class MorphogenClient implements AutoCloseable {
 
     /** Returns what both parties serve now: tables, shards, the state that lookups use, and the head of each party. */
     CommonView view() {
-        return views.current(Deadline.after(settings.lookupDeadline().toNanos(), TimeUnit.NANOSECONDS));
+        return views.current(Deadline.after(settings.effectiveLookupDeadline().toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /**
@@ -377,14 +387,7 @@ public final class MorphogenClient implements AutoCloseable {
         BothParties parties = new BothParties(partyRounds(0, settings.party0()), partyRounds(1, settings.party1()));
         return new Rounds(
                 parties,
-                round -> new OpenRound(
-                        round,
-                        own,
-                        parties,
-                        streams,
-                        List.of(settings.party0().tls(), settings.party1().tls()),
-                        executor,
-                        settings.lookupDeadline()));
+                round -> new OpenRound(round, own, parties, streams, executor, settings.effectiveLookupDeadline()));
     }
 
     /** Returns rounds without a secret: whoever guesses a key can read its value. */
@@ -393,7 +396,7 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     private PartyRounds partyRounds(int party, PartySettings of) {
-        return new PartyRounds(coordinators(party, of, executor), of.roundToken(), settings.lookupDeadline());
+        return new PartyRounds(views.parties().get(party), of.roundToken(), settings.effectiveLookupDeadline());
     }
 
     /**
@@ -408,7 +411,8 @@ public final class MorphogenClient implements AutoCloseable {
         streams.forEach(NodeStreams::close);
     }
 
-    private static Coordinators coordinators(int party, PartySettings settings, ExecutorService executor) {
-        return new Coordinators(party, settings.coordinators(), settings.tls(), executor);
+    private static Coordinators coordinators(
+            int party, PartySettings settings, Optional<SocksProxy> proxy, ExecutorService executor) {
+        return new Coordinators(party, settings.coordinators(), PartyDialer.isolated(settings.tls(), proxy), executor);
     }
 }

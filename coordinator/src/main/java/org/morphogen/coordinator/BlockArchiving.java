@@ -24,7 +24,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,8 +55,9 @@ final class BlockArchiving implements AutoCloseable {
                         && settings.keepBlocks().isPositive())
                 .map(BlockArchive::new);
         this.party = new RemoteArchives(to -> GrpcChannels.channel(to, settings.tls(), Thread::startVirtualThread));
-        TrustSettings trust = settings.otherParty().map(OtherPartySettings::tls).orElse(TrustSettings.NONE);
-        this.otherParty = new RemoteArchives(to -> GrpcChannels.channel(to, trust, Thread::startVirtualThread));
+        PartyDialer other =
+                settings.otherParty().map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
+        this.otherParty = new RemoteArchives(to -> other.channel(to, Thread::startVirtualThread));
     }
 
     /**

@@ -20,7 +20,7 @@ import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.PeriodicTask;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
 
 /** What a coordinator does to see both parties as clients do: it reads the other's view, probes, and dates their block. Thread-safe. */
 final class ClientWatch implements AutoCloseable {
@@ -43,7 +43,8 @@ final class ClientWatch implements AutoCloseable {
         this.timings = timings;
         this.otherParty = new OtherPartyWatch(
                 settings.party(), settings.otherParty(), timings.otherPartyTimeout(), timings.clock());
-        TrustSettings other = settings.otherParty().map(OtherPartySettings::tls).orElse(TrustSettings.NONE);
+        PartyDialer other =
+                settings.otherParty().map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
         this.prober = new Prober(
                 settings.probe().parties(),
                 this::sight,

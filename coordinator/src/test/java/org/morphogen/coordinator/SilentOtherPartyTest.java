@@ -30,8 +30,8 @@ class SilentOtherPartyTest {
         logger.setLevel(Level.INFO);
         FakeOtherParty silent = new FakeOtherParty();
         FakeOtherParty running = new FakeOtherParty();
-        OtherPartySettings both =
-                new OtherPartySettings(List.of(silent.endpoint(), running.endpoint()), List.of(), TrustSettings.NONE);
+        OtherPartySettings both = new OtherPartySettings(
+                List.of(silent.endpoint(), running.endpoint()), List.of(), TrustSettings.NONE, Optional.empty());
         String answering = "Party 1 answers at " + running.endpoint();
         silent.close();
         OtherPartyWatch watch = new OtherPartyWatch(0, Optional.of(both), Duration.ofSeconds(1), () -> 0);

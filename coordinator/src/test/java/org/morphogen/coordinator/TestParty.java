@@ -151,7 +151,8 @@ public final class TestParty implements AutoCloseable {
 
     /** Makes coordinators that start from now on read the other party's view from that coordinator. */
     public void nameOtherParty(Endpoint coordinator) {
-        otherParty = Optional.of(new OtherPartySettings(List.of(coordinator), List.of(), TrustSettings.NONE));
+        otherParty = Optional.of(
+                new OtherPartySettings(List.of(coordinator), List.of(), TrustSettings.NONE, Optional.empty()));
     }
 
     /** Makes coordinators that start from now on keep superseded generations that long. */

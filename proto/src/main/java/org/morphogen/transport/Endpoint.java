@@ -17,6 +17,8 @@ public record Endpoint(String host, int port) {
      */
     private static final Pattern LOOPBACK_V4 = Pattern.compile("127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
 
+    private static final Pattern ONION = Pattern.compile("(?i)[a-z0-9.-]+\\.onion\\.?");
+
     public Endpoint {
         if (host.isBlank() || !host.equals(host.strip()) || host.indexOf('/') >= 0) {
             throw new IllegalArgumentException("'" + host + "' is not a host name or address");
@@ -56,6 +58,11 @@ public record Endpoint(String host, int port) {
         return host.equals("localhost")
                 || host.equals("::1")
                 || LOOPBACK_V4.matcher(host).matches();
+    }
+
+    /** Returns whether the host is an onion service of Tor. */
+    public boolean isOnion() {
+        return ONION.matcher(host).matches();
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.morphogen.failure.FailureReason;
 
 /**
  * Opens all gRPC channels, so that TLS and the {@link Limits} apply everywhere. Plain text is allowed only
- * on loopback: for any other endpoint without TLS settings, the methods fail with SETTINGS_INVALID.
+ * on loopback and to onion services: for any other endpoint without TLS settings, the methods fail with SETTINGS_INVALID.
  */
 public final class GrpcChannels {
 
@@ -56,30 +56,36 @@ public final class GrpcChannels {
 
     /** Returns a gRPC channel from a client, which has no certificate, to a party. */
     public static ManagedChannel channel(Endpoint to, TrustSettings trust, Executor executor) {
+        return channel(to, trust, Route.DIRECT, executor);
+    }
+
+    static ManagedChannel channel(Endpoint to, TrustSettings trust, Route route, Executor executor) {
         return channel(
                 to,
                 trust.asTls(),
+                route,
                 executor,
                 trust.token().map(BearerToken::sending).stream().toList());
     }
 
     /** Returns a gRPC channel to one endpoint. It connects when first used, and again when the connection is lost. */
     public static ManagedChannel channel(Endpoint to, TlsSettings tls, Executor executor) {
-        return channel(to, tls, executor, List.of());
+        return channel(to, tls, Route.DIRECT, executor, List.of());
     }
 
     private static ManagedChannel channel(
-            Endpoint to, TlsSettings tls, Executor executor, List<ClientInterceptor> interceptors) {
-        NettyChannelBuilder builder = address(to)
+            Endpoint to, TlsSettings tls, Route route, Executor executor, List<ClientInterceptor> interceptors) {
+        route.requireReaches(to);
+        NettyChannelBuilder builder = address(to, route)
                 .executor(executor)
                 .intercept(interceptors)
                 .maxInboundMessageSize(Limits.MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(Limits.MAX_METADATA_BYTES)
                 .keepAliveTime(Limits.KEEPALIVE_AFTER.toSeconds(), TimeUnit.SECONDS)
-                .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(route.stretched(Limits.KEEPALIVE_TIMEOUT).toSeconds(), TimeUnit.SECONDS)
                 .disableRetry();
         if (tls.isEmpty()) {
-            TlsContexts.requireLoopback(to);
+            route.requirePrivate(to);
             return builder.usePlaintext().build();
         }
         Calling calling = calling(tls);
@@ -101,9 +107,11 @@ public final class GrpcChannels {
         }
     }
 
-    private static NettyChannelBuilder address(Endpoint to) {
+    private static NettyChannelBuilder address(Endpoint to, Route route) {
         try {
-            return NettyChannelBuilder.forAddress(to.host(), to.port());
+            return route.proxy()
+                    .map(proxy -> SocksChannels.builder(to, proxy, route.credential()))
+                    .orElseGet(() -> NettyChannelBuilder.forAddress(to.host(), to.port()));
         } catch (IllegalArgumentException e) {
             throw FailureReason.SETTINGS_INVALID
                     .because(to + " cannot be connected to: it is not a host name or address.")

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.morphogen.gateway.blocks.PartyBlocks;
 import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.HistoryLimits;
@@ -51,11 +52,16 @@ public record GatewaySettings(
      * @param relay one that gets the user's transactions
      * @param headers one that is believed about the chain
      * @param helios a light client that is believed about the chain
+     * @param proxy how they are called
      */
     public record Peers(
-            Optional<URI> upstream, Optional<URI> relay, Optional<URI> headers, Optional<HeliosSettings> helios) {
+            Optional<URI> upstream,
+            Optional<URI> relay,
+            Optional<URI> headers,
+            Optional<HeliosSettings> helios,
+            NodeProxy proxy) {
         public static final Peers NONE =
-                new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                new Peers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), NodeProxy.NONE);
 
         /** Omits the URLs, which may hold passwords. */
         @Override

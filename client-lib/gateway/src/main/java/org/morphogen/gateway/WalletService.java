@@ -17,6 +17,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
+import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.evm.EvmBundle;
 import org.morphogen.gateway.evm.EvmProcess;
@@ -27,9 +28,11 @@ import org.morphogen.gateway.head.PartyConnection;
 import org.morphogen.gateway.head.TrustedNode;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.helios.Helios;
+import org.morphogen.gateway.helios.HeliosSettings;
 import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.http.GatewayStatus;
+import org.morphogen.gateway.npm.Npm;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.lifecycle.PeriodicTask;
@@ -60,11 +63,13 @@ final class WalletService implements GatewayStatus, AutoCloseable {
             this.parties = parts.add(new PartyConnection(connect));
             Optional<Upstream.Node> upstream =
                     client(settings.peers().upstream()).map(Upstream.Node.class::cast);
-            Optional<Relay.Node> relay = client(settings.peers().relay()).map(client -> client::reply);
+            Optional<Relay.Node> relay = settings.peers().relay().map(this::relay);
             List<TrustedSource> sources = sources();
             this.evm = settings.evm()
                     .map(of -> parts.add(new EvmProcess(
-                            () -> EvmBundle.find(of.launcher(), settings.folder()), settings.chainId(), of.fork())));
+                            () -> EvmBundle.find(of.launcher(), settings.folder(), packages()),
+                            settings.chainId(),
+                            of.fork())));
             this.node = parts.add(new WalletNode(
                     new WalletNode.Peers(parties, sources, upstream, relay, evm.map(Evm.class::cast)),
                     WalletSettings.of(settings),
@@ -77,17 +82,40 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     }
 
     private Optional<EthereumNodeClient> client(Optional<URI> url) {
-        return url.map(one -> parts.add(new EthereumNodeClient(one)));
+        return url.map(one -> parts.add(new EthereumNodeClient(one, proxy())));
+    }
+
+    /** Each transaction gets a client of its own, so that neither a circuit nor a TLS session ties it to another. */
+    private Relay.Node relay(URI url) {
+        // A bad URL must fail now, and not with the first transaction.
+        new EthereumNodeClient(url, proxy()).close();
+        return (method, parameters) -> {
+            try (EthereumNodeClient client = new EthereumNodeClient(url, proxy())) {
+                return client.reply(method, parameters);
+            }
+        };
+    }
+
+    private NodeProxy proxy() {
+        return settings.peers().proxy();
+    }
+
+    private Npm.Source packages() {
+        return proxy().proxy().isPresent() ? Npm.Source.CACHE : Npm.Source.REGISTRY;
     }
 
     private List<TrustedSource> sources() throws InterruptedException {
         List<TrustedSource> sources = new ArrayList<>();
         client(settings.peers().headers()).ifPresent(client -> sources.add(new TrustedNode(client)));
         if (settings.peers().helios().isPresent()) {
-            sources.add(parts.add(Helios.start(
-                    settings.peers().helios().get(),
-                    settings.chainId(),
-                    settings.folder().resolve("helios"))));
+            HeliosSettings helios = settings.peers().helios().get();
+            if (proxy().isolatedRoute(helios.consensus()).proxy().isPresent()) {
+                throw FailureReason.SETTINGS_INVALID.because(
+                        "--consensus: Helios cannot use the proxy. If the consensus"
+                                + " client is your own, name it in --proxy-except; else use --headers instead.");
+            }
+            sources.add(parts.add(
+                    Helios.start(helios, settings.chainId(), settings.folder().resolve("helios"), packages())));
         }
         return sources;
     }
@@ -160,7 +188,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                         List.of("By --chain-id, the chain is " + chain + ". Answers rest on the word of "
                                 + trust.whose() + "."),
                         trust.caveats(),
-                        List.of(node.carriedValues()),
+                        List.of(node.carriedValues(), proxy().description()),
                         node.state().contracts().status().stream().toList(),
                         node.state().lists().miss().stream().toList(),
                         LogContract.caveats(settings.limits()),

@@ -1,8 +1,11 @@
 package org.morphogen.coordinator.otherparty;
 
 import java.util.List;
+import java.util.Optional;
 import org.morphogen.settings.Setting;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.SocksProxy;
 import org.morphogen.transport.TrustSettings;
 
 /**
@@ -11,6 +14,7 @@ import org.morphogen.transport.TrustSettings;
  * @param coordinators addresses of any of the other party's coordinators, at least one
  * @param blockArchives those of them whose archives of blocks may be read
  * @param tls whom to believe as these coordinators
+ * @param proxy takes all calls to the other party
  */
 public record OtherPartySettings(
         @Setting("Coordinators of the other party, if otherParty is set. Their public view shows which earlier"
@@ -24,12 +28,21 @@ public record OtherPartySettings(
                 byDefault = "[]")
         List<Endpoint> blockArchives,
 
-        TrustSettings tls) {
+        TrustSettings tls,
+
+        @Setting(
+                "SOCKS5 proxy for all calls to the other party, such as socks5h://127.0.0.1:9050 if it is an onion service.")
+        Optional<SocksProxy> proxy) {
     public OtherPartySettings {
         coordinators = List.copyOf(coordinators);
         blockArchives = List.copyOf(blockArchives);
         if (coordinators.isEmpty()) {
             throw new IllegalArgumentException("coordinators: name at least one, or leave otherParty out");
         }
+    }
+
+    /** Returns how to call the other party, on a Tor circuit of its own. */
+    public PartyDialer newDialer() {
+        return PartyDialer.isolated(tls, proxy);
     }
 }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.morphogen.coordinator.membership.QueryCall;
 import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
@@ -20,8 +19,8 @@ import org.morphogen.protocol.v1.GetViewRequest;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
+import org.morphogen.transport.PartyDialer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +43,7 @@ public final class OtherPartyWatch {
 
     private final int party;
     private final Optional<OtherPartySettings> settings;
+    private final PartyDialer dialer;
     private final Duration timeout;
     private final MonotonicClock clock;
     private volatile Answer last;
@@ -72,11 +72,12 @@ public final class OtherPartyWatch {
     public OtherPartyWatch(int party, Optional<OtherPartySettings> settings, Duration timeout, MonotonicClock clock) {
         this.party = party;
         this.settings = settings;
+        this.dialer = settings.map(OtherPartySettings::newDialer).orElse(PartyDialer.LOOPBACK);
         this.timeout = timeout;
         this.clock = clock;
         this.last = new Answer(Optional.empty(), clock.nanos(), NOT_ASKED);
         this.reach = settings.isPresent() ? new OtherPartyReach(true, List.of(), "") : OtherPartyReach.NOT_NAMED;
-        settings.ifPresent(named -> named.coordinators().forEach(coordinator -> requireUsable(named, coordinator)));
+        settings.ifPresent(named -> named.coordinators().forEach(this::requireUsable));
     }
 
     /** Asks the next of the other party's coordinators. One thread calls this. */
@@ -108,8 +109,7 @@ public final class OtherPartyWatch {
      * @param node host:port from the other party's view
      */
     public AnswerRows query(String node, QueryRequest request) {
-        ManagedChannel channel = GrpcChannels.channel(
-                Endpoint.parse(node), settings.orElseThrow().tls(), Thread::startVirtualThread);
+        ManagedChannel channel = dialer.channel(Endpoint.parse(node), Thread::startVirtualThread);
         try {
             return QueryCall.send("Node " + node + " of party " + (1 - party), channel, request, QUERY_DEADLINE)
                     .join();
@@ -121,10 +121,9 @@ public final class OtherPartyWatch {
         }
     }
 
-    private static void requireUsable(OtherPartySettings named, Endpoint coordinator) {
+    private void requireUsable(Endpoint coordinator) {
         try {
-            GrpcChannels.channel(coordinator, named.tls(), Thread::startVirtualThread)
-                    .shutdownNow();
+            dialer.channel(coordinator, Thread::startVirtualThread).shutdownNow();
         } catch (MorphogenException e) {
             throw e.reason()
                     .because("otherParty: " + e.getMessage())
@@ -137,7 +136,7 @@ public final class OtherPartyWatch {
         Endpoint coordinator =
                 named.coordinators().get(calls++ % named.coordinators().size());
         try {
-            ClusterView view = read(coordinator, named);
+            ClusterView view = read(coordinator);
             if (last.view().isEmpty() || failures >= named.coordinators().size()) {
                 LOG.info("Party {} answers at {}", 1 - party, coordinator);
             }
@@ -160,12 +159,12 @@ public final class OtherPartyWatch {
                 true, views, failures >= named.coordinators().size() ? last.problem() : "");
     }
 
-    private ClusterView read(Endpoint coordinator, OtherPartySettings named) {
-        ManagedChannel channel = GrpcChannels.channel(coordinator, named.tls(), Thread::startVirtualThread);
+    private ClusterView read(Endpoint coordinator) {
+        ManagedChannel channel = dialer.channel(coordinator, Thread::startVirtualThread);
         try {
             ClusterView view = ClusterViewServiceGrpc.newBlockingStub(channel)
                     .withMaxInboundMessageSize(MAX_VIEW_BYTES)
-                    .withDeadlineAfter(Limits.UNARY_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
+                    .withDeadlineAfter(dialer.route().stretched(Limits.UNARY_DEADLINE))
                     .get(GetViewRequest.getDefaultInstance());
             if (view.getParty() != 1 - party) {
                 throw FailureReason.SETTINGS_INVALID

@@ -32,6 +32,7 @@ import org.morphogen.protocol.v1.Failure;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.HandshakeProblem;
 import org.morphogen.transport.Limits;
+import org.morphogen.transport.Route;
 import org.morphogen.transport.TrustSettings;
 import org.morphogen.transport.TrustedCas;
 
@@ -68,6 +69,7 @@ final class BrowserCalls implements AutoCloseable {
     }
 
     private CompletableFuture<WebSocket> open(Endpoint at, MethodDescriptor<?, ?> method, Exchange exchange) {
+        Route.DIRECT.requireReaches(at);
         String[] token = trust.token().stream()
                 .map(text -> "token."
                         + Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8)))

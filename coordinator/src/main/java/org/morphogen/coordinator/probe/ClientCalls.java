@@ -22,8 +22,8 @@ import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.transport.Endpoint;
 import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.PartyDialer;
 import org.morphogen.transport.PartyHeader;
-import org.morphogen.transport.TrustSettings;
 
 /** Makes each call over a new connection, as a client that has just arrived does. Thread-safe. */
 public final class ClientCalls implements ProbeCalls, AutoCloseable {
@@ -33,20 +33,22 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     private final int party;
     private final boolean namesTrust;
     private final boolean wantsToken;
-    private final TrustSettings own;
-    private final TrustSettings other;
+    private final PartyDialer own;
+    private final PartyDialer other;
     private final BrowserCalls browser;
 
     /** Fails with SETTINGS_INVALID if the files that the settings name cannot be used. */
-    public ClientCalls(ListenerSettings coordinator, ProbeSettings probe, TrustSettings other) {
+    public ClientCalls(ListenerSettings coordinator, ProbeSettings probe, PartyDialer other) {
         this.party = coordinator.party();
         this.namesTrust = probe.namesTrust();
         this.wantsToken = coordinator.clients().flatMap(port -> port.tokens()).isPresent();
-        this.own = probe.trust(coordinator.tls(), coordinator.clients());
+        this.own = PartyDialer.isolated(probe.trust(coordinator.tls(), coordinator.clients()), probe.proxy());
         this.other = other;
         GrpcChannels.checkClient(probe.tls());
         this.browser = new BrowserCalls(
-                own, coordinator.clients().flatMap(port -> port.certificate()).isPresent(), DEADLINE);
+                own.trust(),
+                coordinator.clients().flatMap(port -> port.certificate()).isPresent(),
+                DEADLINE);
     }
 
     @Override
@@ -56,7 +58,8 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
         }
         ManagedChannel channel = channel(node);
         try {
-            return QueryCall.send(node.endpoint(), channel, request, DEADLINE).get();
+            return QueryCall.send(node.endpoint(), channel, request, deadline(node))
+                    .get();
         } catch (ExecutionException e) {
             throw FailureCodec.fromStatus(node.endpoint(), Objects.requireNonNullElse(e.getCause(), e));
         } finally {
@@ -87,7 +90,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
         try {
             var _ = ClusterViewServiceGrpc.newBlockingStub(channel)
                     .withInterceptors(PartyHeader.expecting(coordinator.party()))
-                    .withDeadlineAfter(DEADLINE)
+                    .withDeadlineAfter(deadline(coordinator))
                     .get(GetViewRequest.getDefaultInstance());
         } catch (StatusRuntimeException e) {
             throw FailureCodec.fromStatus(coordinator.endpoint(), e);
@@ -97,23 +100,46 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     }
 
     private ManagedChannel channel(ClientAddress to) {
-        return GrpcChannels.channel(
-                Endpoint.parse(to.endpoint()), to.party() == party ? own : other, Thread::startVirtualThread);
+        return dialer(to).channel(Endpoint.parse(to.endpoint()), Thread::startVirtualThread);
+    }
+
+    private Duration deadline(ClientAddress to) {
+        return dialer(to).route().stretched(DEADLINE);
+    }
+
+    private PartyDialer dialer(ClientAddress to) {
+        return to.party() == party ? own : other;
     }
 
     @Override
     public Optional<String> excuse(ClientAddress address, MorphogenException failure) {
         boolean isOwn = address.party() == party;
+        if (failure.reason() == FailureReason.SETTINGS_INVALID && isOnion(address)) {
+            return Optional.of(
+                    address.isWeb()
+                            ? "a port for browsers is not tried through Tor"
+                            : "it is an onion service, for which '" + (isOwn ? "probe" : "otherParty")
+                                    + ".proxy' must name Tor on this machine");
+        }
         if (failure.reason() == FailureReason.NOT_ALLOWED) {
             // A token that is refused, or a refusal by a party that asks for none, is what clients get too.
-            boolean lacksToken =
-                    isOwn ? wantsToken && own.token().isEmpty() : other.token().isEmpty();
+            boolean lacksToken = isOwn
+                    ? wantsToken && own.trust().token().isEmpty()
+                    : other.trust().token().isEmpty();
             return Optional.of("it wants a token in '" + (isOwn ? "probe" : "otherParty") + ".tls.token'")
                     .filter(_ -> lacksToken);
         }
         boolean lacksTrust = failure.reason() == FailureReason.SETTINGS_INVALID
                 || Throwables.getCausalChain(failure).stream().anyMatch(CertPathBuilderException.class::isInstance);
         return Optional.of("set 'probe.tls' as your clients set 'tls'").filter(_ -> isOwn && !namesTrust && lacksTrust);
+    }
+
+    private static boolean isOnion(ClientAddress address) {
+        try {
+            return Endpoint.parse(address.endpoint()).isOnion();
+        } catch (MorphogenException _) {
+            return false;
+        }
     }
 
     @Override

@@ -3,6 +3,8 @@ package org.morphogen.coordinator.probe;
 import java.util.Optional;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.settings.Setting;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.SocksProxy;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustSettings;
 
@@ -11,6 +13,7 @@ import org.morphogen.transport.TrustSettings;
  *
  * @param parties whose addresses are tried
  * @param tls how to call this party as a client
+ * @param proxy takes these calls
  */
 public record ProbeSettings(
         @Setting(
@@ -20,8 +23,12 @@ public record ProbeSettings(
                 byDefault = "both")
         Parties parties,
 
-        TrustSettings tls) {
-    public static final ProbeSettings NONE = new ProbeSettings(Parties.NONE, TrustSettings.NONE);
+        TrustSettings tls,
+
+        @Setting(
+                "SOCKS5 proxy through which this party is tried, such as socks5h://127.0.0.1:9050 if it is an onion service.")
+        Optional<SocksProxy> proxy) {
+    public static final ProbeSettings NONE = new ProbeSettings(Parties.NONE, TrustSettings.NONE, Optional.empty());
 
     /** The other party is tried only if the settings name it. */
     public enum Parties {
@@ -50,8 +57,8 @@ public record ProbeSettings(
                     own.trusted(), !own.isEmpty() && own.trusted().isEmpty(), tls.token());
         }
         ClientListenerSettings port = clients.get();
-        boolean speaksTls = port.certificate().isPresent()
-                || !port.advertise().orElse(port.listen()).isLoopback();
+        Endpoint called = port.advertise().orElse(port.listen());
+        boolean speaksTls = port.certificate().isPresent() || !(called.isLoopback() || called.isOnion());
         return new TrustSettings(Optional.empty(), speaksTls, tls.token());
     }
 }

@@ -1,18 +1,27 @@
 package org.morphogen.coordinator.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.server.grpc.ClientListenerSettings;
 import org.morphogen.server.listener.ListenerSettings;
 import org.morphogen.server.web.WebSocketSettings;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.Route;
 import org.morphogen.transport.TlsSettings;
 import org.morphogen.transport.TrustSettings;
 
 class ClientCallsTest {
+    private static final ListenerSettings OWN =
+            new OpenParty(0, Endpoint.parse("127.0.0.1:1"), TlsSettings.NONE, Optional.empty(), Optional.empty());
+
     private record OpenParty(
             int party,
             Endpoint listen,
@@ -36,11 +45,22 @@ class ClientCallsTest {
         assertThat(excuse(0, Optional.empty())).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false, 'probe.proxy'", "1, false, 'otherParty.proxy'", "0, true, not tried through Tor"})
+    void anOnionServiceThatCannotBeTriedIsNoOutage(int party, boolean isWeb, String why) {
+        ClientAddress onion = new ClientAddress(party, ClientAddress.Kind.COORDINATOR, "a", "abc.onion:2", isWeb);
+        try (ClientCalls calls = new ClientCalls(OWN, ProbeSettings.NONE, PartyDialer.LOOPBACK)) {
+            MorphogenException failure = catchThrowableOfType(MorphogenException.class, () -> calls.readView(onion));
+            assertThat(calls.excuse(onion, failure))
+                    .hasValueSatisfying(said -> assertThat(said).contains(why));
+        }
+    }
+
     private static Optional<String> excuse(int party, Optional<String> tokenOfOther) {
-        ListenerSettings own =
-                new OpenParty(0, Endpoint.parse("127.0.0.1:1"), TlsSettings.NONE, Optional.empty(), Optional.empty());
-        try (ClientCalls calls =
-                new ClientCalls(own, ProbeSettings.NONE, new TrustSettings(Optional.empty(), false, tokenOfOther))) {
+        try (ClientCalls calls = new ClientCalls(
+                OWN,
+                ProbeSettings.NONE,
+                new PartyDialer(new TrustSettings(Optional.empty(), false, tokenOfOther), Route.DIRECT))) {
             return calls.excuse(
                     new ClientAddress(party, ClientAddress.Kind.NODE, "a", "127.0.0.1:2", false),
                     FailureReason.NOT_ALLOWED.because("No."));

@@ -11,6 +11,7 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.contracts.ContractList;
+import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.transport.Endpoint;
 
 /** The gateway that a demo which keeps running leaves for wallets. */
@@ -49,7 +50,7 @@ final class DemoEndpoint implements AutoCloseable {
                 GatewaySettings.forTestChain(
                                 listen,
                                 chain.wallet().map(DemoWallet::chainId).orElse(1L),
-                                new GatewaySettings.Peers(node, node, node, Optional.empty()),
+                                new GatewaySettings.Peers(node, node, node, Optional.empty(), NodeProxy.NONE),
                                 plan.launcher(),
                                 plan.folder().resolve("gateway"))
                         .withPublicContracts(contractsOf(chain)));

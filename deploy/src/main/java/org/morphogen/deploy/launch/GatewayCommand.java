@@ -27,6 +27,7 @@ import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.Route;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -196,6 +197,9 @@ final class GatewayCommand implements Callable<Integer> {
     private List<String> origins = new ArrayList<>();
 
     @Mixin
+    private ProxyOptions proxy = new ProxyOptions();
+
+    @Mixin
     private ServerProcess process = new ServerProcess();
 
     @Spec
@@ -203,7 +207,7 @@ final class GatewayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ClientSettings settings = parties.settings();
+        ClientSettings settings = proxy.applyTo(parties.settings());
         Gateway gateway = Gateway.start(() -> MorphogenClient.connect(settings), gatewaySettings(settings));
         spec.commandLine().getOut().println("RPC URL for wallets: " + gateway.url());
         gateway.description().forEach(spec.commandLine().getOut()::println);
@@ -241,7 +245,8 @@ final class GatewayCommand implements Callable<Integer> {
                         Optional.ofNullable(headers),
                         Optional.ofNullable(consensus)
                                 .map(url -> new HeliosSettings(
-                                        url, Optional.ofNullable(checkpoint).map(Bytes32::parse)))),
+                                        url, Optional.ofNullable(checkpoint).map(Bytes32::parse))),
+                        proxy.forNodes(client, upstream, relay, headers, consensus)),
                 noEvm ? Optional.empty() : Optional.of(new GatewaySettings.Evm(ClusterPlan.ownLauncher(), rules)),
                 folder,
                 !noRemember,
@@ -249,7 +254,7 @@ final class GatewayCommand implements Callable<Integer> {
                 new HeadSettings(
                         Duration.ofSeconds(refresh),
                         Duration.ofSeconds(maxAge),
-                        HeadSettings.USUAL.timeout(),
+                        Route.stretched(HeadSettings.USUAL.timeout(), client.proxy()),
                         trustsChangeLists),
                 new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)),
                 ContractList.read(publicContracts, chainId));

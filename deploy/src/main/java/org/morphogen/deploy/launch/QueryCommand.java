@@ -22,6 +22,7 @@ import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -67,6 +68,9 @@ final class QueryCommand implements Callable<Integer> {
             })
     private List<String> keys = new ArrayList<>();
 
+    @Mixin
+    private ProxyOptions proxy = new ProxyOptions();
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -78,14 +82,14 @@ final class QueryCommand implements Callable<Integer> {
     }
 
     private int askForAccounts(BlockChoice choice, List<TypedKey> addresses) {
-        StateReport report = state.ask(parties.settings(), choice, addresses);
+        StateReport report = state.ask(proxy.applyTo(parties.settings()), proxy, choice, addresses);
         new CommandOutput(spec.commandLine().getOut(), output).print(report, found -> found.text(state.showsProofs()));
         return report.hasUnreadable() ? ExitCode.UNREADABLE : ExitCode.OK;
     }
 
     private int askTable(String name, BlockChoice choice, List<TypedKey> wanted) {
         Answers answers;
-        try (MorphogenClient client = MorphogenClient.connect(parties.settings())) {
+        try (MorphogenClient client = MorphogenClient.connect(proxy.applyTo(parties.settings()))) {
             RowSchema schema = client.schema(name);
             answers = client.atBlock(choice)
                     .ask(name, wanted.stream().map(key -> key.in(schema)).toList());

@@ -23,6 +23,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.NodeHeaders;
+import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.tokens.BalanceCheck;
 import org.morphogen.gateway.tokens.NamedToken;
 import org.morphogen.hash.Bytes32;
@@ -83,14 +84,15 @@ final class StateQuery {
      * Looks the accounts up in one batch, then their tokens and their code, at the same block. Goes on after an answer that
      * proves nothing, so that the parties do not see it.
      */
-    StateReport ask(ClientSettings settings, BlockChoice choice, List<TypedKey> keys) {
+    StateReport ask(ClientSettings settings, ProxyOptions proxy, BlockChoice choice, List<TypedKey> keys) {
+        NodeProxy nodes = proxy.forNodes(settings, headers, check);
         List<Address> accounts = keys.stream().map(TypedKey::address).toList();
         List<String> addresses = keys.stream().map(TypedKey::text).toList();
         List<Bytes32> words = slots.stream().map(StateQuery::word).toList();
         List<NamedToken> named = tokens.stream().map(NamedToken::parse).toList();
         // The answers are looked at only once the connections are closed. Otherwise the parties could learn from the
         // time of closing whether a proof has failed, or how long a code is.
-        Answers answers = connectAndAsk(settings, choice, accounts, words, named);
+        Answers answers = connectAndAsk(settings, nodes, choice, accounts, words, named);
         return new StateReport(
                 answers.block().number(),
                 answers.block().hash().toString(),
@@ -118,12 +120,15 @@ final class StateQuery {
 
     private Answers connectAndAsk(
             ClientSettings settings,
+            NodeProxy nodes,
             BlockChoice choice,
             List<Address> accounts,
             List<Bytes32> words,
             List<NamedToken> named) {
         Optional<NodeHeaders> node = Optional.ofNullable(headers)
-                .map(url -> new NodeHeaders(url, settings.lookupDeadline().dividedBy(2)));
+                .map(url -> new NodeHeaders(
+                        new EthereumNodeClient(url, nodes),
+                        settings.lookupDeadline().dividedBy(2)));
         try (MorphogenClient client = node.map(source -> MorphogenClient.connect(settings, source))
                 .orElseGet(() -> MorphogenClient.connect(settings))) {
             BlockInfo block = client.atBlock(choice).asOf().block();
@@ -137,7 +142,7 @@ final class StateQuery {
                             .map(account -> proven(client, () -> lookups.code(account)))
                             .toList()
                     : List.of();
-            return new Answers(block, found, codes, saidByContracts(lookups, accounts, named));
+            return new Answers(block, found, codes, saidByContracts(nodes, lookups, accounts, named));
         } finally {
             node.ifPresent(NodeHeaders::close);
         }
@@ -165,11 +170,11 @@ final class StateQuery {
 
     /** Lets the tokens' contracts say the balances too, if the user wants that; before anything depends on what was found. */
     private List<List<Optional<BigInteger>>> saidByContracts(
-            BlockLookups block, List<Address> holders, List<NamedToken> named) {
+            NodeProxy nodes, BlockLookups block, List<Address> holders, List<NamedToken> named) {
         if (check == null) {
             return List.of();
         }
-        try (EthereumNodeClient gateway = new EthereumNodeClient(check)) {
+        try (EthereumNodeClient gateway = new EthereumNodeClient(check, nodes)) {
             return new BalanceCheck(gateway, block.asOf().block().hash())
                     .said(named.stream().map(NamedToken::token).toList(), holders);
         }

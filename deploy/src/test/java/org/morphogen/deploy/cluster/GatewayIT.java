@@ -46,6 +46,7 @@ import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.gateway.ethereum.NodeHeaders;
+import org.morphogen.gateway.ethereum.NodeProxy;
 import org.morphogen.gateway.tokens.BalanceSearch;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.transport.Endpoint;
@@ -111,7 +112,8 @@ class GatewayIT {
                 GatewaySettings.forTestChain(
                         Endpoint.parse("127.0.0.1:0"),
                         1,
-                        new GatewaySettings.Peers(Optional.of(upstream.url()), node, node, Optional.empty()),
+                        new GatewaySettings.Peers(
+                                Optional.of(upstream.url()), node, node, Optional.empty(), NodeProxy.NONE),
                         TestLauncher.path(),
                         folder.resolve("gateway"))));
         wallet = parts.add(new EthereumNodeClient(gateway.url()));

@@ -20,10 +20,13 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.blocks.UpstreamFailure;
+import org.morphogen.server.ethereum.DirectHttp;
 import org.morphogen.server.ethereum.EthereumNodeHttp;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
+import org.morphogen.server.ethereum.HttpTransport;
 import org.morphogen.server.ethereum.PrintableText;
 import org.morphogen.server.ethereum.ReplyTooLargeException;
+import org.morphogen.transport.Route;
 
 /**
  * Sends JSON-RPC calls to an Ethereum node. A reply has at most {@value #MAX_BYTES} bytes unless more is expected, and {@link
@@ -46,6 +49,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private final EthereumNodeUrl url;
+    private final Duration deadline;
     private final EthereumNodeHttp http;
     private final UrlSecrets secrets;
 
@@ -57,13 +61,23 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
      * may be secret.
      */
     public EthereumNodeClient(URI url) {
+        this(url, NodeProxy.NONE);
+    }
+
+    /** Does the same behind a proxy, where this client gets a Tor circuit of its own. */
+    public EthereumNodeClient(URI url, NodeProxy proxy) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "An execution client must be named by a URL such as http://127.0.0.1:8545.");
         }
         this.url = EthereumNodeUrl.of(url);
         this.secrets = new UrlSecrets(url);
-        this.http = new EthereumNodeHttp(this.url, DEADLINE, EthereumNodeHttp.Encoding.GZIP);
+        Route route = proxy.isolatedRoute(url);
+        this.deadline = route.stretched(DEADLINE);
+        HttpTransport transport = route.proxy()
+                .<HttpTransport>map(socks -> new SocksHttp(socks, route.credential(), deadline))
+                .orElseGet(() -> new DirectHttp(deadline));
+        this.http = new EthereumNodeHttp(this.url, deadline, EthereumNodeHttp.Encoding.GZIP, transport);
     }
 
     /** Calls a JSON-RPC method of the node and returns the result; fails with UNAVAILABLE if there is none. */
@@ -104,10 +118,12 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
                     !method.equals(SEND),
                     (status, body) -> new Reply(status, parse(memory, skipped, method, status, body)));
         } catch (HttpConnectTimeoutException e) {
-            throw failed(method, "no connection within " + DEADLINE.toSeconds() + " s", e);
+            throw failed(method, "no connection within " + deadline.toSeconds() + " s", e);
         } catch (HttpTimeoutException e) {
-            throw failed(method, "no answer within " + DEADLINE.toSeconds() + " s", e)
+            throw failed(method, "no answer within " + deadline.toSeconds() + " s", e)
                     .with(UpstreamFailure.KIND, UpstreamFailure.TIMEOUT.name());
+        } catch (SocksHttp.NoTunnelException e) {
+            throw failed(method, String.valueOf(e.getMessage()), e);
         } catch (ReplyTooLargeException e) {
             throw tooLarge(method, String.valueOf(e.getMessage()));
         } catch (IOException e) {

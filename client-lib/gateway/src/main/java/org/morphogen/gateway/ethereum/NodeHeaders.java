@@ -31,7 +31,12 @@ public final class NodeHeaders implements HeaderSource, AutoCloseable {
      * @param timeout how long to wait for a block that the node does not have yet: the parties may know it first
      */
     public NodeHeaders(URI url, Duration timeout) {
-        this.node = new EthereumNodeClient(url);
+        this(new EthereumNodeClient(url), timeout);
+    }
+
+    /** Does the same with a client, which it closes. */
+    public NodeHeaders(EthereumNodeClient node, Duration timeout) {
+        this.node = node;
         this.timeout = timeout;
     }
 

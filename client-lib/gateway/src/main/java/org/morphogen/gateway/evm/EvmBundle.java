@@ -31,7 +31,7 @@ public final class EvmBundle {
      * @param launcher the script that started this program
      * @param folder where a clone keeps it, for as long as its sources stay the same
      */
-    public static Path find(Path launcher, Path folder) {
+    public static Path find(Path launcher, Path folder, Npm.Source packages) {
         Path sources = launcher.toAbsolutePath().resolveSibling("client-lib/typescript");
         if (Files.notExists(sources.resolve("gateway/build.sh"))) {
             return launcher.toAbsolutePath().resolveSibling("../lib/" + FILE).normalize();
@@ -40,18 +40,18 @@ public final class EvmBundle {
             OwnFiles.requireFolder(PrivateFolder.createIfMissing(folder));
             Path made = folder.toAbsolutePath().resolve("evm-" + digest(sources).substring(0, 16) + ".mjs");
             if (Files.notExists(made)) {
-                make(sources.resolve("gateway/build.sh"), made);
+                make(sources.resolve("gateway/build.sh"), made, packages);
             }
             OwnFiles.require(made);
             return made;
         } catch (IOException e) {
-            throw notMade(e);
+            throw notMade(e, "");
         }
     }
 
-    private static MorphogenException notMade(Exception cause) {
+    private static MorphogenException notMade(Exception cause, String advice) {
         return FailureReason.UNAVAILABLE
-                .because("In a clone it is made with npm and Node.js 20 or newer: " + cause.getMessage() + ".")
+                .because("In a clone it is made with npm and Node.js 20 or newer: " + cause.getMessage() + "." + advice)
                 .causedBy(cause);
     }
 
@@ -67,15 +67,15 @@ public final class EvmBundle {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    private static void make(Path script, Path made) throws IOException {
+    private static void make(Path script, Path made, Npm.Source packages) throws IOException {
         Path work = Files.createTempDirectory(made.resolveSibling(""), "making-");
-        try (Npm npm = new Npm("npm")) {
+        try (Npm npm = new Npm("npm", packages)) {
             npm.run("its packages", work, MAX_TIME, List.of("sh", script.toString(), work.toString()));
             // A temporary file is its owner's alone, whatever the umask.
             Path own = Files.createTempFile(work, "evm", ".mjs");
             DurableFile.commit(Files.write(own, Files.readAllBytes(work.resolve(FILE))), made);
         } catch (MorphogenException e) {
-            throw notMade(e);
+            throw notMade(e, packages.advice("sh " + script + " $(mktemp -d)"));
         } finally {
             WorkFolder.remove(work);
         }

@@ -11,6 +11,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.TrustedSource;
 import org.morphogen.gateway.npm.NodeScript;
+import org.morphogen.gateway.npm.Npm;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.server.ethereum.PrintableText;
@@ -23,10 +24,11 @@ public final class Helios implements TrustedSource, AutoCloseable {
     private final Checkpoints checkpoints;
     private final NodeScript script;
 
-    private Helios(HeliosSettings settings, Network network, Checkpoints checkpoints, Path folder) {
+    private Helios(
+            HeliosSettings settings, Network network, Checkpoints checkpoints, Path folder, Npm.Source packages) {
         this.checkpoints = checkpoints;
         this.script = NodeScript.start("Helios", () -> {
-            HeliosInstallation.install(folder);
+            HeliosInstallation.install(folder, packages);
             return new NodeScript.Launch(
                     folder.resolve("helios.mjs"),
                     folder,
@@ -45,7 +47,8 @@ public final class Helios implements TrustedSource, AutoCloseable {
      *
      * @throws MorphogenException SETTINGS_INVALID for a chain that it cannot follow, or if the user's checkpoint is too old
      */
-    public static Helios start(HeliosSettings settings, long chainId, Path folder) throws InterruptedException {
+    public static Helios start(HeliosSettings settings, long chainId, Path folder, Npm.Source packages)
+            throws InterruptedException {
         Network network = Network.of(chainId);
         Checkpoints checkpoints = new Checkpoints(settings, network, folder, InstantSource.system());
         try {
@@ -55,7 +58,7 @@ public final class Helios implements TrustedSource, AutoCloseable {
                 throw e;
             }
         }
-        return new Helios(settings, network, checkpoints, folder);
+        return new Helios(settings, network, checkpoints, folder, packages);
     }
 
     @Override

@@ -28,18 +28,18 @@ final class HeliosInstallation {
      * Installs Helios in a folder unless it is there. Fails with SETTINGS_INVALID if this machine lacks Node.js, or if another user
      * could have changed the files.
      */
-    static void install(Path folder) {
+    static void install(Path folder, Npm.Source packages) {
         try {
             OwnFiles.requireTree(PrivateFolder.createIfMissing(folder));
             // Closes a folder of an earlier release, in which npm would leave files open by the umask.
             PrivateFolder.create(folder);
         } catch (IOException e) {
-            throw failed(folder, String.valueOf(e.getMessage()), e);
+            throw failed(folder, e, "");
         }
-        update(folder);
+        update(folder, packages);
     }
 
-    private static void update(Path folder) {
+    private static void update(Path folder, Npm.Source packages) {
         try {
             boolean changed = false;
             for (String name : FILES) {
@@ -49,13 +49,13 @@ final class HeliosInstallation {
             if (changed || !Files.exists(done)) {
                 LOG.info("Installing Helios in {}", folder);
                 Files.deleteIfExists(done);
-                try (Npm npm = new Npm("npm")) {
+                try (Npm npm = new Npm("npm", packages)) {
                     npm.install("its packages", folder, Duration.ofMinutes(MAX_MINUTES));
                 }
                 Files.createFile(done);
             }
         } catch (IOException | MorphogenException e) {
-            throw failed(folder, String.valueOf(e.getMessage()), e);
+            throw failed(folder, e, packages.advice("npm ci --ignore-scripts --prefix " + folder));
         }
     }
 
@@ -74,10 +74,10 @@ final class HeliosInstallation {
         return true;
     }
 
-    private static MorphogenException failed(Path folder, String why, Exception cause) {
+    private static MorphogenException failed(Path folder, Exception cause, String advice) {
         return FailureReason.SETTINGS_INVALID
-                .because("It could not be installed in " + folder + ": " + why
-                        + ". It needs Node.js 20 or newer with npm, and its registry.")
+                .because("It could not be installed in " + folder + ": " + cause.getMessage()
+                        + ". It needs Node.js 20 or newer with npm, and its registry." + advice)
                 .causedBy(cause);
     }
 }

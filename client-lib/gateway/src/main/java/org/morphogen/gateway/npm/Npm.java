@@ -19,11 +19,32 @@ public final class Npm implements AutoCloseable {
     private static final int MAX_ERROR_LINES = 3;
 
     private final String program;
+    private final Source source;
     private @Nullable Process running;
     private boolean closed;
 
+    /** Where packages come from. */
+    public enum Source {
+        REGISTRY,
+        /** npm makes no connection, which would bypass the user's proxy. */
+        CACHE;
+
+        /** Returns what to add to the message of a failed installation, which a command would mend. */
+        public String advice(String command) {
+            return this == REGISTRY
+                    ? ""
+                    : " npm cannot use the proxy, so it has only its cache. To fill that, run '" + command
+                            + "' once; npm's registry then sees your address, but no party does.";
+        }
+    }
+
     /** @param program name or path of npm */
     public Npm(String program) {
+        this(program, Source.REGISTRY);
+    }
+
+    public Npm(String program, Source source) {
+        this.source = source;
         this.program = program;
     }
 
@@ -70,6 +91,11 @@ public final class Npm implements AutoCloseable {
     private synchronized Process start(ProcessBuilder command) {
         if (closed) {
             throw unavailable("the installation was stopped");
+        }
+        if (source == Source.CACHE) {
+            // npm takes these names in any case.
+            command.environment().keySet().removeIf("npm_config_offline"::equalsIgnoreCase);
+            command.environment().put("npm_config_offline", "true");
         }
         try {
             Process process = command.start();

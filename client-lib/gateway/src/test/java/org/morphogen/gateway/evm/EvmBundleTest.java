@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.gateway.npm.Npm;
 
 class EvmBundleTest {
     private static final int STRANGER = 54_321;
@@ -90,7 +91,7 @@ class EvmBundleTest {
     }
 
     private Path find(Path in) {
-        return EvmBundle.find(root.resolve("morphogen"), in);
+        return EvmBundle.find(root.resolve("morphogen"), in, Npm.Source.REGISTRY);
     }
 
     private static String mode(Path path) throws IOException {

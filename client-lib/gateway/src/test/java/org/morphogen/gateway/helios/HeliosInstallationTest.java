@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.gateway.npm.Npm;
 
 class HeliosInstallationTest {
     @TempDir
@@ -39,21 +40,23 @@ class HeliosInstallationTest {
     void aLibraryThatOthersCanWriteIsRefused() throws IOException {
         chmod(library, "rw-rw-rw-");
 
-        assertThatThrownBy(() -> HeliosInstallation.install(folder)).hasMessageContainingAll("Other users", "lib.mjs");
+        assertThatThrownBy(() -> HeliosInstallation.install(folder, Npm.Source.REGISTRY))
+                .hasMessageContainingAll("Other users", "lib.mjs");
     }
 
     @Test
     void aNamedFolderThatOthersCanWriteIsRefused() throws IOException {
         chmod(named, "rwxrwxrwx");
 
-        assertThatThrownBy(() -> HeliosInstallation.install(folder)).hasMessageContaining("Other users");
+        assertThatThrownBy(() -> HeliosInstallation.install(folder, Npm.Source.REGISTRY))
+                .hasMessageContaining("Other users");
     }
 
     @Test
     void theFolderIsClosedToOthersSoThatTheUmaskDoesNotMatter() throws IOException {
-        HeliosInstallation.install(folder);
+        HeliosInstallation.install(folder, Npm.Source.REGISTRY);
         chmod(library, "rw-rw-rw-");
-        HeliosInstallation.install(folder);
+        HeliosInstallation.install(folder, Npm.Source.REGISTRY);
 
         assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }

@@ -16,8 +16,7 @@ import org.morphogen.protocol.v1.PlainRequest;
 import org.morphogen.protocol.v1.PlainResponse;
 import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcChannels;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
 
 /**
  * The query streams to the nodes of one party, one per node. A stream is opened at the first query, and again after it
@@ -25,7 +24,7 @@ import org.morphogen.transport.TrustSettings;
  */
 public final class NodeStreams implements AutoCloseable {
     private final int party;
-    private final TrustSettings tls;
+    private final PartyDialer dialer;
     private final Executor executor;
     private final QueryObserver observer;
     private final Map<Endpoint, NodeStream> streams = new ConcurrentHashMap<>();
@@ -39,10 +38,10 @@ public final class NodeStreams implements AutoCloseable {
      * @param executor runs gRPC's callbacks
      * @param observer sees every query before it is sent
      */
-    public NodeStreams(int party, TrustSettings tls, Executor executor, QueryObserver observer, Hedging hedging) {
+    public NodeStreams(int party, PartyDialer dialer, Executor executor, QueryObserver observer, Hedging hedging) {
         this.hedging = hedging;
         this.party = party;
-        this.tls = tls;
+        this.dialer = dialer;
         this.executor = executor;
         this.observer = observer;
     }
@@ -91,6 +90,10 @@ public final class NodeStreams implements AutoCloseable {
         return stream;
     }
 
+    public PartyDialer dialer() {
+        return dialer;
+    }
+
     public AvoidedNodes avoided() {
         return avoided;
     }
@@ -128,7 +131,7 @@ public final class NodeStreams implements AutoCloseable {
         if (closed) {
             throw clientClosed();
         }
-        return NodeStream.open(party, "Party " + party + ", node " + node, GrpcChannels.channel(node, tls, executor));
+        return NodeStream.open(party, "Party " + party + ", node " + node, dialer.channel(node, executor));
     }
 
     private static MorphogenException clientClosed() {

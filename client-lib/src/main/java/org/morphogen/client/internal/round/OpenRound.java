@@ -19,7 +19,6 @@ import org.morphogen.protocol.v1.RoundPlanMessage;
 import org.morphogen.protocol.v1.RoundPublication;
 import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundPlan;
-import org.morphogen.transport.TrustSettings;
 
 /** A round that a client takes part in: seals what it publishes, and opens what it reads. Thread-safe. */
 public final class OpenRound {
@@ -58,7 +57,6 @@ public final class OpenRound {
             byte[] secret,
             BothParties parties,
             List<NodeStreams> streams,
-            List<TrustSettings> trust,
             ExecutorService executor,
             Duration deadline) {
         RoundPlanMessage planned = round.getPlan();
@@ -68,7 +66,7 @@ public final class OpenRound {
                 planned.getPublishersList(), planned.getValueBytes(), Duration.ofSeconds(planned.getKeepSeconds()));
         this.parties = parties;
         this.secret = secret.clone();
-        this.connections = new RoundLookups.Connections(streams, trust, executor, deadline);
+        this.connections = new RoundLookups.Connections(streams, executor, deadline);
     }
 
     public RoundId id() {

@@ -41,8 +41,6 @@ import org.morphogen.round.RoundId;
 import org.morphogen.round.RoundShape;
 import org.morphogen.round.RoundTable;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcChannels;
-import org.morphogen.transport.TrustSettings;
 
 /**
  * Reads the rows of one round. What the parties see depends on the number of keys alone. Thread-safe.
@@ -60,8 +58,7 @@ final class RoundLookups {
     private final DpfKeyGenerator generator = new DpfKeyGenerator(random);
 
     /** How a client reaches nodes of both parties. */
-    record Connections(
-            List<NodeStreams> streams, List<TrustSettings> trust, ExecutorService executor, Duration deadline) {}
+    record Connections(List<NodeStreams> streams, ExecutorService executor, Duration deadline) {}
 
     RoundLookups(BothParties.ReadyRound round, int rowBytes, Connections connections) {
         this.round = round;
@@ -224,7 +221,7 @@ final class RoundLookups {
     }
 
     private byte[] fetch(int party, Endpoint home) {
-        ManagedChannel channel = GrpcChannels.channel(home, connections.trust().get(party), connections.executor());
+        ManagedChannel channel = connections.streams().get(party).dialer().channel(home, connections.executor());
         try {
             byte[] table = new byte[finder.shape().rows() * rowBytes];
             int read = 0;

@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,7 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -48,9 +48,9 @@ import org.slf4j.LoggerFactory;
 public final class BlockPartFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(BlockPartFetcher.class);
     private static final int MAX_AT_ONCE = 100;
-    private static final long DEADLINE_MILLIS = 3_000;
+    private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-    private static final long BLOCK_DEADLINE_MILLIS = 10_000;
+    private static final Duration BLOCK_DEADLINE = Duration.ofSeconds(10);
     private static final int BLOCKS_AT_ONCE = 4;
     private static final int MAX_BLOCK_BYTES = 64 << 20;
     /** For a block's header and withdrawals, which use no gas. */
@@ -67,7 +67,12 @@ public final class BlockPartFetcher {
     /** The same for blocks, which a party may lack although it has headers and lists. */
     private volatile int preferredForBlocks;
 
-    private record Source(Coordinators party, Endpoint coordinator) {}
+    private record Source(Coordinators party, Endpoint coordinator) {
+        ClusterViewServiceBlockingStub stub(ManagedChannel channel, Duration deadline) {
+            return ClusterViewServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(party.route().stretched(deadline));
+        }
+    }
 
     /** Creates a fetcher that asks the coordinators of these parties, first one that has answered. */
     public BlockPartFetcher(List<Coordinators> parties) {
@@ -166,7 +171,9 @@ public final class BlockPartFetcher {
         int first = preferred;
         for (int i = 0; i < sources.size(); i++) {
             int source = (first + i) % sources.size();
-            Optional<byte[]> list = ask(sources.get(source), channel -> call.apply(stub(channel, DEADLINE_MILLIS)))
+            Optional<byte[]> list = ask(
+                            sources.get(source),
+                            channel -> call.apply(sources.get(source).stub(channel, DEADLINE)))
                     .flatMap(gzip -> unpacked(gzip, MAX_LIST_BYTES));
             if (list.map(Keccak256::of).equals(Optional.of(digest))) {
                 preferred = source;
@@ -186,7 +193,7 @@ public final class BlockPartFetcher {
             ask(sources.get(source), channel -> {
                 Runnable worker = () -> {
                     for (BlockHeader header = unasked.poll(); header != null; header = unasked.poll()) {
-                        Optional<byte[]> rlp = block(channel, header);
+                        Optional<byte[]> rlp = block(sources.get(source).stub(channel, BLOCK_DEADLINE), header);
                         if (rlp.isPresent() && accepts.test(header, rlp.get())) {
                             lacking.remove(header);
                         }
@@ -215,7 +222,7 @@ public final class BlockPartFetcher {
         }
     }
 
-    private static Optional<byte[]> block(ManagedChannel channel, BlockHeader header) {
+    private static Optional<byte[]> block(ClusterViewServiceBlockingStub stub, BlockHeader header) {
         GetBlockRequest request = GetBlockRequest.newBuilder()
                 .setBlockNumber(header.block().number())
                 .setBlockHash(ByteString.copyFrom(header.block().hash().bytes()))
@@ -225,7 +232,7 @@ public final class BlockPartFetcher {
                         .divide(MIN_GAS_PER_BYTE)
                         .min(BigInteger.valueOf(MAX_BLOCK_BYTES))
                         .intValue();
-        return unpacked(joined(stub(channel, BLOCK_DEADLINE_MILLIS).getBlock(request), maxBytes), maxBytes);
+        return unpacked(joined(stub.getBlock(request), maxBytes), maxBytes);
     }
 
     private static ByteString joined(Iterator<BlockPart> parts, int maxBytes) {
@@ -253,17 +260,13 @@ public final class BlockPartFetcher {
                 GetHeadersRequest.newBuilder().addAllBlockNumbers(numbers).build();
         return ask(
                         source,
-                        channel -> stub(channel, DEADLINE_MILLIS)
+                        channel -> source.stub(channel, DEADLINE)
                                 .getHeaders(request)
                                 .getHeadersList())
                 .stream()
                 .flatMap(List::stream)
                 .flatMap(rlp -> BlockHeader.parse(rlp.toByteArray()).stream())
                 .toList();
-    }
-
-    private static ClusterViewServiceBlockingStub stub(ManagedChannel channel, long deadlineMillis) {
-        return ClusterViewServiceGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Makes calls over a connection of their own. */

@@ -18,8 +18,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.transport.Backoff;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.GrpcChannels;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.Route;
 
 /** The coordinators of one party, any of which may be asked. Thread-safe. */
 public final class Coordinators {
@@ -30,7 +30,7 @@ public final class Coordinators {
 
     private final int party;
     private final List<Endpoint> endpoints;
-    private final TrustSettings tls;
+    private final PartyDialer dialer;
     private final Executor executor;
     /** The coordinator that answered first when they were last asked side by side. Turns begin with it. */
     private volatile int quickest;
@@ -44,13 +44,13 @@ public final class Coordinators {
      * @param endpoints at least one
      * @param executor runs gRPC's callbacks, and must start each task at once in a thread that may block
      */
-    public Coordinators(int party, List<Endpoint> endpoints, TrustSettings tls, Executor executor) {
+    public Coordinators(int party, List<Endpoint> endpoints, PartyDialer dialer, Executor executor) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("coordinators: name at least one for each party");
         }
         this.party = party;
         this.endpoints = List.copyOf(endpoints);
-        this.tls = tls;
+        this.dialer = dialer;
         this.executor = executor;
     }
 
@@ -60,6 +60,14 @@ public final class Coordinators {
 
     public List<Endpoint> endpoints() {
         return endpoints;
+    }
+
+    public PartyDialer dialer() {
+        return dialer;
+    }
+
+    Route route() {
+        return dialer.route();
     }
 
     Executor executor() {
@@ -81,7 +89,7 @@ public final class Coordinators {
 
     /** Asks one coordinator over a new channel. Fails with the failure that the coordinator or gRPC reported. */
     <T> T ask(Endpoint coordinator, Function<ManagedChannel, T> exchange) {
-        ManagedChannel channel = GrpcChannels.channel(coordinator, tls, executor);
+        ManagedChannel channel = dialer.channel(coordinator, executor);
         try {
             return exchange.apply(channel);
         } catch (StatusRuntimeException e) {
@@ -147,7 +155,7 @@ public final class Coordinators {
                     asked.add(answers.submit(() -> new Answer<>(
                             next, ask(endpoints.get(next), channel -> exchange.over(channel, halfOf(deadline))))));
                 }
-                Future<Answer<T>> ended = answers.poll(HEDGE.toNanos(), TimeUnit.NANOSECONDS);
+                Future<Answer<T>> ended = answers.poll(route().stretched(HEDGE).toNanos(), TimeUnit.NANOSECONDS);
                 if (ended != null && ended.state() == Future.State.SUCCESS) {
                     quickest = ended.resultNow().coordinator();
                     return ended.resultNow().value();

@@ -54,7 +54,7 @@ public final class PartySeparationCheck {
 
     /**
      * Fails with PARTY_MISBEHAVES if both parties name the same coordinator or node. Resolves host names if the
-     * endpoints have changed since the last call, for at most {@value #RESOLVING_SECONDS} seconds.
+     * endpoints have changed since the last call, for at most {@value #RESOLVING_SECONDS} seconds; never behind a proxy.
      */
     void require(List<PartyView> views) {
         List<Set<Endpoint>> named =
@@ -62,8 +62,11 @@ public final class PartySeparationCheck {
         if (named.equals(lastChecked)) {
             return;
         }
+        // A party could name a host for each client, and learn that client's resolver in spite of the proxy.
         Map<String, Set<Object>> machines =
-                machines(named, coordinators.getFirst().executor());
+                coordinators.getFirst().route().proxy().isPresent()
+                        ? Map.of()
+                        : machines(named, coordinators.getFirst().executor());
         shared(named.get(0), named.get(1), host -> machines.getOrDefault(host, Set.of(addressOrName(host))))
                 .ifPresent(both -> {
                     throw FailureReason.PARTY_MISBEHAVES.because("Both parties name " + both
@@ -100,6 +103,7 @@ public final class PartySeparationCheck {
     private static Map<String, Set<Object>> machines(List<Set<Endpoint>> parties, Executor executor) {
         Map<String, CompletableFuture<Set<Object>>> asked = parties.stream()
                 .flatMap(Set::stream)
+                .filter(endpoint -> !endpoint.isOnion())
                 .map(Endpoint::host)
                 .distinct()
                 .filter(host -> addressOrName(host) instanceof String)

@@ -209,7 +209,10 @@ final class ViewFollower implements AutoCloseable {
     /** Reads the views that a coordinator sends, until the watch ends or another coordinator may have a newer view. */
     private boolean readAll(ManagedChannel channel) {
         CompletableFuture<Boolean> isHung = new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, patience.firstView().toNanos(), TimeUnit.NANOSECONDS);
+                .completeOnTimeout(
+                        true,
+                        coordinators.route().stretched(patience.firstView()).toNanos(),
+                        TimeUnit.NANOSECONDS);
         var unused = isHung.thenAccept(hung -> {
             if (hung) {
                 channel.shutdownNow();

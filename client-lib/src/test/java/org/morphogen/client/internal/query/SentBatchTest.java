@@ -27,7 +27,7 @@ import org.morphogen.client.party.Reaction;
 import org.morphogen.client.party.TwoParties;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.fixture.Seeds;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
 
 final class SentBatchTest {
     @Test
@@ -38,7 +38,7 @@ final class SentBatchTest {
                 AutoCloseable _ = busy::countDown;
                 ExecutorService callbacks = Executors.newVirtualThreadPerTaskExecutor();
                 NodeStreams nodes = new NodeStreams(
-                        0, TrustSettings.NONE, callbacks, QueryObserver.NONE, new Hedging(Duration.ofHours(1)))) {
+                        0, PartyDialer.LOOPBACK, callbacks, QueryObserver.NONE, new Hedging(Duration.ofHours(1)))) {
             List<FakeNode> asked = parties.party0().nodes();
             asked.forEach(node -> node.react(Reaction.HANG));
             occupied.execute(() -> {

@@ -10,11 +10,11 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.FilePiece;
 import org.morphogen.transport.Endpoint;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
 
 final class PartialFileTest {
     private final Coordinators party =
-            new Coordinators(1, List.of(new Endpoint("127.0.0.1", 1)), TrustSettings.NONE, Runnable::run);
+            new Coordinators(1, List.of(new Endpoint("127.0.0.1", 1)), PartyDialer.LOOPBACK, Runnable::run);
     private final PartialFile file = new PartialFile(party, "manifest.json", 10);
 
     @Test

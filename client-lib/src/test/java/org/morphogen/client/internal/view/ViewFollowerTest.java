@@ -15,7 +15,7 @@ import org.morphogen.client.party.FakeParty;
 import org.morphogen.client.party.FakeSnapshot;
 import org.morphogen.client.party.Layout;
 import org.morphogen.protocol.v1.ClusterView;
-import org.morphogen.transport.TrustSettings;
+import org.morphogen.transport.PartyDialer;
 
 final class ViewFollowerTest {
     private static final Duration NEVER = Duration.ofHours(1);
@@ -141,8 +141,8 @@ final class ViewFollowerTest {
     }
 
     private ViewFollower follow(Patience patience) {
-        Coordinators coordinators =
-                new Coordinators(0, party.endpoints(), TrustSettings.NONE, Executors.newVirtualThreadPerTaskExecutor());
+        Coordinators coordinators = new Coordinators(
+                0, party.endpoints(), PartyDialer.LOOPBACK, Executors.newVirtualThreadPerTaskExecutor());
         return ViewFollower.start(coordinators, ViewDecoder.decode(0, version(18)), patience);
     }
 

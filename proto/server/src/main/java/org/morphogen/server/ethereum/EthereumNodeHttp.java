@@ -4,17 +4,14 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -37,7 +34,7 @@ public final class EthereumNodeHttp implements AutoCloseable {
     private final EthereumNodeUrl url;
     private final Duration deadline;
     private final Encoding encoding;
-    private final HttpClient client;
+    private final HttpTransport transport;
 
     /** How the node is asked to send its replies. */
     public enum Encoding {
@@ -76,13 +73,15 @@ public final class EthereumNodeHttp implements AutoCloseable {
 
     /** @param deadline for a whole exchange, from connecting until the reader returns */
     public EthereumNodeHttp(EthereumNodeUrl url, Duration deadline, Encoding encoding) {
+        this(url, deadline, encoding, new DirectHttp(deadline));
+    }
+
+    /** Does the same over a transport, which it closes. */
+    public EthereumNodeHttp(EthereumNodeUrl url, Duration deadline, Encoding encoding, HttpTransport transport) {
         this.encoding = encoding;
         this.url = url;
         this.deadline = deadline;
-        this.client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(deadline)
-                .build();
+        this.transport = transport;
     }
 
     /** Posts JSON to the node's URL. */
@@ -92,28 +91,28 @@ public final class EthereumNodeHttp implements AutoCloseable {
 
     /** Does the same for a caller that obeys Retry-After. */
     public <T> T call(String json, long maxBytes, StatusReader<T> reader) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(url.target())
-                .header("Content-Type", JSON)
-                .POST(BodyPublishers.ofString(json));
-        return exchange(request, maxBytes, reader);
+        return exchange(request(url.target(), Optional.of(json)), maxBytes, reader);
     }
 
     /** Gets a path below the node's URL. The path begins with a slash. */
     public <T> T get(String path, long maxBytes, ReplyReader<T> reader) throws IOException, InterruptedException {
         URI below = URI.create(url.target().toString().replaceFirst("/*(\\?|$)", path + "$1"));
-        return exchange(
-                HttpRequest.newBuilder(below).header("Accept", JSON),
-                maxBytes,
-                (status, body) -> reader.read(status.code(), body));
+        return exchange(request(below, Optional.empty()), maxBytes, (status, body) -> reader.read(status.code(), body));
     }
 
-    private <T> T exchange(HttpRequest.Builder request, long maxBytes, StatusReader<T> reader)
+    private HttpTransport.Request request(URI target, Optional<String> json) {
+        Map<String, String> headers = new HashMap<>();
+        headers.put(json.isPresent() ? "Content-Type" : "Accept", JSON);
+        headers.put("Accept-Encoding", encoding.name().toLowerCase(Locale.ROOT));
+        url.authorization().ifPresent(value -> headers.put("Authorization", value));
+        return new HttpTransport.Request(target, headers, json);
+    }
+
+    private <T> T exchange(HttpTransport.Request request, long maxBytes, StatusReader<T> reader)
             throws IOException, InterruptedException {
-        request.header("Accept-Encoding", encoding.name().toLowerCase(Locale.ROOT));
-        url.authorization().ifPresent(value -> request.header("Authorization", value));
         // A request's own timeout ends with the headers. Only an interrupt ends the reading of a body that arrives
         // slowly.
-        FutureTask<T> exchange = new FutureTask<>(() -> send(request.build(), maxBytes, reader));
+        FutureTask<T> exchange = new FutureTask<>(() -> send(request, maxBytes, reader));
         Thread.ofVirtual().name("node-exchange").start(exchange);
         try {
             return exchange.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
@@ -130,16 +129,15 @@ public final class EthereumNodeHttp implements AutoCloseable {
         }
     }
 
-    private <T> T send(HttpRequest request, long maxBytes, StatusReader<T> reader)
+    private <T> T send(HttpTransport.Request request, long maxBytes, StatusReader<T> reader)
             throws IOException, InterruptedException {
-        HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
+        HttpTransport.Response response = transport.send(request);
         boolean isCompressed =
-                response.headers().firstValue("Content-Encoding").orElse("").equalsIgnoreCase("gzip");
+                response.header().apply("Content-Encoding").orElse("").equalsIgnoreCase("gzip");
         try (InputStream sent = bounded(response.body(), maxBytes);
                 InputStream body =
                         isCompressed ? bounded(new GZIPInputStream(sent, GZIP_BUFFER_BYTES), maxBytes) : sent) {
-            return reader.read(
-                    new Status(response.statusCode(), response.headers().firstValue("Retry-After")), body);
+            return reader.read(new Status(response.status(), response.header().apply("Retry-After")), body);
         }
     }
 
@@ -154,6 +152,6 @@ public final class EthereumNodeHttp implements AutoCloseable {
     /** Aborts the exchanges that are under way. */
     @Override
     public void close() {
-        client.shutdownNow();
+        transport.close();
     }
 }

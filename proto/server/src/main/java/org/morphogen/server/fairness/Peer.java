@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 /**
  * The client of one connection. A server divides its resources among callers first, then among each caller's addresses, then
  * among each address's connections. A caller is a token, or else an IPv4 address or an IPv6 /48. An IPv6 /64 is one address,
- * since one machine may use all of it. Immutable.
+ * since one machine may use all of it. At an onion service, a caller is a circuit. Immutable.
  */
 public final class Peer {
     /** Stands for the client where there is no connection. */
@@ -18,6 +18,9 @@ public final class Peer {
 
     private static final int IPV6_CALLER_BYTES = 6;
     private static final int IPV6_ADDRESS_BYTES = 8;
+    /** The /64 in which Tor's HiddenServiceExportCircuitID gives each circuit an address. */
+    private static final long TOR_CIRCUITS = 0xfc00_dead_beef_4dadL;
+
     private static final Context.Key<Peer> CURRENT = Context.keyWithDefault("morphogen-peer", LOCAL);
 
     private final List<Object> path;
@@ -44,7 +47,9 @@ public final class Peer {
     }
 
     private static Object prefix(InetAddress address, int ipv6Bytes) {
-        return address instanceof Inet6Address ? ByteBuffer.wrap(address.getAddress(), 0, ipv6Bytes) : address;
+        boolean isNetwork = address instanceof Inet6Address
+                && ByteBuffer.wrap(address.getAddress()).getLong() != TOR_CIRCUITS;
+        return isNetwork ? ByteBuffer.wrap(address.getAddress(), 0, ipv6Bytes) : address;
     }
 
     /** Returns the same connection as one of the caller whose token has this name. */

@@ -33,6 +33,16 @@ final class RatesTest {
     };
 
     @Test
+    void eachCircuitOfTorIsACaller() {
+        RateLimit limit = new RateLimit(10, clock);
+        limit.charge(Peer.of(InetAddress.ofLiteral("fc00:dead:beef:4dad::0:29")), 650);
+        assertThat(limit.debt(Peer.of(InetAddress.ofLiteral("fc00:dead:beef:4dad::0:29"))))
+                .hasSeconds(5);
+        assertThat(limit.debt(Peer.of(InetAddress.ofLiteral("fc00:dead:beef:4dad::0:2a"))))
+                .isZero();
+    }
+
+    @Test
     void aCallerPaysOffWhatExceedsAMinute() {
         RateLimit limit = new RateLimit(10, clock);
         limit.charge(one, 600);

@@ -1,0 +1,78 @@
+package org.morphogen.gateway.ethereum;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.Route;
+import org.morphogen.transport.SocksProxy;
+
+/**
+ * Which Ethereum nodes are called through a proxy. No exception holds for a party, whose view could name any address.
+ *
+ * @param except nodes of the user's own, which are called directly
+ */
+public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
+    public static final NodeProxy NONE = new NodeProxy(Optional.empty(), Set.of());
+
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+
+    public NodeProxy {
+        except = Set.copyOf(except);
+    }
+
+    /**
+     * Reads the values of --proxy-except; fails with SETTINGS_INVALID for one that names none of the nodes.
+     *
+     * @param names each HOST, HOST:PORT, or a node's URL
+     */
+    public static NodeProxy of(Optional<SocksProxy> proxy, List<String> names, List<URI> nodes) {
+        if (proxy.isEmpty() && !names.isEmpty()) {
+            throw FailureReason.SETTINGS_INVALID.because("--proxy-except: needs --proxy.");
+        }
+        return new NodeProxy(
+                proxy,
+                names.stream().flatMap(name -> named(name, nodes).stream()).collect(Collectors.toSet()));
+    }
+
+    private static List<Endpoint> named(String name, List<URI> nodes) {
+        List<Endpoint> named = nodes.stream()
+                .filter(node -> node.getHost() != null)
+                .filter(node -> name.equals(node.toString())
+                        || name.equalsIgnoreCase(endpointOf(node).host())
+                        || name.equalsIgnoreCase(endpointOf(node).toString()))
+                .map(NodeProxy::endpointOf)
+                .toList();
+        if (named.isEmpty()) {
+            // The name is not shown: it may be a URL with a password.
+            throw FailureReason.SETTINGS_INVALID.because("--proxy-except: name a node as HOST or HOST:PORT, spelled as"
+                    + " in its URL. Parties are always called through the proxy.");
+        }
+        return named;
+    }
+
+    /** Returns a new route to a node, which shares its Tor circuit with no other. Fails as {@link Route#requireReaches}. */
+    public Route isolatedRoute(URI node) {
+        Endpoint endpoint = endpointOf(node);
+        Route route = except.contains(endpoint) ? Route.DIRECT : Route.isolated(proxy);
+        route.requireReaches(endpoint);
+        return route;
+    }
+
+    /** Returns a sentence on who sees the user's address. */
+    public String description() {
+        String direct = except.stream().map(Endpoint::toString).sorted().collect(Collectors.joining(", "));
+        return proxy.map(socks -> "Every connection goes through the proxy " + socks
+                        + (direct.isEmpty() ? "." : ", except those to " + direct + "."))
+                .orElse("No proxy is in use, so the parties and nodes see your IP address. --proxy hides it.");
+    }
+
+    static Endpoint endpointOf(URI node) {
+        int usualPort = "https".equalsIgnoreCase(node.getScheme()) ? HTTPS_PORT : HTTP_PORT;
+        return Endpoint.parse(node.getHost() + ":" + (node.getPort() < 0 ? usualPort : node.getPort()));
+    }
+}

@@ -1,0 +1,112 @@
+package org.morphogen.gateway.ethereum;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.InputStreamResponseListener;
+import org.eclipse.jetty.client.Socks5;
+import org.eclipse.jetty.client.Socks5Proxy;
+import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
+import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.morphogen.server.ethereum.HttpTransport;
+import org.morphogen.transport.SocksProxy;
+
+/** HTTP through a SOCKS proxy, which Java's own client would bypass. Two of these share no connection and no TLS session. */
+final class SocksHttp implements HttpTransport {
+    private final SocksProxy proxy;
+    private final Duration deadline;
+    private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
+
+    /** A failure before the request has left, with a message for the user. */
+    static final class NoTunnelException extends IOException {
+        NoTunnelException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    SocksHttp(SocksProxy proxy, String credential, Duration deadline) {
+        this.proxy = proxy;
+        this.deadline = deadline;
+        Socks5Proxy socks = new Socks5Proxy(
+                proxy.address().getAddress().getHostAddress(), proxy.endpoint().port());
+        socks.putAuthenticationFactory(new Socks5.UsernamePasswordAuthenticationFactory(credential, credential));
+        client.getProxyConfiguration().addProxy(socks);
+        client.setExecutor(Thread::startVirtualThread);
+        client.setConnectTimeout(deadline.toMillis());
+        client.setIdleTimeout(deadline.toMillis());
+        client.setFollowRedirects(false);
+        client.setHttpCookieStore(new HttpCookieStore.Empty());
+        client.setUserAgentField(null);
+        LifeCycle.start(client);
+        // Starting has added these. They would unpack bodies without a bound, and answer challenges.
+        client.getContentDecoderFactories().clear();
+        client.getProtocolHandlers().clear();
+    }
+
+    @Override
+    public Response send(Request request) throws IOException, InterruptedException {
+        AtomicBoolean hasTunnel = new AtomicBoolean();
+        var sent = client.newRequest(request.target())
+                .headers(fields -> request.headers().forEach(fields::put))
+                .timeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                .onRequestBegin(_ -> hasTunnel.set(true));
+        request.body()
+                .ifPresent(body -> sent.method(HttpMethod.POST)
+                        .body(new BytesRequestContent(body.getBytes(StandardCharsets.UTF_8))));
+        InputStreamResponseListener listener = new InputStreamResponseListener();
+        sent.send(listener);
+        try {
+            var response = listener.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+            return new Response(
+                    response.getStatus(),
+                    name -> Optional.ofNullable(response.getHeaders().get(name)),
+                    listener.getInputStream());
+        } catch (InterruptedException e) {
+            var _ = sent.abort(e);
+            throw e;
+        } catch (TimeoutException | ExecutionException e) {
+            var _ = sent.abort(e);
+            throw failure(request, hasTunnel.get(), Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    /** Jetty's messages describe its connections at length, so only a cause's kind is told. */
+    private IOException failure(Request request, boolean hasTunnel, Throwable cause) {
+        if (cause instanceof SSLException tls) {
+            return tls;
+        }
+        if (hasTunnel) {
+            return new IOException(
+                    "the connection ended with " + cause.getClass().getSimpleName());
+        }
+        boolean isAway = cause instanceof ConnectException || cause instanceof NoRouteToHostException;
+        return new NoTunnelException(
+                isAway ? proxy.isAway() : proxy.didNotConnect(NodeProxy.endpointOf(request.target())), cause);
+    }
+
+    @Override
+    public void close() {
+        // Jetty's stop gives up at once in an interrupted thread, and would leave its own threads behind.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            LifeCycle.stop(client);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

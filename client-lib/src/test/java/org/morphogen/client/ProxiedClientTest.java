@@ -1,0 +1,92 @@
+package org.morphogen.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.morphogen.client.party.FakeParty;
+import org.morphogen.client.party.FakeState;
+import org.morphogen.client.party.Layout;
+import org.morphogen.client.party.TwoParties;
+import org.morphogen.fixture.FakeSocksProxy;
+import org.morphogen.protocol.v1.ClusterViewServiceGrpc;
+import org.morphogen.protocol.v1.GetViewRequest;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.PartyDialer;
+import org.morphogen.transport.SocksProxy;
+import org.morphogen.transport.TrustSettings;
+
+final class ProxiedClientTest {
+    private static final FakeState STATE = FakeState.of(51);
+    private static final Endpoint NOBODY = new Endpoint("127.0.0.1", 1);
+
+    @Test
+    void eachPartyGetsOtherCredentialsFromEachClient() throws IOException {
+        try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1));
+                FakeSocksProxy socks = new FakeSocksProxy()) {
+            ClientSettings settings = ClientSettings.of(onion("zero", parties.party0()), onion("one", parties.party1()))
+                    .withProxy(socks.proxy());
+            for (int i = 0; i < 2; i++) {
+                try (MorphogenClient client = MorphogenClient.connect(settings)) {
+                    assertThat(client.account(STATE.smallContract()).proof()).isNotEmpty();
+                }
+            }
+            Set<String> ofParty0 = credentials(socks, "zero.onion");
+            Set<String> ofParty1 = credentials(socks, "one.onion");
+            assertThat(ofParty0).hasSize(2).doesNotContainAnyElementsOf(ofParty1);
+            assertThat(ofParty1).hasSize(2);
+            // The nodes, which the views name by address.
+            assertThat(credentials(socks, "127.0.0.1"))
+                    .hasSize(4)
+                    .containsAll(ofParty0)
+                    .containsAll(ofParty1);
+        }
+    }
+
+    @Test
+    void aMissingProxyIsNamedAndNothingIsSentWithoutIt() {
+        try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1))) {
+            assertThatThrownBy(() -> readView(
+                            new SocksProxy(NOBODY), parties.party0().endpoints().getFirst()))
+                    .isInstanceOf(StatusRuntimeException.class)
+                    .hasMessageContaining("UNAVAILABLE: the proxy socks5h://127.0.0.1:1 cannot be reached");
+        }
+    }
+
+    @Test
+    void aPeerThatTheProxyDoesNotReachIsToldApart() throws IOException {
+        try (FakeSocksProxy socks = new FakeSocksProxy()) {
+            assertThatThrownBy(() -> readView(socks.proxy(), new Endpoint("gone.onion", NOBODY.port())))
+                    .hasMessageContaining("UNAVAILABLE: the proxy " + socks.proxy() + " did not connect to it");
+        }
+    }
+
+    private static void readView(SocksProxy proxy, Endpoint coordinator) {
+        ManagedChannel channel = PartyDialer.isolated(TrustSettings.NONE, Optional.of(proxy))
+                .channel(coordinator, Thread::startVirtualThread);
+        try {
+            var unused = ClusterViewServiceGrpc.newBlockingStub(channel).get(GetViewRequest.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static PartySettings onion(String name, FakeParty party) {
+        return PartySettings.onLoopback(List.of(
+                new Endpoint(name + ".onion", party.endpoints().getFirst().port())));
+    }
+
+    private static Set<String> credentials(FakeSocksProxy socks, String host) {
+        return socks.tunnels().stream()
+                .filter(tunnel -> tunnel.to().host().equals(host))
+                .map(FakeSocksProxy.Tunnel::credentials)
+                .collect(Collectors.toSet());
+    }
+}

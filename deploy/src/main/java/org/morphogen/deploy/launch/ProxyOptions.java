@@ -1,0 +1,41 @@
+package org.morphogen.deploy.launch;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.morphogen.client.ClientSettings;
+import org.morphogen.gateway.ethereum.NodeProxy;
+import org.morphogen.transport.SocksProxy;
+import picocli.CommandLine.Option;
+
+/** The options that hide a client's address. picocli sets the fields. */
+final class ProxyOptions {
+    @Option(
+            names = "--proxy",
+            paramLabel = "socks5h://HOST:PORT",
+            description = "Make every connection through this SOCKS5 proxy; Tor's is socks5h://127.0.0.1:9050."
+                    + " It replaces 'proxy' of --config.")
+    private @Nullable String proxy;
+
+    @Option(
+            names = "--proxy-except",
+            paramLabel = "HOST[:PORT]",
+            description = "An Ethereum node of your own that is called directly, and sees your address. Repeatable.")
+    private List<String> except = new ArrayList<>();
+
+    /** Returns the settings with the proxy of the command line, if that names one. */
+    ClientSettings applyTo(ClientSettings settings) {
+        return proxy == null ? settings : settings.withProxy(SocksProxy.parse(proxy));
+    }
+
+    /** Returns how these nodes are called; null stands for one that was not named. */
+    NodeProxy forNodes(ClientSettings settings, @Nullable URI... nodes) {
+        return NodeProxy.of(
+                applyTo(settings).proxy(),
+                except,
+                Arrays.stream(nodes).filter(Objects::nonNull).toList());
+    }
+}

@@ -1,0 +1,36 @@
+package org.morphogen.server.ethereum;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+
+/** HTTP without a SOCKS proxy, by Java's own client. */
+public final class DirectHttp implements HttpTransport {
+    private final HttpClient client;
+
+    public DirectHttp(Duration connectTimeout) {
+        this.client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connectTimeout)
+                .build();
+    }
+
+    @Override
+    public Response send(Request request) throws IOException, InterruptedException {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(request.target());
+        request.headers().forEach(builder::header);
+        request.body().ifPresent(body -> builder.POST(BodyPublishers.ofString(body)));
+        HttpResponse<InputStream> response = client.send(builder.build(), BodyHandlers.ofInputStream());
+        return new Response(response.statusCode(), response.headers()::firstValue, response.body());
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+}
