@@ -15,7 +15,8 @@ import { type Peers, WalletNode } from './wallet-node.js';
 /**
  * An EIP-1193 provider that answers as a node would. Beside the events of EIP-1193 it has `problem`, with a
  * MorphogenError that the user should be shown: a party has sent a wrong answer, also if no request has failed for it.
- * And it has `publicContracts`, with a ListProgress, while the list of public contracts is read.
+ * And it has `publicContracts`, with a ListProgress, while the list of public contracts is read; and `suspectContract`, with a
+ * SuspectContract that the user should be shown.
  */
 export interface WalletProvider extends Requests, Events {
   /** A read of state stops when the signal fires. */
@@ -60,6 +61,7 @@ class Provider implements WalletProvider {
     ['message', new Set()],
     ['problem', new Set()],
     ['publicContracts', new Set()],
+    ['suspectContract', new Set()],
   ]);
   private readonly timer: ReturnType<typeof setInterval>;
 
@@ -77,6 +79,7 @@ class Provider implements WalletProvider {
       notes: settings.notes ?? usualNotes(),
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
       tell: (progress) => this.emit('publicContracts', progress),
+      warn: (suspect) => this.emit('suspectContract', suspect),
       report: (problem) => {
         warnOnce(problem.message);
         this.emit('problem', problem);

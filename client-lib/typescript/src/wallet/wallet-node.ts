@@ -29,6 +29,7 @@ import { asProviderError, refused } from './rpc/rpc-error.js';
 import type { WalletSettings } from './settings.js';
 import { PrivateState } from './state/private-state.js';
 import type { ListProgress } from './state/public-contracts.js';
+import { type SuspectContract, SuspectContracts } from './state/suspect-contracts.js';
 
 const SENDING = /^eth_send(Raw)?Transaction$/;
 
@@ -43,6 +44,7 @@ export interface Peers {
   readonly notify: (notification: Notification) => void;
   readonly report: (problem: MorphogenError) => void;
   readonly tell: (progress: ListProgress) => void;
+  readonly warn: (suspect: SuspectContract) => void;
 }
 
 /** All that answers a wallet, put together. It has no connection of its own, and does not poll by itself. */
@@ -95,6 +97,7 @@ export class WalletNode {
       trustsLists,
       clock,
       peers.report,
+      new SuspectContracts(peers.warn),
     );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);

@@ -10,7 +10,7 @@ const publicCodes = new Map<string, string>();
 const isProxy = (address: string) => /^0x(e\d){20}$/.test(address);
 const implementationIn = (slot: any) => `0x${slot.slice(-2).repeat(20)}`;
 
-async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], _block: unknown, state: CallState) {
+async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], block: any, state: CallState) {
   const found: any = { ...state.first };
   const read: string[] = [];
   const get = async (...leaves: string[]) => {
@@ -23,6 +23,12 @@ async function answer(_method: string, [{ to, data = '0x' }]: readonly any[], _b
   if (/^0x(d[1-9]){20}$/.test(to)) {
     for (let slot = 1n; slot <= BigInt(to[3]); slot++) {
       result = await get(to + word(slot));
+    }
+  } else if (/^0x(f[1-3]){20}$/.test(to)) {
+    const { number } = block.header;
+    result = await get(to + word(0n));
+    if ((Number(data) >> (number % 16)) & 1) {
+      await get([to + word(BigInt(number)), `0x${number.toString(16).padStart(40, '0')}`, to + word(1n)][to[3] - 1]);
     }
   } else if (isProxy(to)) {
     await get(to);

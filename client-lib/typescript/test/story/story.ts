@@ -23,6 +23,7 @@ export class Story {
   private readonly upstream: StoryUpstream;
   private readonly timers = new Set<{ due: number; task: () => void }>();
   private readonly problems: string[] = [];
+  private readonly suspects: string[] = [];
   private upstreamAsked: string[] = [];
   private settings: any = {};
   private source = 'honest';
@@ -97,6 +98,7 @@ export class Story {
       notes: { getItem: (key: string) => notes.get(key) ?? null, setItem: notes.set.bind(notes) },
       notify: () => {},
       tell: ({ failure }: { failure?: string }) => void this.problems.push(failure ?? ''),
+      warn: ({ contract }: { contract: string }) => void this.suspects.push(contract),
       report: ({ message }: Error) => void this.problems.push(message),
     };
     return new WalletNode(
@@ -152,6 +154,8 @@ export class Story {
         return this.wallet.resume();
       case 'problem':
         return assert.match(this.problems.join(), new RegExp(value));
+      case 'suspects':
+        return assert.deepEqual(this.suspects, value);
       case 'stored':
         return assert.equal(Boolean(this.notes.get('morphogen-reads-1') || this.notes.get('morphogen-code')), value);
       default:

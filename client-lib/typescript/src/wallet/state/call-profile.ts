@@ -12,6 +12,8 @@ export interface CallProfile {
   readonly key: string;
   /** The contracts and selectors that it calls. It is new until all were asked before. */
   readonly targets: readonly string[];
+  /** Those contracts, the outermost first. */
+  readonly called: readonly Hex[];
   /** The accounts and codes that a call names. They are guesses for its first wave, which may leave before it has run. */
   readonly named: readonly Leaf[];
   readonly size: CallSize;
@@ -38,6 +40,7 @@ export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile 
   return {
     key: keyOf(leaves.join('')),
     targets: codes,
+    called: [],
     named: [],
     size: {
       dataBytes: 32 * leaves.length,
@@ -70,6 +73,7 @@ export function profileOfCalls(method: string, parameters: readonly unknown[], l
   return {
     key: keyOf(calls.map(({ from, outer, data }) => `${from} ${outer.contract} ${data}`).join('\n')),
     targets: [...new Set(targets.map(({ contract, selector }) => contract + selector))],
+    called: called.map((one): Hex => `0x${one}`).filter(isLeaf),
     named: [...new Set(named)].filter(isLeaf),
     size: {
       dataBytes: calls.reduce((sum, { data }) => sum + (data.length >> 1), 0),

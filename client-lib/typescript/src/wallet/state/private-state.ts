@@ -16,6 +16,7 @@ import { type ListSetup, PublicContracts } from './public-contracts.js';
 import { Reading, type Sources } from './reading.js';
 import { RememberedReads } from './remembered-reads.js';
 import { StateCache } from './state-cache.js';
+import type { SuspectContracts } from './suspect-contracts.js';
 import { WaveStream } from './wave-stream.js';
 
 /** Where the private state is kept. */
@@ -46,6 +47,7 @@ export class PrivateState {
     trustsChangeLists: boolean,
     private readonly clock: Clock,
     wrongAnswer: (problem: MorphogenError) => void,
+    suspects: SuspectContracts,
   ) {
     const secret = <T>(key: string): Kept<T> => (remembers ? new Kept(notes, key) : Kept.forgotten(notes, key));
     this.remembered = new RememberedReads(secret(`morphogen-reads-${chainId}`));
@@ -61,7 +63,7 @@ export class PrivateState {
       wrongAnswer,
       backOffChanged: (backOff) => this.saveBackOff(backOff),
     });
-    this.sources = { stream: this.stream, lists: this.lists, contracts, cache, remembered: this.remembered };
+    this.sources = { stream: this.stream, lists: this.lists, contracts, cache, remembered: this.remembered, suspects };
     // People load a page anew when it shows errors, which must not give a liar its next guess.
     this.keptBackOff = new Kept(notes, 'morphogen-pause');
     this.keptBackOff.load(({ millis, until }) => {

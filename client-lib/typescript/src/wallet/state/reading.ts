@@ -10,6 +10,7 @@ import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import type { RememberedReads } from './remembered-reads.js';
 import type { Proof, StateCache, Value } from './state-cache.js';
+import type { SuspectContracts } from './suspect-contracts.js';
 import type { WaveStream } from './wave-stream.js';
 
 /** What all requests share. */
@@ -19,6 +20,7 @@ export interface Sources {
   readonly contracts: PublicContracts;
   readonly cache: StateCache;
   readonly remembered: RememberedReads;
+  readonly suspects: SuspectContracts;
 }
 
 /** One request's reads. Secret. */
@@ -94,6 +96,7 @@ export class Reading {
 
   /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
   done(read: readonly Leaf[]): void {
+    this.sources.suspects.note(this.profile, this.remembered, read);
     this.sources.remembered.add(this.profile, read);
   }
 

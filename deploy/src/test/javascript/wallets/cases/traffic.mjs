@@ -80,6 +80,28 @@ export const alone = {
     const { result } = await c.sameAt(endpoint.url, 'eth_getProof', TOKENS[0], [balanceSlot(user.address)], 'latest');
     expect('a change', BigInt(result.storageProof[0].value) < HOLDING, true);
   },
+
+  async 'signalling-token-is-named'(c) {
+    // Reads the slot with the block's number if bit (number % 16) of the holder is set, and else slot 0.
+    const code = '0x43600435600f43161c60011602545f5260205ff3';
+    const holder = 0xb6d5;
+    const call = { ...c.tokenCall('balanceOf', pad(hex(holder), { size: 20 })), to: TOKENS[1] };
+    const { url, waves, told } = await c.another();
+    const poll = () => c.sameAt(url, 'eth_call', call, 'latest', { [TOKENS[1]]: { code } });
+    await c.settled(url);
+    await rpc(url, 'eth_getStorageAt', TOKENS[1], '0x0', 'latest');
+    await poll();
+    const named = `Repeated calls of ${TOKENS[1].toLowerCase()}`;
+    expect('named at once', (await told()).includes(named), false);
+    for (let i = 0; i < 8; i++) {
+      const before = await waves();
+      const number = await c.mine(1, url);
+      await poll();
+      expect(`a burst at block ${number}`, (await waves()) > before, ((holder >> (number % 16)) & 1) === 1);
+    }
+    expect('named', (await told()).includes(named), true);
+  },
+
   async 'first-calls-look-alike-while-blocks-come'(c) {
     const clientSettings = join(c.stack.folder, 'with-long-pauses.yaml');
     writeFileSync(clientSettings, `${readFileSync(c.stack.clientSettings, 'utf8')}\nroundPause: 100ms\n`);

@@ -140,7 +140,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     publicContracts: options.publicContracts,
   });
   const problems = [];
-  ethereum.on('problem', ({ message }) => problems.push(message));
+  for (const event of ['problem', 'suspectContract']) ethereum.on(event, ({ message }) => problems.push(message));
   let waves = 0;
   const wave = ethereum.client.wave.bind(ethereum.client);
   ethereum.client.wave = (...args) => (waves++, wave(...args));

@@ -72,7 +72,7 @@ final class ProxiedClientTest {
         ManagedChannel channel = PartyDialer.isolated(TrustSettings.NONE, Optional.of(proxy))
                 .channel(coordinator, Thread::startVirtualThread);
         try {
-            var unused = ClusterViewServiceGrpc.newBlockingStub(channel).get(GetViewRequest.getDefaultInstance());
+            var _ = ClusterViewServiceGrpc.newBlockingStub(channel).get(GetViewRequest.getDefaultInstance());
         } finally {
             channel.shutdownNow();
         }

@@ -191,6 +191,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                         List.of(node.carriedValues(), proxy().description()),
                         node.state().contracts().status().stream().toList(),
                         node.state().lists().miss().stream().toList(),
+                        node.state().suspectContracts(),
                         LogContract.caveats(settings.limits()),
                         settings.lacks(parties.chain().servesBlocks()))
                 .flatMap(List::stream)

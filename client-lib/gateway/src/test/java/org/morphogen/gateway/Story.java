@@ -239,6 +239,10 @@ final class Story implements AutoCloseable {
                         .get()
                         .asString()
                         .contains(value.asText());
+            case "suspects" ->
+                assertThat(wallet.state().suspectContracts())
+                        .extracting(warning -> warning.replaceFirst(".*(0x\\w{40}).*", "$1"))
+                        .isEqualTo(value.valueStream().map(JsonNode::asText).toList());
             case "stored" -> assertThat(hasStoredReads()).isEqualTo(value.asBoolean());
             default -> throw new IllegalArgumentException("no step: " + step);
         }

@@ -27,17 +27,30 @@ final class StoryEvm implements Evm {
         }
         Run run = new Run(state, state.first(), JSON.arrayNode(), publicCodes);
         JsonNode result = run.call(
-                parameters.at("/0/to").asText(), parameters.at("/0/data").asText());
+                parameters.at("/0/to").asText(),
+                parameters.at("/0/data").asText(),
+                headers.getFirst().block().number());
         state.done(run.read());
         return result;
     }
 
     private record Run(State state, ObjectNode found, ArrayNode read, ObjectNode publicCodes) {
-        JsonNode call(String to, String data) throws InterruptedException {
+        JsonNode call(String to, String data, long block) throws InterruptedException {
             JsonNode result = JSON.textNode("0x");
             if (to.matches("0x(d[1-9]){20}")) {
                 for (int slot = 1; slot <= Character.digit(to.charAt(3), 10); slot++) {
                     result = get(List.of(to + Story.word(slot)));
+                }
+            } else if (to.matches("0x(f[1-3]){20}")) {
+                boolean isSet = (Long.decode(data) >> (block % 16) & 1) == 1;
+                result = get(List.of(to + Story.word(0)));
+                if (isSet) {
+                    get(List.of(
+                            switch (to.charAt(3)) {
+                                case '1' -> to + Story.word(block);
+                                case '2' -> "0x%040x".formatted(block);
+                                default -> to + Story.word(1);
+                            }));
                 }
             } else if (to.matches(PROXY)) {
                 get(List.of(to));

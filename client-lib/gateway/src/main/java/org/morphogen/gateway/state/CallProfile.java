@@ -23,10 +23,12 @@ import org.morphogen.hash.Keccak256;
  *
  * @param key equal for requests that probably read the same leaves
  * @param targets the contracts and selectors that it calls. It is new until all were asked before
+ * @param called those contracts, the outermost first
  * @param named the accounts and codes that a call names. They are guesses for its first wave, which may leave before it has run
  * @param isListed whether each contract that it calls is on the list, or has its code in the request
  */
-record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, CallSize size, boolean isListed) {
+record CallProfile(
+        Bytes32 key, List<Bytes32> targets, List<Address> called, List<Leaf> named, CallSize size, boolean isListed) {
     private static final Pattern ADDRESS = Pattern.compile("[0-9a-f]{40}");
 
     /** Returns a read of leaves. One of code is new for each new address. */
@@ -39,6 +41,7 @@ record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, CallSiz
         return new CallProfile(
                 hash(leaves.stream().map(Leaf::name).collect(Collectors.joining())),
                 codes.stream().map(leaf -> hash(leaf.name())).toList(),
+                List.of(),
                 List.of(),
                 new CallSize(Bytes32.LENGTH * leaves.size(), targets, ofListed),
                 codes.stream().map(Leaf::account).allMatch(listed));
@@ -114,6 +117,7 @@ record CallProfile(Bytes32 key, List<Bytes32> targets, List<Leaf> named, CallSiz
                     targets.stream()
                             .map(target -> hash(target.contract() + target.selector()))
                             .toList(),
+                    called.stream().distinct().flatMap(CallProfile::address).toList(),
                     named.distinct().toList(),
                     new CallSize(
                             dataBytes,

@@ -60,7 +60,7 @@ public final class PrivateState implements AutoCloseable {
         this.lists = new ListFollower(parties, chain, cache, codes, usage, trustsChangeLists);
         this.contracts = new PublicContracts(list, parties, head, lists, cache, usage);
         this.stream = new WaveStream(parties, head, lists, contracts, cache, remembered, roundPause, clock);
-        this.sources = new Reading.Sources(stream, lists, contracts, cache, remembered);
+        this.sources = new Reading.Sources(stream, lists, contracts, cache, remembered, new SuspectContracts());
         // People restart a program that shows errors, which must not give a liar its next guess.
         this.keptBackOff = files.backOff();
         keptBackOff.load(this::loadBackOff);
@@ -148,6 +148,11 @@ public final class PrivateState implements AutoCloseable {
     /** Returns what the user should know of wrong answers. */
     public Optional<String> problem() {
         return lists.problem().or(stream::problem);
+    }
+
+    /** Returns a sentence on each contract that could signal to a party. It must reach no log. */
+    public List<String> suspectContracts() {
+        return sources.suspects().warnings();
     }
 
     /** Returns whether no burst may begin, because a seal was wrong. */

@@ -23,7 +23,8 @@ public final class Reading implements AutoCloseable {
             ListFollower lists,
             PublicContracts contracts,
             StateCache cache,
-            RememberedReads remembered) {}
+            RememberedReads remembered,
+            SuspectContracts suspects) {}
 
     Reading(Sources sources, CallProfile profile, Cancellation cancellation) {
         this.sources = sources;
@@ -117,6 +118,7 @@ public final class Reading implements AutoCloseable {
 
     /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
     public void done(List<Leaf> read) {
+        sources.suspects().note(profile, remembered(), read);
         sources.remembered().add(profile, read);
     }
 

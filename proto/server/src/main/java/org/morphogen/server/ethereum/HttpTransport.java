@@ -17,7 +17,7 @@ public interface HttpTransport extends AutoCloseable {
         }
     }
 
-    /** @param header returns the first value of the header with a name */
+    /** A reply; {@code header} returns the first value of the header with a name. */
     record Response(int status, Function<String, Optional<String>> header, InputStream body) {}
 
     /** Returns once the reply's headers are there. An interrupt ends that wait, and the reading of the body. */
