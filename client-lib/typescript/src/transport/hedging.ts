@@ -1,7 +1,7 @@
 /** Times are rounded up to this, so that the moment of a hedge says little of the client's own speed. */
 export const STEP_MILLIS = 250;
 const TIMES_USUAL = 3;
-const MARGIN_MILLIS = 1_000;
+export const MARGIN_MILLIS = 1_000;
 /** Both parties' traffic on a line of 8 Mbit/s. */
 const SLOW_LINE_BYTES_PER_MILLI = 500;
 const QUERIES_PER_HEDGE = 10;
@@ -24,13 +24,15 @@ export class Hedging {
   /** Counts queries; a hedge uses up `QUERIES_PER_HEDGE`. */
   private allowance = FIRST_HEDGES * QUERIES_PER_HEDGE;
 
+  constructor(private readonly marginMillis = MARGIN_MILLIS) {}
+
   /** Counts a new query, and returns after how many milliseconds without an answer it may be hedged. */
   begin(shape: Shape): number {
     this.allowance = Math.min(this.allowance + 1, FIRST_HEDGES * QUERIES_PER_HEDGE);
     const usual = this.usualMillis.get(keyOf(shape));
     return usual === undefined
-      ? 2 * MARGIN_MILLIS + Math.floor(shape.bytes / SLOW_LINE_BYTES_PER_MILLI)
-      : Math.max(TIMES_USUAL * usual, usual + MARGIN_MILLIS);
+      ? 2 * this.marginMillis + Math.floor(shape.bytes / SLOW_LINE_BYTES_PER_MILLI)
+      : Math.max(TIMES_USUAL * usual, usual + this.marginMillis);
   }
 
   /** Returns whether a query may be hedged, and counts it then. */

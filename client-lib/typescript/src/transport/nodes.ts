@@ -2,7 +2,7 @@ import { AvoidedNodes } from './avoided-nodes.js';
 import { awaitRetry, retryAfter } from './busy-retries.js';
 import { ask, Call, type Door, type Listener } from './call.js';
 import { asFailure, misbehaves, MorphogenError } from '../failure.js';
-import { Hedging, type Shape } from './hedging.js';
+import { Hedging, MARGIN_MILLIS, type Shape } from './hedging.js';
 import {
   cancelRequest,
   type EpochName,
@@ -14,6 +14,7 @@ import {
 } from './messages.js';
 import { isExposed } from './separation.js';
 import { firstAnswer } from './side-by-side.js';
+import { stretched } from './tor.js';
 import type { Replica } from '../view/view.js';
 import { shuffled } from '../read/batch.js';
 
@@ -31,14 +32,16 @@ export interface Query {
 export class Nodes {
   private readonly streams = new Map<string, NodeStream>();
   private readonly avoided = new AvoidedNodes();
-  private readonly hedging = new Hedging();
+  private readonly hedging: Hedging;
   private isClosed = false;
 
   /** @param scheme `wss` or `ws`, as the party's coordinators have it */
   constructor(
     private readonly door: Door,
     private readonly scheme: string,
-  ) {}
+  ) {
+    this.hedging = new Hedging(stretched(MARGIN_MILLIS, door));
+  }
 
   /**
    * Returns the replicas to ask, one after another: in random order, but those with a connection first, and those that
@@ -47,7 +50,8 @@ export class Nodes {
    * @param first for a wave: which replica to begin with, counted round
    */
   attempts(replicas: readonly Replica[], first?: number): string[] {
-    const reachable = replicas.filter(({ web }) => web !== '');
+    // Without Tor, DNS would be asked for an onion address.
+    const reachable = replicas.filter(({ web }) => web !== '' && (this.door.tor || !/\.onion\.?:\d+$/i.test(web)));
     const ready = reachable.filter(({ isReady }) => isReady);
     const rank = (web: string) =>
       this.avoided.contains(web) ? 2 : first !== undefined || this.streams.has(web) ? 0 : 1;
@@ -70,7 +74,7 @@ export class Nodes {
    * that they have named.
    */
   async ask(nodes: readonly string[], query: Query, millis: number): Promise<readonly WayRows[]> {
-    const end = Date.now() + millis;
+    const end = Date.now() + stretched(millis, this.door);
     const hedgeMillis = this.hedging.begin(query.shape);
     const refusals = new Map<string, MorphogenError>();
     for (let asked = nodes, retries = 0; ; retries++) {

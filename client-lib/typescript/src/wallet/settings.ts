@@ -50,11 +50,9 @@ export function requireValid(settings: WalletSettings): void {
     throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
   }
   for (const name of ['fallback', 'upstream'] as const) {
-    if (tor && bypassesTor() && typeof settings[name] === 'string') {
-      throw new MorphogenError(
-        'REQUEST_INVALID',
-        `${name}: in Node.js, a URL would be called without Tor. Give an object with request(), as the README shows.`,
-      );
+    const node = settings[name];
+    if (tor && typeof node === 'string') {
+      requireUsableThroughTor(name, node);
     }
   }
   requireReachable(parties.flat(), tor);
@@ -70,4 +68,16 @@ export function requireValid(settings: WalletSettings): void {
     }
   }
   contractListOf(settings.publicContracts, chainId);
+}
+
+function requireUsableThroughTor(name: string, url: string): void {
+  if (bypassesTor()) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      `${name}: in Node.js, a URL would be called without Tor. Give an object with request(), as the README shows.`,
+    );
+  }
+  if (URL.canParse(url) && isExposed(url, true)) {
+    throw new MorphogenError('REQUEST_INVALID', `${name}: use https://. An exit relay can read and forge plain text.`);
+  }
 }

@@ -10,8 +10,11 @@ export interface SuspectContract {
   readonly message: string;
 }
 
-/** An upgrade reads new leaves once, and an address takes some fifteen bursts to spell. */
-const REPEATS = 3;
+/**
+ * A new leaf gives its contract two points, and an upgrade does that once. The outermost contract gets one at least, since a
+ * token could spread its signals over its neighbours in a multicall.
+ */
+const MAX_POINTS = 6;
 const MAX_CONTRACTS = 256;
 const MAX_LEAVES = 4096;
 
@@ -20,7 +23,7 @@ const MAX_LEAVES = 4096;
  * party. Only the user is told: no traffic depends on it. Secret.
  */
 export class SuspectContracts {
-  private readonly repeats = new Recent<Hex, number>(MAX_CONTRACTS);
+  private readonly points = new Recent<Hex, number>(MAX_CONTRACTS);
   /** What calls have ceased to read. It is at hand, so going back to it causes no burst. */
   private readonly dropped = new Recent<Leaf, true>(MAX_LEAVES);
 
@@ -34,19 +37,23 @@ export class SuspectContracts {
     }
     const unread = new Set(before);
     const called = new Set(profile.called);
-    const contracts = now
+    const [outermost] = profile.called;
+    const readers = now
       .filter((leaf) => !unread.has(leaf) && !this.dropped.get(leaf))
       // A contract could otherwise evade the count by reading another account each time.
-      .map((leaf) => (called.has(accountOf(leaf)) ? accountOf(leaf) : profile.called[0]));
-    new Set(contracts).forEach((contract) => this.count(contract));
+      .map((leaf) => (called.has(accountOf(leaf)) ? accountOf(leaf) : outermost));
+    new Set(readers).forEach((contract) => this.give(contract, 2));
+    if (readers.length > 0 && !readers.includes(outermost)) {
+      this.give(outermost, 1);
+    }
     now.forEach((leaf) => unread.delete(leaf));
     unread.forEach((leaf) => this.dropped.set(leaf, true));
   }
 
-  private count(contract: Hex): void {
-    const count = (this.repeats.get(contract) ?? 0) + 1;
-    this.repeats.set(contract, count);
-    if (count === REPEATS) {
+  private give(contract: Hex, more: number): void {
+    const before = this.points.get(contract) ?? 0;
+    this.points.set(contract, before + more);
+    if (before < MAX_POINTS && before + more >= MAX_POINTS) {
       const message =
         `Repeated calls of ${contract} keep reading new state, and the parties see when. It, or a contract that it calls, ` +
         'could spell your address to them that way. Unless you trust it, stop your wallet from polling it.';

@@ -70,12 +70,10 @@ public final class Route {
             TlsContexts.requireLoopback(peer);
             return;
         }
-        // Tor hands the name "localhost" to an exit relay, which may answer for it.
-        boolean isLoopback = peer.isLoopback() && !peer.host().equals("localhost");
-        if (!proxy.get().endpoint().isLoopback() || !(peer.isOnion() || isLoopback)) {
+        if (!proxy.get().endpoint().isLoopback() || !(peer.isOnion() || peer.isLoopback())) {
             throw FailureReason.SETTINGS_INVALID
                     .because(peer + " needs TLS: set tls for its party. Plain text goes only through a proxy on this"
-                            + " machine, and only to an onion service or 127.0.0.1.")
+                            + " machine, and only to an onion service or a loopback address.")
                     .with("endpoint", peer.toString());
         }
     }

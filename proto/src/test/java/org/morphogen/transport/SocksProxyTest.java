@@ -47,7 +47,6 @@ class SocksProxyTest {
     @CsvSource({
         "socks5h://127.0.0.1:1, party.example:1, needs TLS",
         "socks5h://127.0.0.1:1, abc.onion.example:1, needs TLS",
-        "socks5h://127.0.0.1:1, localhost:1, needs TLS",
         "socks5h://192.0.2.1:1, abc.onion:1, needs TLS",
         "socks5h://192.0.2.1:1, 127.0.0.1:1, needs TLS",
         "'', abc.onion:1, only Tor reaches"

@@ -85,8 +85,11 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return url.map(one -> parts.add(new EthereumNodeClient(one, proxy())));
     }
 
-    /** Each transaction gets a client of its own, so that neither a circuit nor a TLS session ties it to another. */
+    /** Behind the proxy each transaction gets its own client, so that no circuit or TLS session ties it to another. */
     private Relay.Node relay(URI url) {
+        if (!proxy().covers(url)) {
+            return parts.add(new EthereumNodeClient(url))::reply;
+        }
         // A bad URL must fail now, and not with the first transaction.
         new EthereumNodeClient(url, proxy()).close();
         return (method, parameters) -> {
@@ -109,7 +112,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         client(settings.peers().headers()).ifPresent(client -> sources.add(new TrustedNode(client)));
         if (settings.peers().helios().isPresent()) {
             HeliosSettings helios = settings.peers().helios().get();
-            if (proxy().isolatedRoute(helios.consensus()).proxy().isPresent()) {
+            if (proxy().covers(helios.consensus())) {
                 throw FailureReason.SETTINGS_INVALID.because(
                         "--consensus: Helios cannot use the proxy. If the consensus"
                                 + " client is your own, name it in --proxy-except; else use --headers instead.");

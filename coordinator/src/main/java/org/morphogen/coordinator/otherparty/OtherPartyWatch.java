@@ -111,7 +111,11 @@ public final class OtherPartyWatch {
     public AnswerRows query(String node, QueryRequest request) {
         ManagedChannel channel = dialer.channel(Endpoint.parse(node), Thread::startVirtualThread);
         try {
-            return QueryCall.send("Node " + node + " of party " + (1 - party), channel, request, QUERY_DEADLINE)
+            return QueryCall.send(
+                            "Node " + node + " of party " + (1 - party),
+                            channel,
+                            request,
+                            dialer.route().stretched(QUERY_DEADLINE))
                     .join();
         } catch (CompletionException e) {
             throw FailureCodec.fromStatus(

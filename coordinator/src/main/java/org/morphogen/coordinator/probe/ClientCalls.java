@@ -30,6 +30,8 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     /** Two failures and the pauses around them must fit into the 30 s within which the status is right. */
     private static final Duration DEADLINE = Duration.ofSeconds(8);
 
+    private static final String WEB_WITH_PROXY = "a port for browsers is not tried through Tor";
+
     private final int party;
     private final boolean namesTrust;
     private final boolean wantsToken;
@@ -54,7 +56,7 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     @Override
     public AnswerRows query(ClientAddress node, QueryRequest request) throws InterruptedException {
         if (node.isWeb()) {
-            return rows(node, browser.call(node, QueryServiceGrpc.getQueryMethod(), request));
+            return rows(node, browser().call(node, QueryServiceGrpc.getQueryMethod(), request));
         }
         ManagedChannel channel = channel(node);
         try {
@@ -82,8 +84,8 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     @Override
     public void readView(ClientAddress coordinator) throws InterruptedException {
         if (coordinator.isWeb()) {
-            var _ = browser.call(
-                    coordinator, ClusterViewServiceGrpc.getGetMethod(), GetViewRequest.getDefaultInstance());
+            var _ = browser()
+                    .call(coordinator, ClusterViewServiceGrpc.getGetMethod(), GetViewRequest.getDefaultInstance());
             return;
         }
         ManagedChannel channel = channel(coordinator);
@@ -103,6 +105,14 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
         return dialer(to).channel(Endpoint.parse(to.endpoint()), Thread::startVirtualThread);
     }
 
+    /** Java's WebSockets would bypass the proxy. */
+    private BrowserCalls browser() {
+        if (own.route().proxy().isPresent()) {
+            throw FailureReason.SETTINGS_INVALID.because(WEB_WITH_PROXY);
+        }
+        return browser;
+    }
+
     private Duration deadline(ClientAddress to) {
         return dialer(to).route().stretched(DEADLINE);
     }
@@ -114,10 +124,11 @@ public final class ClientCalls implements ProbeCalls, AutoCloseable {
     @Override
     public Optional<String> excuse(ClientAddress address, MorphogenException failure) {
         boolean isOwn = address.party() == party;
-        if (failure.reason() == FailureReason.SETTINGS_INVALID && isOnion(address)) {
+        if (failure.reason() == FailureReason.SETTINGS_INVALID
+                && (isOnion(address) || (address.isWeb() && own.route().proxy().isPresent()))) {
             return Optional.of(
                     address.isWeb()
-                            ? "a port for browsers is not tried through Tor"
+                            ? WEB_WITH_PROXY
                             : "it is an onion service, for which '" + (isOwn ? "probe" : "otherParty")
                                     + ".proxy' must name Tor on this machine");
         }

@@ -28,6 +28,7 @@ import org.morphogen.gateway.tokens.BalanceCheck;
 import org.morphogen.gateway.tokens.NamedToken;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.transport.Route;
 import org.morphogen.trie.AccountLeaf;
 import picocli.CommandLine.Option;
 
@@ -128,7 +129,7 @@ final class StateQuery {
         Optional<NodeHeaders> node = Optional.ofNullable(headers)
                 .map(url -> new NodeHeaders(
                         new EthereumNodeClient(url, nodes),
-                        settings.lookupDeadline().dividedBy(2)));
+                        Route.stretched(settings.lookupDeadline().dividedBy(2), settings.proxy())));
         try (MorphogenClient client = node.map(source -> MorphogenClient.connect(settings, source))
                 .orElseGet(() -> MorphogenClient.connect(settings))) {
             BlockInfo block = client.atBlock(choice).asOf().block();

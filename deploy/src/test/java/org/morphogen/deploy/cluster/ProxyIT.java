@@ -20,6 +20,7 @@ import org.morphogen.deploy.launch.Launched;
 class ProxyIT implements ClosedNetwork.Scenario {
     private static final String OUTSIDE = "192.0.2.1";
     private static final String PROXY = "socks5h://" + OUTSIDE + ":1080";
+    private static final String RELAY = "https://relay.example:8443";
     private static final String ACCOUNT = "0x" + "12".repeat(20);
     /** Party 1's view names its node so, as a party would that wants to learn a client's resolver. */
     private static final List<String> NODES = List.of("node.party0.example", "client-4711.party1.example");
@@ -37,21 +38,23 @@ class ProxyIT implements ClosedNetwork.Scenario {
         List<String> inside = walletsNamespace(folder);
         Path hosts = Files.writeString(
                 folder.resolve("hosts"),
-                "127.0.0.1 localhost party0.example party1.example geth.example " + String.join(" ", NODES) + "\n");
+                "127.0.0.1 localhost party0.example party1.example geth.onion relay.example " + String.join(" ", NODES)
+                        + "\n");
         run(List.of("mount", "--bind", hosts.toString(), "/etc/hosts"));
-        ProxiedWallet wallet = new ProxiedWallet(folder, inside);
+        ProxiedWallet wallet =
+                new ProxiedWallet(folder, with(inside, "env", "MORPHOGEN_JAVA_OPTS=" + startRelay(folder)));
         Path settings = Files.writeString(
                 folder.resolve("named.yaml"), withTls(wallet, 0, folder) + withTls(wallet, 1, folder));
         wallet.startParties();
         Process proxy = start(folder.resolve("microsocks.log"), List.of("microsocks", "-i", OUTSIDE, "-p", "1080"));
         Path capture = captureStrayPackets(folder, inside);
 
-        String geth = "http://geth.example:" + ProxiedWallet.GETH_PORT;
+        String geth = "http://geth.onion:" + ProxiedWallet.GETH_PORT;
         wallet.startGateway(
                 "--config=" + settings,
                 "--proxy=" + PROXY,
                 "--upstream=" + geth,
-                "--relay=" + geth,
+                "--relay=" + RELAY,
                 "--headers=" + geth);
         wallet.opensAndSends();
         assertThat(wallet.page()).contains("Every connection goes through the proxy " + PROXY);
@@ -62,7 +65,9 @@ class ProxyIT implements ClosedNetwork.Scenario {
         proxy.destroy();
         proxy.waitFor();
         String reason = "the proxy " + PROXY + " cannot be reached";
-        assertThat(wallet.call("eth_sendRawTransaction", "\"0x00\"")).contains("\"error\"", reason);
+        assertThat(wallet.call("eth_sendRawTransaction", "\"0x00\""))
+                .contains("\"error\"", reason)
+                .doesNotContain("may have been sent");
         assertThat(wallet.call("eth_getBalance", "\"" + ACCOUNT + "\",\"latest\""))
                 .contains("\"error\"", reason);
 
@@ -113,6 +118,32 @@ class ProxyIT implements ClosedNetwork.Scenario {
         start(capture, with(inside, "tcpdump", "-nl", "--immediate-mode", "-i", "any", filter));
         await().until(() -> Files.readString(capture).contains("listening on"));
         return capture;
+    }
+
+    /** Puts TLS before geth, and returns the JVM options that make its certificate trusted. */
+    private static String startRelay(Path folder) throws IOException, InterruptedException {
+        Path own = folder.resolve("relay");
+        assertThat(Launched.inJvm("certificates", "make", "--folder=" + own, "zookeeper:r@relay.example")
+                        .code())
+                .isZero();
+        String script = """
+                const [cert, key] = ['pem', 'key'].map((kind) => fs.readFileSync(`${process.argv[1]}/r.${kind}`));
+                tls.createServer({ cert, key }, (client) => stream.pipeline(client, net.connect(%d, '127.0.0.1'), client, () => {}))
+                  .listen(8443, '127.0.0.1');
+                """.formatted(ProxiedWallet.GETH_PORT);
+        start(own.resolve("log"), List.of("node", "-e", script, own.toString()));
+        Path store = own.resolve("trusted.p12");
+        run(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-importcert",
+                "-noprompt",
+                "-file",
+                own.resolve("authority.pem").toString(),
+                "-keystore",
+                store.toString(),
+                "-storepass",
+                "public"));
+        return "-Djavax.net.ssl.trustStore=" + store + " -Djavax.net.ssl.trustStorePassword=public";
     }
 
     /** Gives a party ports for clients with names and TLS, and returns the client's settings for it. */

@@ -28,6 +28,8 @@ public enum UpstreamFailure {
     public static final String RETRY_AFTER = "retryAfterMillis";
     /** A fact: the name of the failure, if no reply was read. */
     public static final String KIND = "kind";
+    /** A fact that is there if the request has certainly not left this machine. */
+    public static final String UNSENT = "unsent";
 
     private static final Pattern RATE_WORDS =
             words("rate.?limit|too many requests|request (rate|count|limit)|per second|throughput|quota");

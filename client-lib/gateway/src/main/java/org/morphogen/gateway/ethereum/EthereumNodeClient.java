@@ -123,7 +123,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
             throw failed(method, "no answer within " + deadline.toSeconds() + " s", e)
                     .with(UpstreamFailure.KIND, UpstreamFailure.TIMEOUT.name());
         } catch (SocksHttp.NoTunnelException e) {
-            throw failed(method, String.valueOf(e.getMessage()), e);
+            throw failed(method, String.valueOf(e.getMessage()), e).with(UpstreamFailure.UNSENT, "true");
         } catch (ReplyTooLargeException e) {
             throw tooLarge(method, String.valueOf(e.getMessage()));
         } catch (IOException e) {

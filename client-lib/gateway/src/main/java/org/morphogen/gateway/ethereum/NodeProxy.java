@@ -55,12 +55,22 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
         return named;
     }
 
-    /** Returns a new route to a node, which shares its Tor circuit with no other. Fails as {@link Route#requireReaches}. */
+    /** Returns a new route to a node, which shares its Tor circuit with no other. Fails with SETTINGS_INVALID. */
     public Route isolatedRoute(URI node) {
         Endpoint endpoint = endpointOf(node);
-        Route route = except.contains(endpoint) ? Route.DIRECT : Route.isolated(proxy);
+        Route route = covers(node) ? Route.isolated(proxy) : Route.DIRECT;
         route.requireReaches(endpoint);
+        if (route.proxy().isPresent() && !isHttps(node) && !endpoint.isOnion() && !endpoint.isLoopback()) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    endpoint + ": use https://, since an exit relay of Tor can read and"
+                            + " forge plain text. If the node is your own, name it in --proxy-except.");
+        }
         return route;
+    }
+
+    /** Returns whether a node is called through the proxy. */
+    public boolean covers(URI node) {
+        return proxy.isPresent() && (node.getHost() == null || !except.contains(endpointOf(node)));
     }
 
     /** Returns a sentence on who sees the user's address. */
@@ -71,8 +81,12 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
                 .orElse("No proxy is in use, so the parties and nodes see your IP address. --proxy hides it.");
     }
 
+    private static boolean isHttps(URI node) {
+        return "https".equalsIgnoreCase(node.getScheme());
+    }
+
     static Endpoint endpointOf(URI node) {
-        int usualPort = "https".equalsIgnoreCase(node.getScheme()) ? HTTPS_PORT : HTTP_PORT;
+        int usualPort = isHttps(node) ? HTTPS_PORT : HTTP_PORT;
         return Endpoint.parse(node.getHost() + ":" + (node.getPort() < 0 ? usualPort : node.getPort()));
     }
 }

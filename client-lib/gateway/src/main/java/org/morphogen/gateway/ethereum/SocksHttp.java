@@ -15,8 +15,10 @@ import javax.net.ssl.SSLException;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.InputStreamResponseListener;
+import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.Socks5;
 import org.eclipse.jetty.client.Socks5Proxy;
+import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpMethod;
@@ -27,7 +29,7 @@ import org.morphogen.transport.SocksProxy;
 /** HTTP through a SOCKS proxy, which Java's own client would bypass. Two of these share no connection and no TLS session. */
 final class SocksHttp implements HttpTransport {
     private final SocksProxy proxy;
-    private final Duration deadline;
+    private final Duration backstop;
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
 
     /** A failure before the request has left, with a message for the user. */
@@ -39,21 +41,23 @@ final class SocksHttp implements HttpTransport {
 
     SocksHttp(SocksProxy proxy, String credential, Duration deadline) {
         this.proxy = proxy;
-        this.deadline = deadline;
+        // The caller ends an exchange at the deadline, and reports that as a timeout. Jetty must not come first.
+        this.backstop = deadline.multipliedBy(2);
         Socks5Proxy socks = new Socks5Proxy(
                 proxy.address().getAddress().getHostAddress(), proxy.endpoint().port());
         socks.putAuthenticationFactory(new Socks5.UsernamePasswordAuthenticationFactory(credential, credential));
         client.getProxyConfiguration().addProxy(socks);
         client.setExecutor(Thread::startVirtualThread);
-        client.setConnectTimeout(deadline.toMillis());
-        client.setIdleTimeout(deadline.toMillis());
+        client.setConnectTimeout(backstop.toMillis());
+        client.setIdleTimeout(backstop.toMillis());
         client.setFollowRedirects(false);
         client.setHttpCookieStore(new HttpCookieStore.Empty());
         client.setUserAgentField(null);
         LifeCycle.start(client);
         // Starting has added these. They would unpack bodies without a bound, and answer challenges.
         client.getContentDecoderFactories().clear();
-        client.getProtocolHandlers().clear();
+        client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
+        client.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
     }
 
     @Override
@@ -61,7 +65,7 @@ final class SocksHttp implements HttpTransport {
         AtomicBoolean hasTunnel = new AtomicBoolean();
         var sent = client.newRequest(request.target())
                 .headers(fields -> request.headers().forEach(fields::put))
-                .timeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                .timeout(backstop.toMillis(), TimeUnit.MILLISECONDS)
                 .onRequestBegin(_ -> hasTunnel.set(true));
         request.body()
                 .ifPresent(body -> sent.method(HttpMethod.POST)
@@ -69,7 +73,7 @@ final class SocksHttp implements HttpTransport {
         InputStreamResponseListener listener = new InputStreamResponseListener();
         sent.send(listener);
         try {
-            var response = listener.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+            var response = listener.get(backstop.toMillis(), TimeUnit.MILLISECONDS);
             return new Response(
                     response.getStatus(),
                     name -> Optional.ofNullable(response.getHeaders().get(name)),

@@ -1,6 +1,8 @@
 package org.morphogen.gateway.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.util.Optional;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.BlockRange;
 import org.morphogen.gateway.blocks.Transaction;
+import org.morphogen.gateway.blocks.UpstreamFailure;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
@@ -55,6 +58,11 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         try {
             return node.reply("eth_sendRawTransaction", Hex.of(raw));
         } catch (MorphogenException e) {
+            if (e.facts().containsKey(UpstreamFailure.UNSENT)) {
+                ObjectNode refusal = JsonNodeFactory.instance.objectNode();
+                refusal.putObject("error").put("message", "--relay: " + e.getMessage());
+                return refusal;
+            }
             throw RpcError.failed("--relay: " + e.getMessage() + " The transaction may have been sent all the same.");
         }
     }

@@ -12,13 +12,16 @@ import org.morphogen.gateway.rpc.Hex;
  * party. Only the user is told: no traffic depends on it. Secret; thread-safe.
  */
 final class SuspectContracts {
-    /** An upgrade reads new leaves once, and an address takes some fifteen bursts to spell. */
-    private static final int REPEATS = 3;
+    /**
+     * A new leaf gives its contract two points, and an upgrade does that once. The outermost contract gets one at least, since a
+     * token could spread its signals over its neighbours in a multicall.
+     */
+    private static final int MAX_POINTS = 6;
 
     private static final int MAX_CONTRACTS = 256;
     private static final int MAX_LEAVES = 4096;
 
-    private final Recent<Address, Integer> repeats = new Recent<>(MAX_CONTRACTS);
+    private final Recent<Address, Integer> points = new Recent<>(MAX_CONTRACTS);
     /** What calls have ceased to read. It is at hand, so going back to it causes no burst. */
     private final Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
 
@@ -29,23 +32,29 @@ final class SuspectContracts {
         }
         Set<Leaf> unread = new HashSet<>(before);
         Set<Address> called = Set.copyOf(profile.called());
-        now.stream()
+        Address outermost = profile.called().getFirst();
+        List<Address> readers = now.stream()
                 .filter(leaf -> !unread.contains(leaf) && dropped.find(leaf).isEmpty())
                 // A contract could otherwise evade the count by reading another account each time.
-                .map(leaf -> called.contains(leaf.account())
-                        ? leaf.account()
-                        : profile.called().getFirst())
+                .map(leaf -> called.contains(leaf.account()) ? leaf.account() : outermost)
                 .distinct()
-                .forEach(contract -> repeats.add(
-                        contract, Math.min(REPEATS, repeats.find(contract).orElse(0) + 1)));
+                .toList();
+        readers.forEach(contract -> give(contract, 2));
+        if (!readers.isEmpty() && !readers.contains(outermost)) {
+            give(outermost, 1);
+        }
         now.forEach(unread::remove);
         before.stream().filter(unread::contains).forEach(leaf -> dropped.add(leaf, leaf));
     }
 
+    private void give(Address contract, int more) {
+        points.add(contract, Math.min(MAX_POINTS, points.find(contract).orElse(0) + more));
+    }
+
     /** Returns a sentence for each such contract. It is for the user alone, and not for a log. */
     List<String> warnings() {
-        return repeats.entries().entrySet().stream()
-                .filter(contract -> contract.getValue() == REPEATS)
+        return points.entries().entrySet().stream()
+                .filter(contract -> contract.getValue() == MAX_POINTS)
                 .map(contract -> "Repeated calls of " + Hex.of(contract.getKey())
                         + " keep reading new state, and the parties see when. It, or a contract that it calls, could spell"
                         + " your address to them that way. Unless you trust it, stop your wallet from polling it.")

@@ -118,6 +118,12 @@ class NodeProxyTest {
     }
 
     @Test
+    void plainTextIsNotHandedToAnExitRelay() {
+        assertThatThrownBy(() -> call(url("node.example", 200), proxy)).hasMessageContaining("use https://");
+        assertThat(socks.tunnels()).isEmpty();
+    }
+
+    @Test
     void anOnionServiceNeedsTheProxy() {
         assertThatThrownBy(() -> call(url("node.onion", 200), NodeProxy.NONE)).hasMessageContaining("only Tor reaches");
     }

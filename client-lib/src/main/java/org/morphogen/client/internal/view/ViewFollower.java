@@ -201,7 +201,7 @@ final class ViewFollower implements AutoCloseable {
             return accept(ViewDecoder.decode(
                     coordinators.party(),
                     ClusterViewServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(Limits.UNARY_DEADLINE.toSeconds(), TimeUnit.SECONDS)
+                            .withDeadlineAfter(coordinators.route().stretched(Limits.UNARY_DEADLINE))
                             .get(GetViewRequest.getDefaultInstance())));
         }
     }
