@@ -63,6 +63,7 @@ public final class SettingsDocumentation {
             case "String" -> "text";
             case "Path" -> "path";
             case "Endpoint" -> "host:port";
+            case "SocksProxy" -> "URL";
             case "ByteSize" -> "size";
             case "Duration" -> "duration";
             case "DailyHours" -> "hours";
