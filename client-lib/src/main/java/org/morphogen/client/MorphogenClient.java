@@ -187,6 +187,7 @@ public final class MorphogenClient implements AutoCloseable {
         if (settings.proxy().isEmpty() && System.getProperty("socksProxyHost") != null) {
             LOG.warn("Java's socksProxyHost does not hide this client's address. Use --proxy, or the setting 'proxy'.");
         }
+        settings.proxy().ifPresent(SocksProxy::requireAnswers);
         // This executor is never shut down: gRPC runs its last callbacks on it after the connections have closed. It
         // has no threads while it has no tasks.
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();

@@ -57,6 +57,17 @@ final class ProxiedClientTest {
                             new SocksProxy(NOBODY), parties.party0().endpoints().getFirst()))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("UNAVAILABLE: the proxy socks5h://127.0.0.1:1 cannot be reached");
+            assertThatThrownBy(() -> MorphogenClient.connect(parties.settings().withProxy(new SocksProxy(NOBODY))))
+                    .hasMessageStartingWith("The proxy socks5h://127.0.0.1:1 cannot be reached");
+        }
+    }
+
+    @Test
+    void anotherProgramAtTheProxysPortIsNamed() {
+        try (TwoParties parties = TwoParties.start(STATE.snapshot(), new Layout(1, 1, 1))) {
+            SocksProxy wrong = new SocksProxy(parties.party0().endpoints().getFirst());
+            assertThatThrownBy(() -> MorphogenClient.connect(parties.settings().withProxy(wrong)))
+                    .hasMessageContaining("does not speak SOCKS5");
         }
     }
 

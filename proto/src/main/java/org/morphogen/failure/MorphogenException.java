@@ -16,6 +16,7 @@ public final class MorphogenException extends RuntimeException {
     private static final String RETRY_AFTER = "retryAfterMillis";
 
     private final FailureReason reason;
+    private @Nullable String advice;
     private final transient Map<String, String> facts = new TreeMap<>();
 
     MorphogenException(FailureReason reason, String message) {
@@ -26,6 +27,12 @@ public final class MorphogenException extends RuntimeException {
     /** Adds a fact, a named value for programs such as {@code limit=64}. Call this before the exception is thrown. */
     public MorphogenException with(String name, String value) {
         facts.put(name, value);
+        return this;
+    }
+
+    /** Replaces the reason's advice, which would mislead here. It is not sent to other processes. */
+    public MorphogenException advising(String sentence) {
+        advice = sentence;
         return this;
     }
 
@@ -67,6 +74,6 @@ public final class MorphogenException extends RuntimeException {
     public String explain() {
         String message = String.valueOf(getMessage()).stripTrailing();
         boolean ended = message.endsWith(".") || message.endsWith("!") || message.endsWith("?");
-        return message + (ended ? " " : ". ") + reason.advice();
+        return message + (ended ? " " : ". ") + (advice == null ? reason.advice() : advice);
     }
 }

@@ -1,7 +1,10 @@
 package org.morphogen.transport;
 
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.Locale;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -13,6 +16,12 @@ import org.morphogen.failure.MorphogenException;
  */
 public record SocksProxy(Endpoint endpoint) {
     private static final String SCHEME = "socks5h://";
+    private static final int GREETING_TIMEOUT_MILLIS = 10_000;
+    private static final int VERSION = 5;
+    private static final int NO_METHOD = 0xff;
+    /** Offers two methods of authentication: none, and a password (RFC 1928). */
+    private static final byte[] GREETING = {VERSION, 2, 0, 2};
+
     private static final String FORM = "write socks5h://HOST:PORT, such as socks5h://127.0.0.1:9050 for Tor";
 
     public SocksProxy {
@@ -50,6 +59,32 @@ public record SocksProxy(Endpoint endpoint) {
     public InetSocketAddress address() {
         String host = endpoint.host().equals("localhost") ? "127.0.0.1" : endpoint.host();
         return new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString(host), endpoint.port());
+    }
+
+    /** Fails with UNAVAILABLE unless a SOCKS5 proxy answers there, so that its absence is not taken for a slow party. */
+    public void requireAnswers() {
+        String why = "does not speak SOCKS5";
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            try {
+                socket.connect(address(), GREETING_TIMEOUT_MILLIS);
+            } catch (IOException e) {
+                throw unavailable("cannot be reached").causedBy(e);
+            }
+            socket.setSoTimeout(GREETING_TIMEOUT_MILLIS);
+            socket.getOutputStream().write(GREETING);
+            if (socket.getInputStream().read() != VERSION
+                    || socket.getInputStream().read() == NO_METHOD) {
+                throw unavailable(why);
+            }
+        } catch (IOException e) {
+            throw unavailable(why).causedBy(e);
+        }
+    }
+
+    private MorphogenException unavailable(String why) {
+        return FailureReason.UNAVAILABLE
+                .because("The proxy " + this + " " + why + ", and nothing is sent without it.")
+                .advising("Check that it runs at that port. Tor's is usually 9050, and Tor Browser's 9150.");
     }
 
     /** Returns what to tell the user if the proxy takes no connection. */

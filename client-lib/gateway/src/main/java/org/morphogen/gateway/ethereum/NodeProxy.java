@@ -49,8 +49,14 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
                 .toList();
         if (named.isEmpty()) {
             // The name is not shown: it may be a URL with a password.
-            throw FailureReason.SETTINGS_INVALID.because("--proxy-except: name a node as HOST or HOST:PORT, spelled as"
-                    + " in its URL. Parties are always called through the proxy.");
+            String known = nodes.stream()
+                    .filter(node -> node.getHost() != null)
+                    .map(node -> endpointOf(node).toString())
+                    .distinct()
+                    .collect(Collectors.joining(", "));
+            throw FailureReason.SETTINGS_INVALID.because("--proxy-except: a value matches no URL of this command"
+                    + (known.isEmpty() ? "" : "; these would: " + known)
+                    + ". Parties are always called through the proxy.");
         }
         return named;
     }

@@ -145,7 +145,7 @@ class NodeProxyTest {
                         .except())
                 .hasSize(1);
         assertThatThrownBy(() -> NodeProxy.of(proxy.proxy(), List.of("node.example:80"), nodes))
-                .hasMessageContaining("spelled as in its URL");
+                .hasMessageContaining("these would: node.example:443");
         assertThatThrownBy(() -> NodeProxy.of(Optional.empty(), List.of("node.example"), nodes))
                 .hasMessageContaining("needs --proxy");
     }

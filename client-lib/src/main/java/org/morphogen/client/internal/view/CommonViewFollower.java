@@ -103,7 +103,12 @@ public final class CommonViewFollower implements AutoCloseable {
         List<String> outages = new ArrayList<>();
         for (int party = 0; party < followers.size(); party++) {
             if (followers.get(party).isCutOff()) {
-                outages.add("No coordinator of party " + party + " answers.");
+                outages.add("No coordinator of party " + party + " answers."
+                        + parties.get(party)
+                                .route()
+                                .proxy()
+                                .map(proxy -> " Check that the proxy " + proxy + " runs.")
+                                .orElse(""));
             } else if (last.served(party).shards().stream()
                     .anyMatch(shard -> shard.replicas().stream().noneMatch(ShardReplica::ready))) {
                 outages.add("Party " + party + " has no node ready for a part of the state.");
