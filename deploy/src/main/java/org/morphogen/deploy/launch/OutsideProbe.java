@@ -55,7 +55,10 @@ record OutsideProbe(
                 throw e;
             }
             int code = e.reason() == FailureReason.PROOF_INVALID ? ExitCode.UNREADABLE : ExitCode.DOWN;
-            return new OutsideProbe(false, "no. " + e.explain(), secondsSince(begin), null, null, code);
+            MorphogenException told = e.reason() == FailureReason.DEADLINE_PASSED
+                    ? e.advising("Tell that party's operator, to whom 'morphogen admin status' says more.")
+                    : e;
+            return new OutsideProbe(false, "no. " + told.explain(), secondsSince(begin), null, null, code);
         }
     }
 
