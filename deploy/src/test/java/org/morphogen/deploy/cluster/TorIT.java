@@ -19,14 +19,6 @@ import org.morphogen.transport.Endpoint;
 /** Both parties are onion services of a private Tor network, set up as docs/operating/onion-service.md says. */
 @Tag("long")
 class TorIT implements ClosedNetwork.Scenario {
-    private static final String TORRC = """
-            HiddenServicePort 7400 127.0.0.1:%d
-            HiddenServicePort 7500 127.0.0.1:%d
-            HiddenServicePort 7401 127.0.0.1:%d
-            HiddenServicePort 7501 127.0.0.1:%d
-            HiddenServiceExportCircuitID haproxy
-            HiddenServicePoWDefensesEnabled 1
-            """;
     private static final String PORT = "%s: {listen: \"127.0.0.1:%d\", advertise: \"%s:%d\", proxies: [127.0.0.1]}\n";
 
     @Test
@@ -40,9 +32,7 @@ class TorIT implements ClosedNetwork.Scenario {
         TorNetwork tor = new TorNetwork(folder.resolve("tor"));
         List<String> onions = new ArrayList<>();
         for (int party = 0; party < 2; party++) {
-            onions.add(tor.onionService(
-                    "party" + party,
-                    TORRC.formatted(local(party, 7400), local(party, 7500), local(party, 7401), local(party, 7501))));
+            onions.add(tor.onionService("party" + party, torrc(party)));
         }
         ProxiedWallet wallet = new ProxiedWallet(folder, List.of());
         for (int party = 0; party < 2; party++) {
@@ -91,6 +81,17 @@ class TorIT implements ClosedNetwork.Scenario {
             }
             assertThat(all).doesNotHaveDuplicates();
         }
+    }
+
+    private static String torrc(int party) {
+        return """
+            HiddenServicePort 7400 127.0.0.1:%d
+            HiddenServicePort 7500 127.0.0.1:%d
+            HiddenServicePort 7401 127.0.0.1:%d
+            HiddenServicePort 7501 127.0.0.1:%d
+            HiddenServiceExportCircuitID haproxy
+            HiddenServicePoWDefensesEnabled 1
+            """.formatted(local(party, 7400), local(party, 7500), local(party, 7401), local(party, 7501));
     }
 
     /** Returns the settings of a process whose port for browsers follows that for clients. */
