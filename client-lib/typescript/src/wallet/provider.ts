@@ -21,7 +21,7 @@ import { type Peers, WalletNode } from './wallet-node.js';
 export interface WalletProvider extends Requests, Events {
   /** A read of state stops when the signal fires. */
   request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
-  /** For reads without JSON-RPC. They go out as they are, not in bursts. */
+  /** For reads without JSON-RPC. They go out as they are, not in bursts or cover traffic. */
   readonly client: Client;
   /** Ends the back-off after a wrong seal. Call this only because the user decides so. */
   resume(): void;
@@ -73,7 +73,8 @@ class Provider implements WalletProvider {
     const peers: Peers = {
       parties: { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) },
       headers: settings.headers,
-      upstream: requestsOf(settings.upstream) ?? this.fallback,
+      // It would see when the wallet asks for history.
+      upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
       evm: new Evm({ chainId: settings.chainId ?? 1, fork: settings.fork }),
       notes: settings.notes ?? usualNotes(),

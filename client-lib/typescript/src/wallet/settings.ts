@@ -8,6 +8,8 @@ import { contractListOf, type PublicContracts } from './contracts/contract-list.
 import type { Fork } from './evm/forks.js';
 import { logContractsOf } from './history/log-contract.js';
 
+const MAX_COVER_SECONDS = 60;
+
 export interface WalletSettings extends Settings {
   /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */
   readonly chainId?: number | undefined;
@@ -40,6 +42,11 @@ export interface WalletSettings extends Settings {
   readonly publicContracts?: PublicContracts | undefined;
   /** Whether `notes` keep code, and which leaves were read, so that a page opens fast: yes unless you say otherwise. */
   readonly remember?: boolean | undefined;
+  /**
+   * Sends one wave of lookups in this time, from 1 to 60, whatever the wallet does, so that the parties do not see when it
+   * reads. Each takes some megabytes, reads are slow, and there is no upstream. Off unless you say so.
+   */
+  readonly coverSeconds?: number | undefined;
   /** Whose rules calls run by; unless you say so, the newest fork that fits a block's header and time. */
   readonly fork?: Fork | undefined;
 }
@@ -49,6 +56,7 @@ export function requireValid(settings: WalletSettings): void {
   if (logContractsOf(settings.publicLogs).length > 0 && (settings.upstream ?? settings.fallback) === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
   }
+  requireValidCover(settings);
   for (const name of ['fallback', 'upstream'] as const) {
     const node = settings[name];
     if (tor && typeof node === 'string') {
@@ -68,6 +76,25 @@ export function requireValid(settings: WalletSettings): void {
     }
   }
   contractListOf(settings.publicContracts, chainId);
+}
+
+function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSettings): void {
+  if (coverSeconds === undefined) {
+    return;
+  }
+  if (!Number.isInteger(coverSeconds) || coverSeconds < 1 || coverSeconds > MAX_COVER_SECONDS) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      `coverSeconds: must be a whole number from 1 to ${MAX_COVER_SECONDS}. Leave it out for no cover traffic.`,
+    );
+  }
+  if (upstream !== undefined || logContractsOf(publicLogs).length > 0) {
+    throw new MorphogenError(
+      'REQUEST_INVALID',
+      `${upstream === undefined ? 'publicLogs' : 'upstream'}: an upstream would see when you ask for history, which ` +
+        'coverSeconds is to hide. Leave one of them out.',
+    );
+  }
 }
 
 function requireUsableThroughTor(name: string, url: string): void {

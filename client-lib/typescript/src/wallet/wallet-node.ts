@@ -66,16 +66,17 @@ export class WalletNode {
     private readonly settings: Omit<WalletSettings, 'parties'> & HeadSettings,
     clock: Clock,
   ) {
-    const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS } = settings;
+    const { chainId = 1, remember = true, roundPause = PAUSE_MILLIS, coverSeconds } = settings;
+    const isCovered = coverSeconds !== undefined;
     const { searchBlocks = 256, historyBlocks = 8192, nullReceipts = false } = settings;
     const { parties, notes, fallback } = peers;
     const upstream = (this.upstream =
       peers.upstream && new Upstream(peers.upstream, chainId, clock, settings.timeoutMillis));
     const trust = new HeaderTrust(peers.headers);
-    const chain = new HeaderChain(upstream, trust, parties);
+    const chain = new HeaderChain(upstream, trust, parties, isCovered);
     const head = (this.head = new ChainHead(parties, trust, chain, settings, clock));
     const names = new NamedBlocks(head, trust, chain, parties, upstream);
-    const usage = (this.usage = new Usage(clock));
+    const usage = (this.usage = new Usage(clock, isCovered));
     const sent = new SentStore(notes, `morphogen-sent-${chainId}`);
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
@@ -93,11 +94,11 @@ export class WalletNode {
       usage,
       list,
       kept,
-      roundPause,
+      { roundPause, coverSeconds },
       trustsLists,
       clock,
       peers.report,
-      new SuspectContracts(peers.warn),
+      new SuspectContracts(isCovered ? () => {} : peers.warn),
     );
     const filters = new FilterMethods(this.history, clock);
     this.subscriptions = new Subscriptions(filters, peers.notify);
@@ -134,8 +135,8 @@ export class WalletNode {
     }
     void this.head.checkSource();
     await this.head.poll();
-    const { last, unheld } = this.head;
-    void this.state.follow(last);
+    const { unheld } = this.head;
+    void this.state.follow();
     if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
       // The upstream would see a burst if no blocks were fetched while it lasts.
@@ -162,7 +163,7 @@ export class WalletNode {
       // A page's timers may have slept through the time in which it was not.
       this.history.blocks.store.parties.rest();
       this.followParties();
-      void this.state.follow(this.head.last);
+      void this.state.follow();
     }
   }
 

@@ -20,6 +20,10 @@ const codeOf = (block: StoryBlock, address: Hex): Hex => written(block, address,
 export class StoryParties implements Parties {
   /** Each wave's shape and block. */
   waves: string[] = [];
+  /** When each wave came. */
+  times: number[] = [];
+  /** Ends each wave that hangs. */
+  readonly hanging: (() => void)[] = [];
   readonly replicas: number[] = [];
   /** The blocks whose lists were fetched. */
   lists: string[] = [];
@@ -112,11 +116,21 @@ export class StoryParties implements Parties {
 
   async wave({ hash }: Block, { shape, leaves, codes = [], replica = 0 }: Wave) {
     const block = this.blocks.byHash.get(hash)!;
-    const { steps = [], refusal, wrongSeal, unproven } = this.events.each ?? this.events[this.waves.length] ?? {};
+    const {
+      steps = [],
+      refusal,
+      wrongSeal,
+      unproven,
+      hangs,
+    } = this.events.each ?? this.events[this.waves.length] ?? {};
     this.waves.push(`${shape.accounts},${shape.slots},${shape.codes} at ${block.label}`);
     this.replicas.push(replica);
+    this.times.push(this.wallTime());
     for (const step of steps) {
       await this.play(step);
+    }
+    if (hangs) {
+      await new Promise<void>((end) => this.hanging.push(end));
     }
     if (refusal) {
       throw new MorphogenError(refusal, 'Refused.');

@@ -171,16 +171,25 @@ export class Story {
   }
 
   private async ask(step: any): Promise<void> {
-    Object.assign(this.parties, { waves: [], events: step.waves ?? {} });
+    Object.assign(this.parties, { waves: [], times: [], events: step.waves ?? {} });
     this.upstreamAsked = [];
     const all = Array.from({ length: step.times ?? 1 }, () => step.calls ?? [step]).flat();
     const calls = all.reduce((before, one) => before.then(() => this.call(one)), Promise.resolve());
-    await this.sendWaves(calls);
+    await (this.settings.coverSeconds ? this.sendCover(step.ticks ?? 0, calls) : this.sendWaves(calls));
     await calls;
     await settled();
-    const { waves, replicas: used, lists, fetched, clear } = this.parties;
+    const { waves, replicas: used, times, lists, fetched, clear } = this.parties;
+    const gaps = [...new Set(times.slice(1).map((time, i) => time - times[i]))];
     const replicas = [...new Set(used.slice(used.length - waves.length).map((replica) => replica - used[0]))];
-    const seen = { bursts: this.bursts(), lists, fetched, clear, replicas, upstreamAsked: this.upstreamAsked.length };
+    const seen = {
+      bursts: this.bursts(),
+      gaps,
+      lists,
+      fetched,
+      clear,
+      replicas,
+      upstreamAsked: this.upstreamAsked.length,
+    };
     for (const [name, value] of Object.entries(seen).filter(([one]) => one in step)) {
       assert.deepEqual(value, step[name], `${JSON.stringify(step)} gave ${JSON.stringify(value)}`);
     }
@@ -194,15 +203,37 @@ export class Story {
     void Promise.allSettled([calls]).then(() => (areAnswered = true));
     for (;;) {
       await settled();
-      const [next] = [...this.timers].sort((one, other) => one.due - other.due);
-      if (next !== undefined) {
-        this.timers.delete(next);
-        this.millis = Math.max(this.millis, next.due);
-        next.task();
-      } else if (areAnswered && !this.isInWave) {
+      if (!this.runTimerBefore(Infinity) && areAnswered && !this.isInWave) {
         return;
       }
     }
+  }
+
+  /** Lets so many ticks pass, in which the calls must be answered. The waves that hang end afterwards. */
+  private async sendCover(ticks: number, calls: Promise<void>): Promise<void> {
+    let areAnswered = false;
+    void Promise.allSettled([calls]).then(() => (areAnswered = true));
+    const end = this.millis + 1000 * ticks * this.settings.coverSeconds;
+    do {
+      do {
+        await settled();
+      } while (this.isInWave);
+      await this.pass(0);
+    } while (this.runTimerBefore(end));
+    this.millis = end;
+    this.parties.hanging.splice(0).forEach((endWave) => endWave());
+    await settled();
+    assert.ok(areAnswered, `the calls, after ${ticks} ticks`);
+  }
+
+  private runTimerBefore(end: number): boolean {
+    const [next] = [...this.timers].filter(({ due }) => due < end).sort((one, other) => one.due - other.due);
+    if (next !== undefined) {
+      this.timers.delete(next);
+      this.millis = Math.max(this.millis, next.due);
+      next.task();
+    }
+    return next !== undefined;
   }
 
   private bursts(): string[] {

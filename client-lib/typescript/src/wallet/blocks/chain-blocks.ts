@@ -5,7 +5,7 @@ import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { ALIGNED, around, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
 import type { BlockStore } from './block-store.js';
-import type { HeaderChain } from './header-chain.js';
+import { type HeaderChain, notAtHand } from './header-chain.js';
 import type { PartyBlocks } from './party-blocks.js';
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX } from './party-history.js';
 import type { VerifiedBlock } from './verified-block.js';
@@ -37,7 +37,7 @@ export class ChainBlocks {
 
   /** Returns the first block of the longest suffix that the parties are asked for. */
   firstOfSuffix(latest: Block): number {
-    return Math.max(0, latest.number - this.parties.reach + 1);
+    return this.parties.firstOfSuffix(latest);
   }
 
   /** Fails unless somebody can be asked for a block. */
@@ -49,6 +49,9 @@ export class ChainBlocks {
 
   /** Returns the error for what is older than the parties are asked for. */
   lacksUpstream(): ProviderError {
+    if (this.chain.isCovered) {
+      return notAtHand('This needs blocks that are not at hand.');
+    }
     const { reach } = this.parties;
     const raise = reach < MAX_SUFFIX ? `'searchBlocks' raises that to ${MAX_SUFFIX}. ` : '';
     return failed(
@@ -134,6 +137,7 @@ export class ChainBlocks {
     const { first } = around(number, number);
     const isOlder =
       this.areFromParties &&
+      !this.chain.isCovered &&
       !this.parties.reaches(latest, number) &&
       latest.number - first < MAX_PARTY_BLOCKS - ALIGNED;
     if (isOlder) {

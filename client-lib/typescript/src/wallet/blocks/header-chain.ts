@@ -3,7 +3,7 @@ import type { Block } from '../../read/account.js';
 import { Recent } from '../../recent.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
-import { failed } from '../rpc/rpc-error.js';
+import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { ALIGNED, around, contains, forAll, lacksBlock, only, type Range, sizeOf } from './block-range.js';
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import type { Upstream } from './upstream.js';
@@ -23,6 +23,13 @@ export interface Anchors {
   hashOf(number: number): Promise<Hex | undefined>;
 }
 
+/** Returns the error for history that cover traffic does not bring. */
+export function notAtHand(what: string): ProviderError {
+  return failed(
+    `${what} With coverSeconds, no block is fetched for a request. For older history, connect once without it.`,
+  );
+}
+
 /**
  * The headers of the chain that ends in a given block: each is taken only if its child names its hash. The newest come
  * from the parties, and older ones from the upstream.
@@ -35,10 +42,12 @@ export class HeaderChain {
   private readonly skips = new Recent<Hex, Hex>(MAX_SKIPS);
   private readonly fetching = new Turns(1);
 
+  /** @param isCovered whether there is cover traffic, under which requests get only the headers and blocks that are followed */
   constructor(
     private readonly upstream: Upstream | undefined,
     private readonly anchors: Anchors,
     private readonly parties?: PartyHistory,
+    readonly isCovered = false,
   ) {}
 
   /** Keeps a header, if there is one, and returns it. */
@@ -113,7 +122,7 @@ export class HeaderChain {
         at = { number: at.number - ALIGNED, hash: skip };
         continue;
       }
-      if (this.known(at.hash) === undefined && newest.number - at.number < MAX_SUFFIX) {
+      if (!this.isCovered && this.known(at.hash) === undefined && newest.number - at.number < MAX_SUFFIX) {
         await this.fetchFromParties(newest, newest.number - MAX_SUFFIX + 1);
       }
       const header = await this.fetch(at);
@@ -166,6 +175,9 @@ export class HeaderChain {
     const { upstream } = this;
     let header = this.known(hash);
     if (header === undefined) {
+      if (this.isCovered) {
+        throw notAtHand(`The header of block ${number} is not at hand.`);
+      }
       if (upstream === undefined) {
         throw failed(`The parties do not serve the header of block ${number}. Set 'upstream'.`);
       }

@@ -38,6 +38,7 @@ interface Batch {
  * The newest blocks with their receipts, from the parties. Every block is fetched and verified when it comes, while the
  * wallet is in use. Older ones come only as a suffix of the chain, whose length follows from the request. A block that could
  * not be had is asked for again on a clock, never by a request: so a party that spoils blocks does not see who needs them.
+ * Under cover traffic, requests get only what is followed.
  */
 export class PartyBlocks {
   /** The length of the longest suffix. */
@@ -49,6 +50,10 @@ export class PartyBlocks {
   /** The oldest block that is wanted in this spell of use. */
   private first = Infinity;
   private kept = MIN_KEPT;
+  /** The oldest block that `follow` has last looked at. */
+  private oldestFollowed = Infinity;
+  /** Ends when `follow` has its headers, and so begins to fetch their blocks. */
+  private finding: Promise<unknown> = Promise.resolve();
   /** When headers may be looked for again that could not be had. */
   private headersDue = -Infinity;
 
@@ -76,12 +81,12 @@ export class PartyBlocks {
     if (this.clock.now() < this.headersDue) {
       return;
     }
-    const headers = await this.chain
-      .headers(latest, { first: this.followedFrom(latest), last: latest.number })
-      .catch((error: unknown) => {
-        this.headersDue = this.clock.now() + FIRST_RETRY_MILLIS;
-        throw error;
-      });
+    const finding = this.followedHeaders(latest).catch((error: unknown) => {
+      this.headersDue = this.clock.now() + FIRST_RETRY_MILLIS;
+      throw error;
+    });
+    this.finding = finding.catch(() => {});
+    const headers = await finding;
     this.evict(headers);
     await this.start(headers, true);
   }
@@ -92,23 +97,31 @@ export class PartyBlocks {
   }
 
   /** Returns the oldest of the blocks that are fetched whether or not a request needs them. */
-  followedFrom({ number }: Block): number {
-    this.first = Math.min(this.first, number - FOLLOWED + 1);
-    return Math.max(0, this.first, number - this.kept + 1);
+  followedFrom(latest: Block): number {
+    return this.chain.isCovered ? this.oldestFollowed : this.advanceTo(latest);
+  }
+
+  /** Returns the first block of the longest suffix. */
+  firstOfSuffix({ number }: Block): number {
+    return Math.max(this.chain.isCovered ? this.oldestFollowed : 0, number - this.reach + 1);
   }
 
   /** Returns whether a block is in the longest suffix, or followed. */
   reaches(latest: Block, number: number): boolean {
-    return latest.number - number < this.reach || number >= this.followedFrom(latest);
+    return (!this.chain.isCovered && latest.number - number < this.reach) || number >= this.followedFrom(latest);
   }
 
   /** Returns blocks that it reaches, oldest first. */
   async get(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
-    const headers = await this.chain.headers(latest, wanted);
-    void this.start(
-      await this.chain.headers(latest, { first: this.widenTo(latest, wanted.first), last: latest.number }),
-      false,
-    );
+    const { chain } = this;
+    if (chain.isCovered) {
+      await this.finding;
+    }
+    const headers = await chain.headers(latest, wanted);
+    if (!chain.isCovered) {
+      const first = this.widenTo(latest, wanted.first);
+      void this.start(await chain.headers(latest, { first, last: latest.number }), false);
+    }
     await Promise.all(headers.map(async ({ hash }) => this.attempts.get(hash)?.batch.end));
     return headers.map(
       (header) => this.blocks.get(header.hash) ?? this.notSent(header, 'They are asked again in the background.'),
@@ -137,6 +150,19 @@ export class PartyBlocks {
   /** Returns the blocks that are at hand, on the chain or not. */
   atHand(): BlockReceipts[] {
     return [...this.blocks.values()];
+  }
+
+  private async followedHeaders(latest: Block): Promise<BlockHeader[]> {
+    const first = this.advanceTo(latest);
+    if (this.chain.isCovered) {
+      await this.chain.fetchFromParties(latest, first);
+    }
+    return this.chain.headers(latest, { first, last: latest.number });
+  }
+
+  private advanceTo({ number }: Block): number {
+    this.first = Math.min(this.first, number - FOLLOWED + 1);
+    return (this.oldestFollowed = Math.max(0, this.first, number - this.kept + 1));
   }
 
   /** Follows the shortest suffix that has a block, unless that is followed already. Returns the oldest that is followed. */

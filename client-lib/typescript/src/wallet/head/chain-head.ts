@@ -4,7 +4,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import { type Clock, sleep } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
-import { Freshness, MAX_LAG } from './freshness.js';
+import { Freshness, GONE_DEPTH, MAX_LAG } from './freshness.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
 import { type Head, isSame } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
@@ -14,20 +14,20 @@ const STEP_MILLIS = 250;
 const SOURCE_POLL_MILLIS = 4000;
 /** For so long after one poll, requests do not wait for the next. */
 const MAX_POLL_AGE_MILLIS = 12_000;
-/** So many blocks behind the newest one, a block has left the usual window. */
-const GONE_DEPTH = 32;
 
 export interface HeadSettings {
   /** The age from which the latest block is refused; 0 for none. */
   readonly maxAgeSeconds?: number | undefined;
   /** How long a request waits for what may be there soon. */
   readonly timeoutMillis: number;
+  /** The time between two waves of cover traffic. */
+  readonly coverSeconds?: number | undefined;
 }
 
 /**
  * The one latest block: the newest that both parties have and the source of headers vouches for. While a burst holds it,
  * it stands still, and no request for it waits for anything that a party controls: else the block or the length of the
- * next burst would tell in which wave a call has ended.
+ * next burst would tell in which wave a call has ended. Cover traffic holds it all the time.
  */
 export class ChainHead {
   /** Hears of each poll's end, whoever has caused it. */
@@ -50,7 +50,7 @@ export class ChainHead {
     private readonly settings: HeadSettings,
     private readonly clock: Clock,
   ) {
-    this.freshness = new Freshness(trust, settings.maxAgeSeconds);
+    this.freshness = new Freshness(trust, settings.maxAgeSeconds, settings.coverSeconds);
     this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 
@@ -59,9 +59,14 @@ export class ChainHead {
     return this.live.head?.latest;
   }
 
+  /** The head that the last poll has found. */
+  get found(): Head | undefined {
+    return this.live.head;
+  }
+
   /** The latest block as far as there is one, however old. */
   get last(): Block | undefined {
-    return (this.held ?? this.live.head)?.latest;
+    return (this.held ?? (this.settings.coverSeconds ? undefined : this.live.head))?.latest;
   }
 
   /** Looks for a new block. Call it on a clock, so that its requests tell nobody what the user does. Never fails. */
@@ -101,6 +106,15 @@ export class ChainHead {
   /** Returns why no block of a head counts, if the source of headers has replaced its latest one. */
   refutation({ latest }: Head): string | undefined {
     return this.refuted && isSame(this.refuted.block, latest) ? this.refuted.why : undefined;
+  }
+
+  /** Returns whether cover traffic may go on at a head although there is a newer one. */
+  mayStay(head: Head, newest: Head): boolean {
+    return (
+      newest.window.some((block) => isSame(block, head.latest)) &&
+      newest.latest.number - head.latest.number < GONE_DEPTH &&
+      !(this.refutation(head) ?? this.freshness.staleness(head, this.clock.wallTime()))
+    );
   }
 
   /**
@@ -149,19 +163,24 @@ export class ChainHead {
 
   /** Returns the head once its window satisfies a condition, or the timeout is over. Fails if there is none. */
   async await(isWanted: (window: readonly Block[]) => boolean): Promise<Head> {
+    const isCovered = this.settings.coverSeconds !== undefined;
     const held = (): Head | undefined => (this.held && isWanted(this.held.window) ? this.held : undefined);
     for (let left = this.settings.timeoutMillis; ; left -= STEP_MILLIS) {
-      if (held() === undefined && !this.isPollingBesideFreshHead()) {
+      if (isCovered && this.held === undefined) {
+        // A poll of its own would show the parties a request.
+        await this.polling;
+      } else if (!isCovered && held() === undefined && !this.isPollingBesideFreshHead()) {
         // A page's timers may sleep, and a provider without the EVM has none.
         await this.poll();
       }
-      const head = held() ?? this.live.head;
+      const head = isCovered ? this.held : (held() ?? this.live.head);
       if (head !== undefined && (isWanted(head.window) || left <= 0)) {
         return head;
       }
       // After a reorg, the parties and the source of headers need a moment to agree.
       const { failure } = this.live;
-      const mayPass = failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE' && left > 0;
+      const mayPass =
+        (isCovered || (failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE')) && left > 0;
       if (head === undefined && !mayPass) {
         throw failure ?? failed('The provider has no block yet.');
       }

@@ -11,10 +11,14 @@ export class Usage {
   period = 0;
   private last = -Infinity;
 
-  constructor(private readonly clock: Clock) {}
+  /** @param isCovered whether there is cover traffic, under which the wallet is always in use */
+  constructor(
+    private readonly clock: Clock,
+    private readonly isCovered: boolean,
+  ) {}
 
   get isInUse(): boolean {
-    return this.clock.now() - this.last < IDLE_TIMEOUT_MILLIS;
+    return this.isCovered || this.clock.now() - this.last < IDLE_TIMEOUT_MILLIS;
   }
 
   /** Notes a call of the wallet. */

@@ -127,9 +127,12 @@ export class TransactionQueries {
   private notFound(): ProviderError {
     const { store, limits } = this.blocks;
     const count = store.upstream ? limits.searchBlocks : store.parties.reach;
+    const searched = store.chain.isCovered
+      ? 'the blocks that cover traffic has at hand'
+      : `the last ${count} blocks (searchBlocks; more than 256 need an upstream)`;
     return failed(
-      `The transaction is not in the last ${count} blocks (searchBlocks; more than 256 need an upstream), and was not sent ` +
-        'through this provider. It may be pending, or older. To get null instead, set nullReceipts.',
+      `The transaction is not in ${searched}, and was not sent through this provider. It may be pending, or older. To get ` +
+        'null instead, set nullReceipts.',
     );
   }
 }

@@ -14,7 +14,6 @@ import { hasLeftBlock } from '../state/wave-stream.js';
 import { accountMethods, type Slots } from './account-methods.js';
 import type { EvmCalls } from './evm-calls.js';
 
-const MAX_ATTEMPTS = 3;
 const MAX_SLOTS = 1024;
 
 function slotLeaves(wanted: readonly Slots[]): Leaf[] {
@@ -47,7 +46,7 @@ export function stateMethods(
           if (error instanceof ProviderError) {
             requireFresh(chosen);
           }
-          if (!hasLeftBlock(error) || !namesLatest || attempt === MAX_ATTEMPTS) {
+          if (!hasLeftBlock(error) || !namesLatest || attempt === reading.maxAttempts) {
             throw error;
           }
         }

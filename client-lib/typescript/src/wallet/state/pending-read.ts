@@ -18,6 +18,7 @@ export interface Failure {
 
 /** What a request still lacks of the state, and what it has found. Secret. */
 export class PendingRead {
+  readonly openedAt: number;
   /** The block that it reads. That of its call changes first when a burst moves, so that no value of the new one gets here. */
   block: Block;
   needs: readonly Leaf[] = [];
@@ -31,6 +32,7 @@ export class PendingRead {
 
   constructor(readonly call: ScheduledCall) {
     this.block = call.block;
+    this.openedAt = call.since;
   }
 
   get waits(): boolean {

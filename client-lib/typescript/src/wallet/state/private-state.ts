@@ -1,5 +1,4 @@
 import type { MorphogenError } from '../../failure.js';
-import type { Block } from '../../read/account.js';
 import type { Notes } from '../../read/corruption.js';
 import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Clock } from '../clock.js';
@@ -8,8 +7,10 @@ import type { ChainHead } from '../head/chain-head.js';
 import type { PartiesWithPlainReads } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { BackOff } from './back-off.js';
+import { BurstStream } from './burst-stream.js';
 import { profileOf, profileOfCalls } from './call-profile.js';
 import { CodeStore } from './code-store.js';
+import { CoverStream } from './cover-stream.js';
 import { Kept } from './kept.js';
 import { ListFollower } from './list-follower.js';
 import { type ListSetup, PublicContracts } from './public-contracts.js';
@@ -17,7 +18,7 @@ import { Reading, type Sources } from './reading.js';
 import { RememberedReads } from './remembered-reads.js';
 import { StateCache } from './state-cache.js';
 import type { SuspectContracts } from './suspect-contracts.js';
-import { WaveStream } from './wave-stream.js';
+import { Waves } from './waves.js';
 
 /** Where the private state is kept. */
 export interface StateNotes {
@@ -27,10 +28,15 @@ export interface StateNotes {
   readonly remembers: boolean;
 }
 
-/** The chain's state as wallets ask for it. The parties see bursts of waves, and that lists are followed. */
+/** When waves leave. */
+export interface Pacing {
+  readonly roundPause: number;
+  readonly coverSeconds: number | undefined;
+}
+
+/** The chain's state as wallets ask for it. The parties see bursts of waves or cover traffic, and that lists are followed. */
 export class PrivateState {
-  private readonly stream: WaveStream;
-  private readonly lists: ListFollower;
+  private readonly stream: BurstStream | CoverStream;
   private readonly remembered: RememberedReads;
   private readonly sources: Sources;
   private readonly keptBackOff: Kept<Pick<BackOff, 'millis' | 'until'>>;
@@ -38,12 +44,12 @@ export class PrivateState {
   /** @param wrongAnswer hears what the user should know of a party's answers */
   constructor(
     parties: PartiesWithPlainReads,
-    head: ChainHead,
+    private readonly head: ChainHead,
     chain: HeaderChain,
     usage: Usage,
     list: ListSetup,
     { notes, chainId, remembers }: StateNotes,
-    roundPause: number,
+    { roundPause, coverSeconds }: Pacing,
     trustsChangeLists: boolean,
     private readonly clock: Clock,
     wrongAnswer: (problem: MorphogenError) => void,
@@ -56,23 +62,28 @@ export class PrivateState {
       new CodeStore(secret('morphogen-code')),
       new CodeStore(secret('morphogen-public-code')),
       new Set(list.contracts),
+      coverSeconds === undefined,
     );
-    this.lists = new ListFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
-    const contracts = new PublicContracts(list, parties, head, this.lists, cache, usage);
-    this.stream = new WaveStream(parties, head, this.lists, contracts, cache, this.remembered, roundPause, clock, {
-      wrongAnswer,
-      backOffChanged: (backOff) => this.saveBackOff(backOff),
-    });
-    this.sources = { stream: this.stream, lists: this.lists, contracts, cache, remembered: this.remembered, suspects };
+    const lists = new ListFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
+    const contracts = new PublicContracts(list, parties, head, lists, cache, usage);
+    const waves = new Waves(parties, lists, cache, this.remembered);
+    this.stream =
+      coverSeconds === undefined
+        ? new BurstStream(waves, head, lists, contracts, cache, roundPause, clock, {
+            wrongAnswer,
+            backOffChanged: (backOff) => this.saveBackOff(backOff),
+          })
+        : new CoverStream(waves, head, lists, contracts, cache, 1000 * coverSeconds, clock, wrongAnswer);
+    this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
     // People load a page anew when it shows errors, which must not give a liar its next guess.
     this.keptBackOff = new Kept(notes, 'morphogen-pause');
     this.keptBackOff.load(({ millis, until }) => {
       const stored = new BackOff(Number(millis) || 0, Number(until) || 0);
-      this.stream.setBackOff(stored.onClock(clock.wallTime(), clock.now()));
+      this.setBackOff(stored.onClock(clock.wallTime(), clock.now()));
     });
   }
 
-  /** Whether a burst is running. */
+  /** Whether a burst runs, or a wave of cover traffic is on its way. */
   get isAsking(): boolean {
     return this.stream.isRunning;
   }
@@ -88,9 +99,11 @@ export class PrivateState {
   }
 
   /** Carries what is known to a new block, and reads what is due of the public contracts, if the wallet is in use. */
-  async follow(latest: Block | undefined): Promise<void> {
-    await this.lists.follow(latest);
-    await this.sources.contracts.update();
+  async follow(): Promise<void> {
+    const { stream, head } = this;
+    await (stream instanceof CoverStream
+      ? Promise.all([stream.follow(head.found), stream.readPublicContracts()])
+      : stream.prepare(head.last));
   }
 
   /** Fails the requests that have waited too long, and writes to the notes what has changed. Call it on a clock. */
@@ -104,12 +117,19 @@ export class PrivateState {
   /** Ends the back-off, because the user says so. */
   resume(): void {
     this.saveBackOff(BackOff.NONE);
-    this.stream.setBackOff(BackOff.NONE);
+    this.setBackOff(BackOff.NONE);
   }
 
   close(): void {
     this.stream.stop();
     this.tick();
+  }
+
+  /** Cover traffic has none. */
+  private setBackOff(backOff: BackOff): void {
+    if (this.stream instanceof BurstStream) {
+      this.stream.setBackOff(backOff);
+    }
   }
 
   private saveBackOff(backOff: BackOff): void {

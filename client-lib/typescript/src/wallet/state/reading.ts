@@ -5,7 +5,6 @@ import { failed } from '../rpc/rpc-error.js';
 import type { CallProfile } from './call-profile.js';
 import { MAX_ORDINARY } from './call-size.js';
 import { accountOf, isCode } from './leaf.js';
-import type { ListFollower } from './list-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import type { RememberedReads } from './remembered-reads.js';
@@ -16,7 +15,6 @@ import type { WaveStream } from './wave-stream.js';
 /** What all requests share. */
 export interface Sources {
   readonly stream: WaveStream;
-  readonly lists: ListFollower;
   readonly contracts: PublicContracts;
   readonly cache: StateCache;
   readonly remembered: RememberedReads;
@@ -48,6 +46,11 @@ export class Reading {
     return this.profile.named.filter((leaf) => !isCode(leaf) || !this.warmUpOf(accountOf(leaf)));
   }
 
+  /** At how many blocks a request for the latest one may begin. */
+  get maxAttempts(): number {
+    return this.sources.stream.maxAttempts;
+  }
+
   /** What the same request read last time. */
   get remembered(): readonly Leaf[] {
     return this.sources.remembered.of(this.profile);
@@ -59,9 +62,8 @@ export class Reading {
    * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
    */
   async begin(block: Block, namesLatest: boolean): Promise<void> {
-    const { stream, lists, contracts, remembered } = this.sources;
-    await lists.follow(block);
-    await contracts.update();
+    const { stream, contracts, remembered } = this.sources;
+    await stream.prepare(block);
     if (this.signal?.aborted) {
       throw failed('The client has left.');
     }

@@ -66,10 +66,15 @@ export class StateCache {
   /** Asking again at that block would tell a party that lies that its guess was right. */
   private readonly failures = new Recent<string, MorphogenError>(MAX_PROOFS);
 
+  /**
+   * @param weighsValues false under cover traffic, whose ticks bound the values. A party can see which blocks were
+   * forgotten, by the lists that are fetched when it rolls its view back
+   */
   constructor(
     readonly codes: CodeStore,
     readonly publicCodes: CodeStore,
     private readonly listed: ReadonlySet<Hex>,
+    private readonly weighsValues: boolean,
   ) {}
 
   /** Returns whether a block was read at or followed. */
@@ -84,7 +89,10 @@ export class StateCache {
       return known;
     }
     const entries = () =>
-      [...this.blocks.values()].reduce((sum, one) => sum + one.values.size + (one.link?.writes.weight ?? 0), 0);
+      [...this.blocks.values()].reduce(
+        (sum, one) => sum + (this.weighsValues ? one.values.size : 0) + (one.link?.writes.weight ?? 0),
+        0,
+      );
     for (const oldest of this.blocks.values()) {
       if (this.blocks.size < MAX_BLOCKS && (this.blocks.size === 1 || entries() <= MAX_ENTRIES)) {
         break;

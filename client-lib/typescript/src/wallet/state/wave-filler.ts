@@ -16,8 +16,9 @@ export class WaveFiller {
 
   constructor(
     private readonly shape: WaveShape,
-    private readonly block: Block,
+    readonly block: Block,
     private readonly cache: StateCache,
+    private readonly excluded: ReadonlySet<Leaf>,
   ) {}
 
   private get hasAccountPlace(): boolean {
@@ -34,7 +35,7 @@ export class WaveFiller {
       const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasAccountPlace);
       const isLacking = () =>
         !(withProofs ? cache.proof(block, leaf) : cache.find(block, leaf)) && !cache.failure(block, leaf);
-      const slots = fits && isLacking() ? this.place(account, leaf === account) : undefined;
+      const slots = fits && !this.excluded.has(leaf) && isLacking() ? this.place(account, leaf === account) : undefined;
       if (slots && isCode(leaf)) {
         this.codes.add(account);
       } else if (slots && slot && !slots.has(slot)) {

@@ -1,102 +1,77 @@
 import { asFailure, MorphogenError } from '../../failure.js';
 import type { Block } from '../../read/account.js';
-import type { ProvenWave, Wave } from '../../read/wave.js';
-import { contradicted } from '../../view/headers.js';
 import type { Clock } from '../clock.js';
 import type { Leaf } from '../evm/leaves.js';
-import type { ChainHead } from '../head/chain-head.js';
-import { isSame } from '../head/head.js';
-import type { Parties } from '../head/parties.js';
 import { failed } from '../rpc/rpc-error.js';
-import type { BackOff } from './back-off.js';
-import { type Burst, outcomeOf } from './burst.js';
 import type { CallSize } from './call-size.js';
-import { accountOf, slotOf } from './leaf.js';
-import type { ListFollower } from './list-follower.js';
 import { type Failure, PendingRead } from './pending-read.js';
-import type { PublicContracts } from './public-contracts.js';
-import type { RememberedReads } from './remembered-reads.js';
-import { Schedule } from './schedule.js';
 import { type Owed, ScheduledCall } from './scheduled-call.js';
-import { hasCode } from './shape.js';
-import { SpotChecks } from './spot-checks.js';
 import type { StateCache } from './state-cache.js';
-import { type TrackKind, TRACKS } from './track.js';
-import { WaveFiller } from './wave-filler.js';
-import { unproven, wrongSeal } from './wrong-answers.js';
 
 /** Some batches of 1,000. */
-const MAX_CALLS = 4096;
-const MAX_SILENCE = 60_000;
-const MAX_WAIT = 600_000;
-/** Calls wait through a back-off up to this length. */
-const MAX_AWAITED_BACK_OFF = 8_000;
-const MAX_PREFETCHED = 512;
+export const MAX_CALLS = 4096;
+export const MAX_SILENCE = 60_000;
+export const MAX_WAIT = 600_000;
+export const NOT_IN_TIME = 'The parties have not answered in time.';
 
 /** Returns whether a failure says that the parties have left a block. Requests for the latest one begin anew then. */
 export function hasLeftBlock(error: unknown): boolean {
   return /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/.test(asFailure(error).reason);
 }
 
-interface Filled {
-  readonly wave: Wave;
-  readonly spotChecked: ReadonlySet<Leaf>;
+export function tooMany(): Error {
+  return failed('Too many reads wait already.');
 }
 
-/** What a stream tells the outside. */
-export interface StreamListener {
-  wrongAnswer(problem: MorphogenError): void;
-  backOffChanged(backOff: BackOff): void;
+function closed(): Error {
+  return new MorphogenError('UNAVAILABLE', 'The provider is closed.');
 }
 
-/** Sends the waves that the schedule calls for, and wakes the requests that they serve. Secret. */
-export class WaveStream {
-  private readonly schedule: Schedule;
-  private readonly spotChecks: SpotChecks;
-  private readonly reads = new Map<ScheduledCall, PendingRead>();
-  private replica = Math.floor(Math.random() * 2 ** 30);
-  private cancelTimer = (): void => {};
-  /** The tracks that have a wave on its way. */
-  private readonly sending = new Set<TrackKind>();
-  private hasBurstEnded = false;
-  private isClosed = false;
-  private answeredAt = -Infinity;
+/** Holds the requests that wait for leaves, and wakes them. A subclass decides when waves leave. Secret. */
+export abstract class WaveStream {
+  /** At how many blocks a request for the latest one may begin. */
+  abstract readonly maxAttempts: number;
+  /** Oldest first. */
+  protected readonly reads = new Map<ScheduledCall, PendingRead>();
+  protected isClosed = false;
+  protected cancelTimer = (): void => {};
 
   constructor(
-    private readonly parties: Parties,
-    private readonly head: ChainHead,
-    private readonly lists: ListFollower,
-    private readonly contracts: PublicContracts,
-    private readonly cache: StateCache,
-    private readonly remembered: RememberedReads,
-    roundPause: number,
-    private readonly clock: Clock,
-    private readonly listener: StreamListener,
-  ) {
-    this.spotChecks = new SpotChecks(cache);
-    this.schedule = new Schedule(roundPause, {
-      busy: () => this.hold(),
-      idle: () => head.release(),
-      ended: (burst) => this.ended(burst),
-    });
-  }
+    protected readonly cache: StateCache,
+    protected readonly clock: Clock,
+  ) {}
 
-  get isRunning(): boolean {
-    return this.schedule.isRunning;
-  }
+  /** Whether a burst runs, or a wave of cover traffic is on its way. */
+  abstract get isRunning(): boolean;
+
+  /** Fetches what must be at hand before a request begins at a block. */
+  abstract prepare(block: Block): Promise<void>;
+
+  /** Returns why a request may not wait any longer, if that is so. */
+  protected abstract obstacle(read: PendingRead, now: number): Error | undefined;
+
+  /** Notes whether a request still waits. */
+  protected abstract update(read: PendingRead, now: number): void;
+
+  /** Hears of a new call, and may refuse it. */
+  protected added(_call: ScheduledCall): void {}
+
+  protected removed(_call: ScheduledCall): void {}
+
+  /** Hears that a request has come, or has begun to wait. */
+  protected changed(): void {}
 
   open(block: Block, namesLatest: boolean, owed: Owed, size: CallSize): PendingRead {
-    if (this.schedule.size >= MAX_CALLS) {
-      throw failed('Too many reads wait already.');
+    if (this.reads.size >= MAX_CALLS) {
+      throw tooMany();
     }
-    const obstacle = this.obstacle();
-    if (owed !== 'nothing' && obstacle !== undefined) {
-      throw obstacle;
+    if (this.isClosed && owed !== 'nothing') {
+      throw closed();
     }
     const read = new PendingRead(new ScheduledCall(block, namesLatest, owed, size, this.clock.now()));
+    this.added(read.call);
     this.reads.set(read.call, read);
-    this.schedule.update(read.call);
-    this.advance();
+    this.changed();
     return read;
   }
 
@@ -110,7 +85,7 @@ export class WaveStream {
 
   close(read: PendingRead): void {
     this.reads.delete(read.call);
-    this.schedule.close(read.call);
+    this.removed(read.call);
   }
 
   /** Takes a request's places away, because its client has left. Its burst keeps the length that it has reached. */
@@ -131,7 +106,7 @@ export class WaveStream {
       await new Promise<void>((wake) => {
         Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
         this.serve(read);
-        this.advance();
+        this.changed();
       });
     }
     if (read.isAbandoned) {
@@ -150,11 +125,6 @@ export class WaveStream {
     return undefined;
   }
 
-  setBackOff(backOff: BackOff): void {
-    this.schedule.backOff = backOff;
-    this.advance();
-  }
-
   stop(): void {
     this.isClosed = true;
     this.cancelTimer();
@@ -166,177 +136,16 @@ export class WaveStream {
     [...this.reads.values()].filter(({ call }) => call.waits).forEach((read) => this.serve(read));
   }
 
-  /** Gives a request what is known of its needs, and tells the schedule whether it still waits. */
+  /** Gives a request what is known of its needs, and wakes it unless it still waits. */
   private serve(read: PendingRead): void {
     const now = this.clock.now();
     read.takeFrom(this.cache, now);
     if (read.waits) {
-      const isSilent = now > Math.max(read.waitingSince, this.answeredAt) + MAX_SILENCE;
-      if (isSilent || now > read.waitingSince + MAX_WAIT) {
-        read.fail('wave', failed('The parties have not answered in time.'));
-      }
-      read.fail('wave', this.obstacle());
+      read.fail('wave', this.isClosed ? closed() : this.obstacle(read, now));
     }
-    read.call.setWaiting(read.waits, read.waits && read.needsCode(this.cache), this.listedNeeds(read), now);
-    this.schedule.update(read.call);
+    this.update(read, now);
     if (!read.waits) {
       read.wake();
     }
-  }
-
-  /** An account whose proof is wanted takes a place for accounts, of which no shape has many. */
-  private listedNeeds({ needs, withProofs }: PendingRead): number {
-    const isListed = (leaf: Leaf): boolean => this.contracts.isInForce && this.contracts.has(accountOf(leaf));
-    return needs.filter((leaf) => isListed(leaf) && (!withProofs || slotOf(leaf))).length;
-  }
-
-  /** Returns why no request can wait now, if that is so. */
-  private obstacle(): Error | undefined {
-    if (this.isClosed) {
-      return new MorphogenError('UNAVAILABLE', 'The provider is closed.');
-    }
-    const left = this.schedule.backOff.until - this.clock.now();
-    return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
-  }
-
-  private hold(): void {
-    this.head.hold();
-    // Now, or the request for a list would show when the next call comes.
-    void this.lists.follow(this.head.last);
-    void this.contracts.update();
-  }
-
-  private ended(burst: Burst): void {
-    this.hasBurstEnded = true;
-    if (burst.isDamaged) {
-      // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
-      this.replica++;
-      this.listener.backOffChanged(this.schedule.backOff);
-      this.serveAll();
-    }
-  }
-
-  /** Sends the waves that are due, and sets a timer for the next. */
-  private advance(): void {
-    this.cancelTimer();
-    if (this.isClosed) {
-      return;
-    }
-    let due: number;
-    // The end of a burst may be what the other track has waited for.
-    do {
-      this.hasBurstEnded = false;
-      due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
-    } while (this.hasBurstEnded);
-    if (due < Infinity) {
-      this.cancelTimer = this.clock.after(due - this.clock.now(), () => this.advance());
-    }
-  }
-
-  /** Sends a track's wave if one is due. Returns when to look again. */
-  private advanceOn(track: TrackKind): number {
-    const next = this.sending.has(track) ? Infinity : this.schedule.next(track, this.clock.now());
-    if (typeof next === 'number') {
-      return next;
-    }
-    this.sending.add(track);
-    void (next.lacksList ? this.readList(next) : this.send(next)).finally(() => {
-      this.sending.delete(track);
-      this.serveAll();
-      this.advance();
-    });
-    return Infinity;
-  }
-
-  private async readList(burst: Burst): Promise<void> {
-    const wasRead = await this.contracts.readRoots(burst.block);
-    burst.gotList(wasRead, this.clock.now());
-  }
-
-  private fill(burst: Burst): Filled {
-    const filler = new WaveFiller(burst.shape.places, burst.block, this.cache);
-    const served = this.readsOf(burst)
-      .filter(({ block, failure }) => isSame(block, burst.block) && !failure)
-      .sort((one, other) => one.needs.length - other.needs.length);
-    served.forEach(({ needs, withProofs }) => filler.offer(needs, withProofs));
-    served.forEach(({ guesses }) => filler.offer(guesses));
-    // Behind a new call, how many leaves are prefetched would tell how much that call has read.
-    if (!hasCode(burst.shape)) {
-      filler.offer(this.remembered.newest(MAX_PREFETCHED));
-    }
-    const spotChecked = this.spotChecks.fill(filler, burst.block, this.remembered.newest(MAX_PREFETCHED));
-    return { wave: filler.wave(this.replica), spotChecked };
-  }
-
-  private readsOf(burst: Burst): PendingRead[] {
-    return [...burst.calls].map((call) => this.reads.get(call)!);
-  }
-
-  private async send(burst: Burst): Promise<void> {
-    try {
-      const filled = this.fill(burst);
-      const proven = await this.parties.wave(burst.block, filled.wave);
-      // The parties name a block by its hash, and could state another root for it than was vouched for.
-      if (!isSame(proven.block, burst.block)) {
-        throw contradicted(burst.block.number);
-      }
-      this.answered(burst, filled, proven);
-    } catch (error) {
-      const why = asFailure(error);
-      if (!hasLeftBlock(why) || !(await this.move(burst, why))) {
-        this.refused(burst, why);
-      }
-    }
-  }
-
-  private answered(burst: Burst, { wave, spotChecked }: Filled, proven: ProvenWave): void {
-    this.answeredAt = this.clock.now();
-    const outcome = outcomeOf(proven);
-    burst.returned(outcome, this.answeredAt);
-    if (outcome === 'wrong seal') {
-      this.fail(burst, wrongSeal());
-      this.listener.wrongAnswer(wrongSeal());
-    }
-    if (outcome === 'unproven') {
-      this.listener.wrongAnswer(unproven());
-    }
-    if (!burst.isDamaged) {
-      if (this.spotChecks.findsFault(wave, proven)) {
-        this.lists.distrust();
-      }
-      this.cache.add(wave, proven, spotChecked);
-    }
-  }
-
-  /** Repeats a burst at the latest block, because its own is gone. Returns false if it may not. */
-  private async move(burst: Burst, why: MorphogenError): Promise<boolean> {
-    await this.head.poll();
-    const target = this.head.replacementOf(burst.block);
-    if (target === undefined || !burst.mayMoveTo(target.latest)) {
-      return false;
-    }
-    // First: a party that delayed a list while the burst went on would see by its growth whether a call was still open.
-    await this.lists.follow(target.latest);
-    this.head.hold(target);
-    burst.moveTo(target.latest, this.clock.now());
-    this.schedule.moveLatest(target.latest);
-    this.fail(burst, why);
-    [...this.reads.values()]
-      .filter(({ block, call }) => !isSame(block, call.block))
-      .forEach((read) => read.fail('wave', why));
-    return true;
-  }
-
-  private refused(burst: Burst, why: MorphogenError): void {
-    burst.returned('refused', this.clock.now());
-    if (burst.hasGivenUp) {
-      // A reason that is retried in silence would show a party whether a call still waited.
-      this.fail(burst, hasLeftBlock(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
-    }
-  }
-
-  /** Fails all calls of a burst alike, as soon as they need a lookup. */
-  private fail(burst: Burst, why: Error): void {
-    this.readsOf(burst).forEach((read) => read.fail('wave', why));
   }
 }

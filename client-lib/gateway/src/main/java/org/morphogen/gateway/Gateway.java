@@ -99,7 +99,7 @@ public final class Gateway implements AutoCloseable {
                         "morphogen.gateway.asking",
                         wallet,
                         asked -> asked.node().state().isAsking() ? 1 : 0)
-                .description("1 while a burst of reads is sent to the parties.")
+                .description("1 while a burst of reads, or a wave of cover traffic, is sent to the parties.")
                 .register(registry);
         for (ListOutcome outcome : ListOutcome.values()) {
             FunctionCounter.builder(

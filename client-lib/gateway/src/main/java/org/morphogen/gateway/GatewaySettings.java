@@ -90,7 +90,7 @@ public record GatewaySettings(
                 folder,
                 true,
                 USUAL_ROUND_PAUSE,
-                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false),
+                new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false, Optional.empty()),
                 HistoryLimits.USUAL,
                 ContractList.NONE);
     }
@@ -100,13 +100,24 @@ public record GatewaySettings(
                 listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, list);
     }
 
+    /** Returns a sentence on whether the parties see when the wallet reads. */
+    String coverDescription() {
+        return head.cover()
+                .map(tick ->
+                        "Cover traffic is on: one wave every " + tick.toSeconds() + " s, whatever the wallet does. The"
+                                + " latest block moves every " + tick.toSeconds() * HeadSettings.COVER_TICKS + " s.")
+                .orElse("The parties see when you read; --cover SECONDS hides that.");
+    }
+
     /** Returns a sentence for each thing that wallets cannot do with these settings, and how to change that. */
     public List<String> lacks(boolean partiesServeBlocks) {
         List<String> lacks = new ArrayList<>();
         if (evm.isEmpty()) {
             lacks.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
         }
-        if (peers.upstream().isEmpty()) {
+        if (head.cover().isPresent()) {
+            lacks.add("With --cover, older state is refused, and so is history beyond the blocks at hand.");
+        } else if (peers.upstream().isEmpty()) {
             lacks.add(
                     partiesServeBlocks
                             ? "Blocks, logs and others' transactions reach " + PartyBlocks.reach(limits.searchBlocks())

@@ -1,5 +1,6 @@
 package org.morphogen.gateway;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.evm.Evm;
 import org.morphogen.gateway.head.ChainHead;
+import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.head.HeadChanges;
 import org.morphogen.gateway.head.HeaderTrust;
 import org.morphogen.gateway.head.NamedBlocks;
@@ -29,6 +31,7 @@ import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
+import org.morphogen.gateway.state.CoverStream;
 import org.morphogen.gateway.state.PrivateState;
 import org.morphogen.gateway.state.PublicContracts;
 import org.morphogen.gateway.state.StateFiles;
@@ -64,10 +67,11 @@ final class WalletNode implements AutoCloseable {
         this.upstream =
                 peers.upstream().map(node -> new Upstream(node, settings.head().timeout(), settings.chainId(), clock));
         this.trust = new HeaderTrust(peers.sources());
-        HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust);
+        Optional<Duration> cover = settings.head().cover();
+        HeaderChain chain = new HeaderChain(Optional.of(peers.parties()), upstream, trust, cover.isPresent());
         this.head = new ChainHead(peers.parties(), trust, chain, settings.head(), wallClock);
         NamedBlocks names = new NamedBlocks(head, trust, chain, peers.parties(), upstream);
-        this.usage = new Usage(clock);
+        this.usage = new Usage(clock, cover.isPresent());
         SentStore sent = new SentStore(settings.folder().resolve("private/sent-" + settings.chainId()));
         Optional<Relay> relay = peers.relay().map(node -> new Relay(node, sent, head::last));
         this.history = new History(names, sent, settings.limits(), settings.chainId(), usage, clock);
@@ -85,6 +89,7 @@ final class WalletNode implements AutoCloseable {
                 list,
                 files,
                 settings.roundPause(),
+                cover,
                 trustsChangeLists,
                 clock,
                 wallClock);
@@ -125,8 +130,23 @@ final class WalletNode implements AutoCloseable {
     CompletableFuture<Void> followParties() throws InterruptedException {
         // The parties would see a burst's end if no blocks were fetched while it lasts.
         Optional<BlockInfo> latest = head.unheld();
+        return latest.isPresent() ? followParties(latest.get()) : CompletableFuture.completedFuture(null);
+    }
+
+    /** Does the same under cover traffic, and fetches the lists. Only then may the head become the latest block. */
+    CompletableFuture<Void> followUnder(CoverStream cover) throws InterruptedException {
+        Optional<Head> newest = head.found();
+        if (newest.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> blocks = followParties(newest.get().latest());
+        cover.follow(newest.get());
+        return blocks;
+    }
+
+    private CompletableFuture<Void> followParties(BlockInfo latest) throws InterruptedException {
         try {
-            return latest.isPresent() ? history.followParties(latest.get()) : CompletableFuture.completedFuture(null);
+            return history.followParties(latest);
         } catch (RpcError | MorphogenException e) {
             LOG.debug("The parties' new blocks were not fetched; whoever needs them hears why.");
             return CompletableFuture.completedFuture(null);

@@ -33,6 +33,8 @@ import org.morphogen.gateway.history.LogContract;
 import org.morphogen.gateway.history.Relay;
 import org.morphogen.gateway.http.GatewayStatus;
 import org.morphogen.gateway.npm.Npm;
+import org.morphogen.gateway.state.BurstStream;
+import org.morphogen.gateway.state.CoverStream;
 import org.morphogen.server.lifecycle.ClosingStack;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.server.lifecycle.PeriodicTask;
@@ -138,8 +140,26 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
-        repeat("waves", Duration.ZERO, node.state()::sendNextWave);
-        repeat("portfolio-waves", Duration.ZERO, node.state()::sendNextPortfolioWave);
+        // The upstream would see a burst if no blocks were fetched while it lasts.
+        followHead("block-follower", ChainHead::unheld, node::followBlocks);
+        node.state().bursts().ifPresent(this::start);
+        node.state().cover().ifPresent(this::start);
+    }
+
+    private void start(CoverStream cover) {
+        repeat(
+                "waves",
+                Duration.ZERO,
+                () -> Thread.sleep(cover.step(Thread.ofVirtual().name("wave")::start)));
+        repeat("public-contracts", HEAD_POLL, cover::readPublicContracts);
+        repeat("party-blocks", HEAD_POLL, () -> {
+            var _ = node.followUnder(cover);
+        });
+    }
+
+    private void start(BurstStream bursts) {
+        repeat("waves", Duration.ZERO, bursts::sendNextWave);
+        repeat("portfolio-waves", Duration.ZERO, bursts::sendNextPortfolioWave);
         // On a clock, and at each new block: else the moment of a read in the clear would show that a call has come.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);
         repeat("public-contracts", Duration.ZERO, () -> {
@@ -156,8 +176,6 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         });
         // The lists of a pause come when use begins, and not only with the next block.
         repeat("list-catch-up", HEAD_POLL, node::followLists);
-        // The upstream would see a burst if no blocks were fetched while it lasts.
-        followHead("block-follower", ChainHead::unheld, node::followBlocks);
     }
 
     private void repeat(String name, Duration delay, PeriodicTask.Step step) {
@@ -191,7 +209,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                         List.of("By --chain-id, the chain is " + chain + ". Answers rest on the word of "
                                 + trust.whose() + "."),
                         trust.caveats(),
-                        List.of(node.carriedValues(), proxy().description()),
+                        List.of(node.carriedValues(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
                         node.state().lists().miss().stream().toList(),
                         node.state().suspectContracts(),

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.JsonRpc;
+import org.morphogen.gateway.state.CoverStream;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
@@ -69,6 +71,7 @@ final class Story implements AutoCloseable {
     private final List<String> upstreamAsked = new CopyOnWriteArrayList<>();
     private final ObjectNode settings = JSON.createObjectNode();
     private final Subscriptions subscriptions;
+    private final List<Thread> flights = new ArrayList<>();
     private volatile String source = "honest";
     private volatile JsonNode relayReply = JSON.createObjectNode().put("result", "0x");
     private volatile WalletNode wallet;
@@ -137,7 +140,8 @@ final class Story implements AutoCloseable {
                         Duration.ofSeconds(settings.path("refresh").asLong()),
                         Duration.ofSeconds(settings.path("maxAgeSeconds").asLong(120)),
                         Duration.ofMillis(settings.path("upstreamWaitMillis").asLong()),
-                        settings.path("trustChangeLists").asBoolean()),
+                        settings.path("trustChangeLists").asBoolean(),
+                        settings.optional("coverSeconds").map(seconds -> Duration.ofSeconds(seconds.asLong()))),
                 new HistoryLimits(
                         settings.path("searchBlocks").asInt(256),
                         settings.path("historyBlocks").asInt(8192),
@@ -275,13 +279,16 @@ final class Story implements AutoCloseable {
 
     private void ask(JsonNode step) {
         parties.waves.clear();
+        parties.times.clear();
         parties.events = step.path("waves");
         upstreamAsked.clear();
         CompletableFuture<Void> calls = CompletableFuture.runAsync(
                 () -> IntStream.range(0, step.path("times").asInt(1))
                         .forEach(_ -> (step.has("calls") ? step.path("calls") : List.of(step)).forEach(this::call)),
                 Thread::startVirtualThread);
-        sendWaves(calls);
+        wallet.state()
+                .cover()
+                .ifPresentOrElse(cover -> sendCover(cover, step.path("ticks").asInt(), calls), () -> sendWaves(calls));
         calls.join();
         followParties();
         awaitUpstream(upstream -> upstream.requests().hasBackgroundWork());
@@ -299,6 +306,11 @@ final class Story implements AutoCloseable {
                         parties.fetched,
                         "clear",
                         parties.clear,
+                        "gaps",
+                        IntStream.range(1, parties.times.size())
+                                .mapToObj(i -> (int) (parties.times.get(i) - parties.times.get(i - 1)))
+                                .distinct()
+                                .toList(),
                         "replicas",
                         replicas,
                         "upstreamAsked",
@@ -322,6 +334,10 @@ final class Story implements AutoCloseable {
     /** The gateway looks for lists and blocks that are due many times a second. */
     private void followParties() {
         try {
+            if (wallet.state().cover().isPresent()) {
+                followUnder(wallet.state().cover().get());
+                return;
+            }
             wallet.followLists();
             wallet.state().contracts().update();
             wallet.followParties().join();
@@ -330,12 +346,54 @@ final class Story implements AutoCloseable {
         }
     }
 
+    private void followUnder(CoverStream cover) throws InterruptedException {
+        boolean isFirst = wallet.head().last().isEmpty();
+        if (isFirst) {
+            millis.addAndGet(cover.step(this::fly).toMillis());
+        }
+        wallet.followUnder(cover).join();
+        if (isFirst) {
+            var _ = cover.step(this::fly);
+        }
+        cover.readPublicContracts();
+    }
+
+    /** Lets so many ticks pass, in which the calls must be answered. The waves that hang end afterwards. */
+    private void sendCover(CoverStream cover, int ticks, CompletableFuture<Void> calls) {
+        long end = millis.get() + 1000L * ticks * settings.path("coverSeconds").asInt();
+        while (millis.get() < end) {
+            awaitCalls(calls);
+            long wait = cover.step(this::fly).toMillis();
+            awaitCalls(calls);
+            pass(0);
+            millis.set(Math.min(end, millis.get() + wait));
+        }
+        parties.hanging.release(parties.hanging.getQueueLength());
+        flights.forEach(Uninterruptibles::joinUninterruptibly);
+        awaitCalls(calls);
+        assertThat(calls).as("the calls, after %d ticks", ticks).isDone();
+    }
+
+    /** Sends a wave, and waits until it has ended or hangs. */
+    private void fly(Runnable wave) {
+        int hanging = parties.hanging.getQueueLength();
+        Thread thread = Thread.startVirtualThread(wave);
+        flights.add(thread);
+        while (thread.isAlive() && parties.hanging.getQueueLength() == hanging) {
+            LockSupport.parkNanos(50_000);
+        }
+    }
+
+    private void awaitCalls(CompletableFuture<Void> calls) {
+        while (!calls.isDone() && !wallet.state().hasWaitingCalls()) {
+            LockSupport.parkNanos(50_000);
+        }
+    }
+
     /** Sends waves until the calls are answered and the last burst is over. */
     private void sendWaves(CompletableFuture<Void> calls) {
         while (true) {
-            while (!calls.isDone() && !wallet.state().hasWaitingCalls()) {
-                LockSupport.parkNanos(50_000);
-            }
+            awaitCalls(calls);
             boolean wereAnswered = calls.isDone();
             OptionalLong due = sendDueWave();
             if (due.isPresent()) {
@@ -348,7 +406,7 @@ final class Story implements AutoCloseable {
 
     private OptionalLong sendDueWave() {
         try {
-            return wallet.state().sendDueWaves();
+            return wallet.state().bursts().orElseThrow().sendDueWaves();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

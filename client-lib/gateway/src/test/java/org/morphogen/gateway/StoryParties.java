@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -50,6 +51,10 @@ final class StoryParties implements Parties {
     final List<Wave> sent = new CopyOnWriteArrayList<>();
     /** Each wave's shape and block. */
     final List<String> waves = new CopyOnWriteArrayList<>();
+    /** When each wave came, in milliseconds. */
+    final List<Long> times = new CopyOnWriteArrayList<>();
+    /** Holds the waves that hang. */
+    final Semaphore hanging = new Semaphore(0);
     /** The blocks whose lists were fetched. */
     final List<String> lists = new CopyOnWriteArrayList<>();
 
@@ -212,7 +217,11 @@ final class StoryParties implements Parties {
         sent.add(wave);
         WaveShape shape = wave.shape();
         waves.add("%d,%d,%d at %s".formatted(shape.accounts(), shape.slots(), shape.codes(), block.label));
+        times.add(clock.millis());
         event.path("steps").forEach(play);
+        if (event.has("hangs")) {
+            hanging.acquireUninterruptibly();
+        }
         if (event.has("refusal")) {
             throw FailureReason.valueOf(event.path("refusal").asText()).because("Refused.");
         }

@@ -49,6 +49,7 @@ final class GatewayCommand implements Callable<Integer> {
     private static final long MAX_CHAIN_ID = (1L << 53) - 1;
 
     private static final int MAX_SEARCH_BLOCKS = 8192;
+    private static final int MAX_COVER_SECONDS = 60;
 
     @ArgGroup(multiplicity = "1")
     private QueryCommand.Parties parties = new QueryCommand.Parties();
@@ -127,6 +128,14 @@ final class GatewayCommand implements Callable<Integer> {
             description =
                     "Let 'latest' move only once in this time, which spares reads (${DEFAULT-VALUE}: with every block).")
     private int refresh;
+
+    @Option(
+            names = "--cover",
+            paramLabel = "SECONDS",
+            description =
+                    "Send one wave of lookups in this time, whatever the wallet does, so that the parties do not see when you"
+                            + " read. Each takes some megabytes, and reads are slow.")
+    private @Nullable Integer cover;
 
     @Option(
             names = "--max-age",
@@ -227,6 +236,12 @@ final class GatewayCommand implements Callable<Integer> {
                 "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
         require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
         require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
+        require(
+                cover == null || (cover >= 1 && cover <= MAX_COVER_SECONDS),
+                "--cover: must be from 1 to " + MAX_COVER_SECONDS + " seconds. Leave it out for no cover traffic.");
+        require(
+                cover == null || upstream == null,
+                "--upstream: would see when you ask for history, which --cover is to hide. Leave one of them out.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),
@@ -255,7 +270,8 @@ final class GatewayCommand implements Callable<Integer> {
                         Duration.ofSeconds(refresh),
                         Duration.ofSeconds(maxAge),
                         Route.stretched(HeadSettings.USUAL.timeout(), client.proxy()),
-                        trustsChangeLists),
+                        trustsChangeLists,
+                        Optional.ofNullable(cover).map(Duration::ofSeconds)),
                 new HistoryLimits(searchBlocks, historyBlocks, nullReceipts, LogContract.parseAll(publicLogs)),
                 ContractList.read(publicContracts, chainId));
     }

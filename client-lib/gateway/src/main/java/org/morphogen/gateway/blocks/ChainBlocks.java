@@ -29,7 +29,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns the first block of the longest suffix that the parties are asked for. */
     public long firstOfSuffix(BlockInfo latest) {
-        return Math.max(0, latest.number() - parties.reach() + 1);
+        return parties.firstOfSuffix(latest);
     }
 
     /** Fails unless somebody can be asked for a block. */
@@ -41,6 +41,9 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns the error for what is older than the parties are asked for. */
     public RpcError lacksUpstream() {
+        if (chain.isCovered()) {
+            return HeaderChain.notAtHand("This needs blocks that are not at hand.");
+        }
         String raise = parties.reach() < PartyBlocks.MAX_SUFFIX
                 ? "--search-blocks raises that to " + PartyBlocks.MAX_SUFFIX + ". "
                 : "";
@@ -119,6 +122,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     private boolean reachBack(BlockInfo latest, long number) {
         long first = BlockRange.around(number, number).first();
         boolean isOlder = areFromParties()
+                && !chain.isCovered()
                 && !parties.reaches(latest, number)
                 && latest.number() - first < PartyHistory.MAX_BLOCKS - BlockRange.ALIGNED;
         if (isOlder) {

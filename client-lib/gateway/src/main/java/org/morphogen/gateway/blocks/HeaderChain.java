@@ -35,6 +35,7 @@ public final class HeaderChain {
     private final Optional<PartyHistory> parties;
     private final Optional<Upstream> upstream;
     private final Anchors anchors;
+    private final boolean isCovered;
 
     /** Tells the hashes of old blocks, if the user trusts somebody who knows them. */
     public interface Anchors {
@@ -44,13 +45,21 @@ public final class HeaderChain {
     private record Link(long number, Bytes32 hash) {}
 
     public HeaderChain(Optional<Upstream> upstream, Anchors anchors) {
-        this(Optional.empty(), upstream, anchors);
+        this(Optional.empty(), upstream, anchors, false);
     }
 
-    public HeaderChain(Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors) {
+    /** @param isCovered whether there is cover traffic, under which no request fetches anything */
+    public HeaderChain(
+            Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors, boolean isCovered) {
+        this.isCovered = isCovered;
         this.parties = parties;
         this.upstream = upstream;
         this.anchors = anchors;
+    }
+
+    /** Returns whether requests get only the headers and blocks that are followed anyway. */
+    public boolean isCovered() {
+        return isCovered;
     }
 
     public void add(BlockHeader header) {
@@ -147,7 +156,7 @@ public final class HeaderChain {
                 at = new Link(at.number() - BlockRange.ALIGNED, skip.get());
                 continue;
             }
-            if (known(at.hash()).isEmpty() && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
+            if (!isCovered && known(at.hash()).isEmpty() && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
                 fetchFromParties(newest, newest.number() - PartyBlocks.MAX_SUFFIX + 1);
             }
             BlockHeader header = fetch(at);
@@ -182,8 +191,17 @@ public final class HeaderChain {
         return anchors.hashOf(end).map(hash -> new Link(end, hash));
     }
 
+    /** Returns the error for history that cover traffic does not bring. */
+    static RpcError notAtHand(String what) {
+        return RpcError.failed(what + " With --cover, no block is fetched for a request. For older history, start the"
+                + " gateway once without --cover.");
+    }
+
     private BlockHeader fetch(Link link) throws InterruptedException {
         Optional<BlockHeader> header = known(link.hash());
+        if (header.isEmpty() && isCovered) {
+            throw notAtHand("The header of block " + link.number() + " is not at hand.");
+        }
         if (header.isEmpty()) {
             Upstream node = upstream.orElseThrow(() -> RpcError.failed("The parties do not serve the header of block "
                     + link.number() + ". Start the gateway with --upstream URL."));

@@ -25,7 +25,8 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * The newest blocks with their receipts, from the parties. Every block is fetched and verified when it comes, while the wallet is
  * in use. Older ones come only as a suffix of the chain, whose length follows from the request. A block that could not be had
- * is asked for again on a clock, never by a request: so a party that spoils blocks does not see who needs them. Thread-safe.
+ * is asked for again on a clock, never by a request: so a party that spoils blocks does not see who needs them. Under cover
+ * traffic, requests get only what is followed. Thread-safe.
  */
 public final class PartyBlocks {
     /** The latest block, and those before it from which fees are suggested. */
@@ -56,6 +57,8 @@ public final class PartyBlocks {
     private long first = Long.MAX_VALUE;
 
     private int kept = MIN_KEPT;
+    /** The oldest block that {@link #follow} has last looked at. */
+    private long oldestFollowed = Long.MAX_VALUE;
     /** When the following thread may look for headers again that it could not have. */
     private OptionalLong headersDue = OptionalLong.empty();
 
@@ -100,7 +103,11 @@ public final class PartyBlocks {
             return CompletableFuture.completedFuture(null);
         }
         headersDue = OptionalLong.of(clock.nanos() + FIRST_RETRY.toNanos());
-        List<BlockHeader> headers = chain.headers(latest, new BlockRange(followedFrom(latest), latest.number()));
+        long from = advanceTo(latest);
+        if (chain.isCovered()) {
+            chain.fetchFromParties(latest, from);
+        }
+        List<BlockHeader> headers = chain.headers(latest, new BlockRange(from, latest.number()));
         headersDue = OptionalLong.empty();
         evict(headers);
         return start(headers, true);
@@ -113,8 +120,18 @@ public final class PartyBlocks {
 
     /** Returns the oldest of the blocks that are fetched whether or not a request needs them. */
     synchronized long followedFrom(BlockInfo latest) {
+        return chain.isCovered() ? oldestFollowed : advanceTo(latest);
+    }
+
+    private synchronized long advanceTo(BlockInfo latest) {
         first = Math.min(first, latest.number() - FOLLOWED + 1);
-        return Math.max(0, Math.max(first, latest.number() - kept + 1));
+        oldestFollowed = Math.max(0, Math.max(first, latest.number() - kept + 1));
+        return oldestFollowed;
+    }
+
+    /** Returns the first block of the longest suffix. */
+    synchronized long firstOfSuffix(BlockInfo latest) {
+        return Math.max(chain.isCovered() ? oldestFollowed : 0, latest.number() - reach + 1);
     }
 
     private synchronized void evict(List<BlockHeader> followed) {
@@ -132,13 +149,16 @@ public final class PartyBlocks {
 
     /** Returns whether a block is in the longest suffix, or followed. */
     boolean reaches(BlockInfo latest, long number) {
-        return latest.number() - number < reach || number >= followedFrom(latest);
+        return (!chain.isCovered() && latest.number() - number < reach) || number >= followedFrom(latest);
     }
 
     /** Returns blocks that it {@link #reaches}, oldest first. */
     List<BlockReceipts> get(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, wanted);
-        var _ = start(chain.headers(latest, new BlockRange(widenTo(latest, wanted.first()), latest.number())), false);
+        if (!chain.isCovered()) {
+            long from = widenTo(latest, wanted.first());
+            var _ = start(chain.headers(latest, new BlockRange(from, latest.number())), false);
+        }
         List<BlockReceipts> found = new ArrayList<>();
         for (BlockHeader header : headers) {
             SharedFetches.await(endOfAttempt(header));

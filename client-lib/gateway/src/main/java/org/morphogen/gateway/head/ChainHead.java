@@ -20,7 +20,7 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * The one latest block: the newest that both parties have and the sources of headers vouch for. While a burst holds it, it stands
  * still, and no request for it waits for anything that a party controls: else the block or the length of the next burst would
- * tell in which wave a call has ended. Thread-safe.
+ * tell in which wave a call has ended. Cover traffic holds it all the time. Thread-safe.
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
@@ -29,15 +29,13 @@ public final class ChainHead {
     /** A light client is a block or two behind the parties. */
     private static final int USUAL_LAG = 5;
 
-    /** So many blocks behind the newest one, a block has left the usual window. */
-    private static final int GONE_DEPTH = 32;
-
     private final Parties parties;
     private final HeaderChain chain;
     private final HeaderTrust trust;
     private final HeadPoller poller;
     private final Freshness freshness;
     private final Duration timeout;
+    private final boolean isCovered;
     private final InstantSource clock;
 
     private HeadPoller.Result live =
@@ -54,7 +52,8 @@ public final class ChainHead {
         this.parties = parties;
         this.trust = trust;
         this.chain = chain;
-        this.freshness = new Freshness(trust, settings.maxAge());
+        this.freshness = Freshness.of(trust, settings);
+        this.isCovered = settings.cover().isPresent();
         this.poller = new HeadPoller(parties, trust, chain, freshness, settings.refresh(), clock);
         this.timeout = settings.timeout();
         this.clock = clock;
@@ -134,6 +133,24 @@ public final class ChainHead {
         return live.head().map(Head::latest);
     }
 
+    /** Returns the head that the last poll has found. Never waits. */
+    public synchronized Optional<Head> found() {
+        return live.head();
+    }
+
+    /** Returns the head that requests see, if there is one. Under cover traffic there is none before the first tick. */
+    private Optional<Head> current() {
+        return isCovered ? held : held.or(live::head);
+    }
+
+    /** Returns whether cover traffic may go on at a head although there is a newer one. */
+    public synchronized boolean mayStay(Head head, Head newest) {
+        return newest.window().contains(head.latest())
+                && newest.latest().number() - head.latest().number() < Freshness.GONE_DEPTH
+                && refutation(head).isEmpty()
+                && freshness.staleness(head, clock.instant()).isEmpty();
+    }
+
     /**
      * Returns the head at which a burst is repeated, if its block is gone. That a party says so is not enough: by the number of
      * bursts that follow, it would learn whether a call was still open.
@@ -147,12 +164,12 @@ public final class ChainHead {
     private boolean isGone(BlockInfo block, Head head) {
         BlockInfo latest = head.latest();
         boolean isOnChain = block.equals(latest) || chain.links(latest, block) || chain.links(block, latest);
-        return !isOnChain || latest.number() - block.number() >= GONE_DEPTH;
+        return !isOnChain || latest.number() - block.number() >= Freshness.GONE_DEPTH;
     }
 
     /** Returns the latest block however old it is. Fails if there is none, or if it is off the chain. */
     public synchronized BlockInfo latestOfAnyAge() throws InterruptedException {
-        Optional<Head> last = held.or(live::head);
+        Optional<Head> last = current();
         if (last.isEmpty()) {
             return latest();
         }
@@ -162,7 +179,7 @@ public final class ChainHead {
 
     /** Returns the latest block as far as there is one, however old. Never waits. */
     public synchronized Optional<BlockInfo> last() {
-        return held.or(live::head).map(Head::latest);
+        return current().map(Head::latest);
     }
 
     /** Returns the latest block. Fails with the reason if there is none, or if it is too old to be called so. */
@@ -191,7 +208,7 @@ public final class ChainHead {
             if (held.isPresent() && wanted.test(held.get().window())) {
                 return held.get();
             }
-            Optional<Head> head = live.head();
+            Optional<Head> head = isCovered ? held : live.head();
             if (head.isPresent() && (wanted.test(head.get().window()) || System.nanoTime() >= end)) {
                 return head.get();
             }

@@ -13,11 +13,14 @@ public final class Usage {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     private final MonotonicClock clock;
+    private final boolean isCovered;
     private volatile OptionalLong lastNanos = OptionalLong.empty();
 
     private final AtomicLong period = new AtomicLong();
 
-    public Usage(MonotonicClock clock) {
+    /** @param isCovered whether there is cover traffic, under which the wallet is always in use */
+    public Usage(MonotonicClock clock, boolean isCovered) {
+        this.isCovered = isCovered;
         this.clock = clock;
     }
 
@@ -35,6 +38,6 @@ public final class Usage {
     }
 
     public boolean isInUse() {
-        return lastNanos.stream().anyMatch(last -> clock.nanos() - last < IDLE_TIMEOUT.toNanos());
+        return isCovered || lastNanos.stream().anyMatch(last -> clock.nanos() - last < IDLE_TIMEOUT.toNanos());
     }
 }

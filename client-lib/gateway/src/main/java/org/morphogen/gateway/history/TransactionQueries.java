@@ -179,10 +179,16 @@ public final class TransactionQueries {
 
     /** Null would mean that there is no such transaction; a wallet would call a paid one dropped. */
     private RpcError notFound() {
-        int wanted = blocks.limits().searchBlocks();
-        int count = blocks.store().upstream().isPresent() ? wanted : PartyBlocks.reach(wanted);
-        return RpcError.failed("The transaction is not in the last " + count
-                + " blocks (--search-blocks; more than 256 need --upstream), and was not sent through this gateway. It may be pending, or older."
+        String searched = blocks.store().chain().isCovered()
+                ? "the blocks that --cover has at hand"
+                : "the last " + searchedCount() + " blocks (--search-blocks; more than 256 need --upstream)";
+        return RpcError.failed("The transaction is not in " + searched
+                + ", and was not sent through this gateway. It may be pending, or older."
                 + " To get null instead, start the gateway with --null-receipts.");
+    }
+
+    private int searchedCount() {
+        int wanted = blocks.limits().searchBlocks();
+        return blocks.store().upstream().isPresent() ? wanted : PartyBlocks.reach(wanted);
     }
 }

@@ -35,7 +35,6 @@ import org.morphogen.snapshot.BlockInfo;
 /** The methods about the state, which only the parties are asked for. All others are passed on. Thread-safe. */
 public final class StateMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final int MAX_ATTEMPTS = 3;
 
     private static final int MAX_SLOTS = 1024;
 
@@ -110,7 +109,7 @@ public final class StateMethods implements RpcMethods {
                     chosen.requireFresh();
                     throw e;
                 } catch (MorphogenException e) {
-                    if (!PrivateState.hasLeftBlock(e) || !namesLatest || attempt == MAX_ATTEMPTS) {
+                    if (!PrivateState.hasLeftBlock(e) || !namesLatest || attempt == reading.maxAttempts()) {
                         throw e;
                     }
                 }

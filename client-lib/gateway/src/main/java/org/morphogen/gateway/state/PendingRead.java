@@ -12,6 +12,7 @@ import org.morphogen.snapshot.BlockInfo;
 final class PendingRead {
     final ScheduledCall call;
     final Condition served;
+    final long openedAt;
 
     /** The block that it reads. That of its call changes first when a burst moves, so that no value of the new one gets here. */
     volatile BlockInfo block;
@@ -38,6 +39,7 @@ final class PendingRead {
         this.call = call;
         this.block = call.block;
         this.served = served;
+        this.openedAt = call.since;
     }
 
     /** Fails it as soon as it needs a lookup. The first failure counts. */

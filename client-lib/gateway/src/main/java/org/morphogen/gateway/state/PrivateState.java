@@ -6,11 +6,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
@@ -21,7 +19,7 @@ import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
-/** The chain's state as wallets ask for it. The parties see bursts of waves, and that lists are followed. Thread-safe. */
+/** The chain's state as wallets ask for it. The parties see bursts or cover traffic, and that lists are followed. Thread-safe. */
 public final class PrivateState implements AutoCloseable {
     private static final Set<FailureReason> LEFT_BLOCK =
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
@@ -36,7 +34,10 @@ public final class PrivateState implements AutoCloseable {
     private final InstantSource wallClock;
     private BackOff savedBackOff;
 
-    /** @param roundPause the client's */
+    /**
+     * @param roundPause the client's
+     * @param cover the time between two waves of cover traffic; empty for bursts
+     */
     public PrivateState(
             Parties parties,
             ChainHead head,
@@ -45,6 +46,7 @@ public final class PrivateState implements AutoCloseable {
             PublicContracts.Setup list,
             StateFiles files,
             Duration roundPause,
+            Optional<Duration> cover,
             boolean trustsChangeLists,
             MonotonicClock monotonic,
             InstantSource wallClock) {
@@ -55,22 +57,35 @@ public final class PrivateState implements AutoCloseable {
         this.clock = () -> TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - origin);
         this.wallClock = wallClock;
         CodeStore codes = new CodeStore(files.code());
-        StateCache cache = new StateCache(codes, new CodeStore(files.publicCode()), Set.copyOf(list.contracts()));
+        StateCache cache =
+                new StateCache(codes, new CodeStore(files.publicCode()), Set.copyOf(list.contracts()), cover.isEmpty());
         this.remembered = new RememberedReads(files.reads());
         this.lists = new ListFollower(parties, chain, cache, codes, usage, trustsChangeLists);
         this.contracts = new PublicContracts(list, parties, head, lists, cache, usage);
-        this.stream = new WaveStream(parties, head, lists, contracts, cache, remembered, roundPause, clock);
-        this.sources = new Reading.Sources(stream, lists, contracts, cache, remembered, new SuspectContracts());
+        Waves waves = new Waves(parties, lists, cache, remembered);
+        this.stream = cover.isPresent()
+                ? new CoverStream(waves, head, lists, contracts, cache, cover.get(), clock)
+                : new BurstStream(waves, head, lists, contracts, cache, roundPause, clock);
+        this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
         // People restart a program that shows errors, which must not give a liar its next guess.
         this.keptBackOff = files.backOff();
         keptBackOff.load(this::loadBackOff);
-        this.savedBackOff = stream.backOff();
+        this.savedBackOff = backOff();
     }
 
     private void loadBackOff(JsonNode json) {
         BackOff stored = new BackOff(
                 json.required("millis").asLong(), json.required("until").asLong());
-        stream.setBackOff(stored.onClock(wallClock.millis(), clock.getAsLong()));
+        setBackOff(stored.onClock(wallClock.millis(), clock.getAsLong()));
+    }
+
+    /** Cover traffic has none, and leaves a stored one as it is. */
+    private BackOff backOff() {
+        return bursts().map(BurstStream::backOff).orElse(BackOff.NONE);
+    }
+
+    private void setBackOff(BackOff backOff) {
+        bursts().ifPresent(running -> running.setBackOff(backOff));
     }
 
     /** Returns whether a failure says that the parties have left a block. Requests for the latest one begin anew then. */
@@ -97,23 +112,14 @@ public final class PrivateState implements AutoCloseable {
         return lists;
     }
 
-    /** Sends a wave if one is due, or else waits until one may be. One thread calls this, again and again. */
-    public void sendNextWave() throws InterruptedException {
-        stream.sendNextWave(Track.Kind.ORDINARY);
+    /** Returns what sends the waves, unless there is cover traffic. */
+    public Optional<BurstStream> bursts() {
+        return stream instanceof BurstStream bursts ? Optional.of(bursts) : Optional.empty();
     }
 
-    /** Does the same for portfolios, on another thread. */
-    public void sendNextPortfolioWave() throws InterruptedException {
-        stream.sendNextWave(Track.Kind.PORTFOLIOS);
-    }
-
-    /** Sends the waves that are due. Returns when the next may be, in milliseconds since the start; empty if none is wanted. */
-    public OptionalLong sendDueWaves() throws InterruptedException {
-        OptionalLong ordinary = stream.sendDueWave(Track.Kind.ORDINARY);
-        OptionalLong portfolios = stream.sendDueWave(Track.Kind.PORTFOLIOS);
-        return Stream.of(ordinary, portfolios)
-                .flatMapToLong(OptionalLong::stream)
-                .min();
+    /** Returns what sends the waves, if there is cover traffic. */
+    public Optional<CoverStream> cover() {
+        return stream instanceof CoverStream cover ? Optional.of(cover) : Optional.empty();
     }
 
     /** Fails the requests that have waited too long, and writes to the disk what has changed. Call it on a clock. */
@@ -124,8 +130,8 @@ public final class PrivateState implements AutoCloseable {
     }
 
     private synchronized void saveBackOff() {
-        if (!stream.backOff().equals(savedBackOff)) {
-            savedBackOff = stream.backOff();
+        if (!backOff().equals(savedBackOff)) {
+            savedBackOff = backOff();
             keptBackOff.markChanged();
         }
         BackOff stored = savedBackOff.onClock(clock.getAsLong(), wallClock.millis());
@@ -135,7 +141,7 @@ public final class PrivateState implements AutoCloseable {
                 .put("until", Math.max(0, stored.until())));
     }
 
-    /** Returns whether a burst is running. */
+    /** Returns whether a burst runs, or a wave of cover traffic is on its way. */
     public boolean isAsking() {
         return stream.isRunning();
     }
@@ -152,17 +158,17 @@ public final class PrivateState implements AutoCloseable {
 
     /** Returns a sentence on each contract that could signal to a party. It must reach no log. */
     public List<String> suspectContracts() {
-        return sources.suspects().warnings();
+        return cover().isPresent() ? List.of() : sources.suspects().warnings();
     }
 
     /** Returns whether no burst may begin, because a seal was wrong. */
     public boolean isBackingOff() {
-        return clock.getAsLong() < stream.backOff().until();
+        return clock.getAsLong() < backOff().until();
     }
 
     /** Ends the back-off, because the user says so. */
     public void resume() {
-        stream.setBackOff(BackOff.NONE);
+        setBackOff(BackOff.NONE);
     }
 
     /** Fails the requests that wait, and saves. */

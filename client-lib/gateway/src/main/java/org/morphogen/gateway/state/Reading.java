@@ -20,7 +20,6 @@ public final class Reading implements AutoCloseable {
     /** What all requests share. */
     record Sources(
             WaveStream stream,
-            ListFollower lists,
             PublicContracts contracts,
             StateCache cache,
             RememberedReads remembered,
@@ -38,8 +37,7 @@ public final class Reading implements AutoCloseable {
      * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
      */
     public void begin(BlockInfo block, boolean namesLatest) throws InterruptedException {
-        sources.lists().follow(block);
-        sources.contracts().update();
+        sources.stream().prepare(block);
         if (cancellation.isCancelled()) {
             throw RpcError.failed("The client has left.");
         }
@@ -62,6 +60,11 @@ public final class Reading implements AutoCloseable {
             done(remembered());
         }
         sources.stream().abandon(read);
+    }
+
+    /** Returns at how many blocks a request for the latest one may begin. */
+    public int maxAttempts() {
+        return sources.stream().maxAttempts();
     }
 
     public Cancellation cancellation() {

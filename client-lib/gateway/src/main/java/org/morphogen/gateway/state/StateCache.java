@@ -29,6 +29,7 @@ final class StateCache {
     private final CodeStore codes;
     private final CodeStore publicCodes;
     private final Set<Address> listed;
+    private final boolean weighsValues;
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
     private final Recent<Place, Value> proofs = new Recent<>(MAX_PROOFS);
     /** Asking again at that block would tell a party that lies that its guess was right. */
@@ -53,7 +54,12 @@ final class StateCache {
         }
     }
 
-    StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed) {
+    /**
+     * @param weighsValues false under cover traffic, whose ticks bound the values. A party can see which blocks were forgotten, by
+     *     the lists that are fetched when it rolls its view back
+     */
+    StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed, boolean weighsValues) {
+        this.weighsValues = weighsValues;
         this.listed = listed;
         this.publicCodes = publicCodes;
         this.codes = codes;
@@ -145,7 +151,7 @@ final class StateCache {
 
     private long entries() {
         return blocks.values().stream()
-                .mapToLong(block -> block.values.size()
+                .mapToLong(block -> (weighsValues ? block.values.size() : 0)
                         + block.link.map(link -> link.writes().weight()).orElse(0))
                 .sum();
     }

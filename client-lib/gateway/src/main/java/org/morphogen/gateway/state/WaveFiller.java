@@ -24,16 +24,22 @@ final class WaveFiller {
     private final WaveShape shape;
     private final BlockInfo block;
     private final StateCache cache;
+    private final Set<Leaf> excluded;
     private final Map<Address, Set<Bytes32>> slots = new LinkedHashMap<>();
     private final Map<Address, ProvenAccount> known = new HashMap<>();
     private final Set<Address> codes = new LinkedHashSet<>();
     private final long begin = System.nanoTime();
     private int slotCount;
 
-    WaveFiller(WaveShape shape, BlockInfo block, StateCache cache) {
+    WaveFiller(WaveShape shape, BlockInfo block, StateCache cache, Set<Leaf> excluded) {
         this.shape = shape;
         this.block = block;
         this.cache = cache;
+        this.excluded = excluded;
+    }
+
+    BlockInfo block() {
+        return block;
     }
 
     /** Takes those of these leaves that are not known, as far as there is room. */
@@ -46,7 +52,7 @@ final class WaveFiller {
                 case SLOT -> slotCount < shape.slots();
                 case CODE -> true;
             };
-            if (fits && isLacking(leaf, withProofs) && place(leaf)) {
+            if (fits && !excluded.contains(leaf) && isLacking(leaf, withProofs) && place(leaf)) {
                 add(leaf);
             }
         }

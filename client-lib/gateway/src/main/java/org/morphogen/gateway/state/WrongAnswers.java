@@ -7,7 +7,7 @@ import java.util.Optional;
 /** What the user is told of a party's wrong answers, for a while after each. Not thread-safe. */
 final class WrongAnswers {
     private static final long SHOWN_MILLIS = 60_000;
-    private static final String UNPROVEN = "A proof has failed although all seals were right: one of the parties lies."
+    static final String UNPROVEN = "A proof has failed although all seals were right: one of the parties lies."
             + " Inform both operators, without saying what you read.";
 
     private final Map<Burst.Outcome, Long> shownUntil = new EnumMap<>(Burst.Outcome.class);
