@@ -8,6 +8,8 @@ import { ABSENT, balanceSlot, BEHIND_BEACON, HOLDING, PAYEE, TOKENS } from '../l
 import { authorizationOf } from './calls.mjs';
 
 const alice = accountOf(0).address;
+/** Reads the slot with the block's number if bit (number % 16) of the holder is set, and else slot 0. */
+export const SIGNALLING_CODE = '0x43600435600f43161c60011602545f5260205ff3';
 const FEES = { chainId: 1, gas: 1_000_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 8n };
 
 /** Returns the user's transaction in a block: each kind changes other fields of what is watched. */
@@ -82,12 +84,10 @@ export const alone = {
   },
 
   async 'signalling-token-is-named'(c) {
-    // Reads the slot with the block's number if bit (number % 16) of the holder is set, and else slot 0.
-    const code = '0x43600435600f43161c60011602545f5260205ff3';
     const holder = 0xb6d5;
     const call = { ...c.tokenCall('balanceOf', pad(hex(holder), { size: 20 })), to: TOKENS[1] };
     const { url, waves, told } = await c.another();
-    const poll = () => c.sameAt(url, 'eth_call', call, 'latest', { [TOKENS[1]]: { code } });
+    const poll = () => c.sameAt(url, 'eth_call', call, 'latest', { [TOKENS[1]]: { code: SIGNALLING_CODE } });
     await c.settled(url);
     await rpc(url, 'eth_getStorageAt', TOKENS[1], '0x0', 'latest');
     await poll();

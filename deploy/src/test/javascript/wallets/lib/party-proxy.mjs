@@ -17,6 +17,7 @@ const MAX_NODES = 4;
 const WIRE = `export * from './generated/morphogen/v1/cluster_view_pb.js';
   export * from './generated/morphogen/v1/block_archive_pb.js';
   export * from './generated/morphogen/v1/plain_read_pb.js';
+  export * from './generated/morphogen/v1/query_pb.js';
   export { create, fromBinary, toBinary } from '@bufbuild/protobuf';`;
 
 /** A party of release 0.4.0 states none of this, and so is never asked for it. */
@@ -34,7 +35,7 @@ export function asReleased(view) {
 export const windowOf = (view) => view.serving?.window.map(({ blockHash }) => bytesToHex(blockHash)) ?? [];
 
 /** Returns what becomes of one call: a function for each message of the reply, and one for its end. */
-function treatment(wire, party, method, request, { asked, lies, redirect }) {
+function treatment(wire, party, method, request, { asked, lies, redirect, changes }) {
   if (method === 'Watch' || method === 'Get') {
     const message = (bytes) => {
       const view = wire.fromBinary(wire.ClusterViewSchema, bytes);
@@ -48,12 +49,23 @@ function treatment(wire, party, method, request, { asked, lies, redirect }) {
     asked.push({ party, method, request: bytesToHex(request) });
     const message = (bytes) => {
       const response = wire.fromBinary(wire.PlainResponseSchema, bytes);
-      lies.ReadPlain(response, { party });
+      lies.ReadPlain?.(response, { party });
       return [wire.toBinary(wire.PlainResponseSchema, response)];
     };
     return { message, end: async () => [] };
   }
-  if (method === 'Query') return { message: (bytes) => [bytes], end: async () => [] };
+  if (method === 'Query') {
+    if (lies.Query && request.length > 0) {
+      const query = wire.fromBinary(wire.QueryRequestSchema, request);
+      changes.set(query.queryId, lies.Query(query, { party, size: request.length }));
+    }
+    const message = (bytes) => {
+      const answer = wire.fromBinary(wire.QueryAnswerSchema, bytes);
+      const changed = changes.get(answer.queryId)?.(answer);
+      return [changed ? wire.toBinary(wire.QueryAnswerSchema, wire.create(wire.QueryAnswerSchema, changed)) : bytes];
+    };
+    return { message, end: async () => [] };
+  }
   const schema = wire[`${method}RequestSchema`];
   const { blockHash, blockNumber, blockNumbers } = schema ? wire.fromBinary(schema, request) : {};
   const call = { party, method, hash: blockHash && bytesToHex(blockHash), number: Number(blockNumber ?? -1) };
@@ -75,6 +87,19 @@ function framed(message) {
   return Buffer.concat([head, message]);
 }
 
+/** Returns a function that takes a stream's bytes, and passes on each whole message. */
+function unframing(pass) {
+  let rest = Buffer.alloc(0);
+  return (data) => {
+    rest = Buffer.concat([rest, data]);
+    while (rest.length >= FRAME_HEAD && rest.length >= FRAME_HEAD + rest.readUInt32BE(1)) {
+      const length = FRAME_HEAD + rest.readUInt32BE(1);
+      pass(rest.subarray(FRAME_HEAD, length));
+      rest = rest.subarray(length);
+    }
+  };
+}
+
 async function passGrpc(target, stream, headers, treat) {
   const method = headers[':path'].split('/').at(-1);
   const isStream = method === 'Query';
@@ -89,6 +114,7 @@ async function passGrpc(target, stream, headers, treat) {
   const { message, end } = treat(method, request.subarray(FRAME_HEAD));
   const session = http2.connect(`http://${target}`).on('error', () => stream.destroy());
   stream.on('close', () => session.destroy());
+  if (isStream) stream.on('data', unframing((query) => treat(method, query)));
   const call = isStream ? stream.pipe(session.request(headers)) : session.request(headers).end(request);
   let trailers = {};
   call.on('trailers', (sent) => (trailers = sent));
@@ -98,15 +124,8 @@ async function passGrpc(target, stream, headers, treat) {
     stream.respond(sent, { endStream, waitForTrailers: !endStream });
   });
   stream.on('wantTrailers', () => stream.sendTrailers(trailers));
-  let rest = Buffer.alloc(0);
-  for await (const data of call) {
-    rest = Buffer.concat([rest, data]);
-    while (rest.length >= FRAME_HEAD && rest.length >= FRAME_HEAD + rest.readUInt32BE(1)) {
-      const length = FRAME_HEAD + rest.readUInt32BE(1);
-      message(rest.subarray(FRAME_HEAD, length)).forEach((one) => stream.write(framed(one)));
-      rest = rest.subarray(length);
-    }
-  }
+  const take = unframing((bytes) => message(bytes).forEach((one) => stream.write(framed(one))));
+  for await (const data of call) take(data);
   if (stream.writable) stream.end(Buffer.concat((await end()).map(framed)));
 }
 
@@ -152,11 +171,12 @@ async function webProxy(target, treat) {
 }
 
 /**
- * Starts the proxies, and returns the options that lead an endpoint through them. `asked` lists all calls but those for views.
+ * Starts the proxies, and returns the options that lead an endpoint through them. `asked` lists all calls but queries and those for views.
  *
  * `lies.view(view, party)` may change each view. `lies.GetBlock(rlp, call)` and `lies.GetChangeList(rlp, call)` return what is
  * sent in place of the right RLP, or nothing. Each may be set at any time. With `lies.ReadPlain(response, call)`, which may change
- * an answer and must be given at the start, the nodes get proxies too.
+ * an answer and must be given at the start, the nodes get proxies too. So they do with `lies.Query(request, call)`, which may
+ * return a function that is given the answer and returns another.
  */
 export async function partyProxies(stack, lies = {}) {
   const wire = await bundle(stack, 'wire', WIRE);
@@ -165,10 +185,11 @@ export async function partyProxies(stack, lies = {}) {
   const [proxies, ofNodes] = [[], []];
   for (const [party, [target]] of [...settings.matchAll(/127\.0\.0\.1:\d+/g)].entries()) {
     const real = new Map();
-    const treat = (method, request) => treatment(wire, party, method, request, { asked, lies, redirect });
+    const changes = new Map();
+    const treat = (method, request) => treatment(wire, party, method, request, { asked, lies, redirect, changes });
     const pair = async (grpc, web) => ({ grpc: await grpcProxy(grpc, treat), web: await webProxy(web, treat) });
     const own = await Promise.all(
-      Array.from({ length: lies.ReadPlain ? MAX_NODES : 0 }, (_, i) =>
+      Array.from({ length: lies.ReadPlain || lies.Query ? MAX_NODES : 0 }, (_, i) =>
         pair(
           () => [...real.keys()][i],
           () => `http://${[...real.values()][i]}`,
