@@ -44,7 +44,7 @@ final class WalletCommand implements Callable<Integer> {
                 "Journeys or groups (${DEFAULT-VALUE}):",
                 "listed: list, portfolio, checker, multicall, lens, thousand, nonce, quote;",
                 "plain: batch, balance, disturbed;",
-                "unlisted; evm; session;",
+                "unlisted; evm; cover; session;",
                 "unlisted-1000, which takes many minutes and is not among all."
             })
     private List<String> names = List.of();

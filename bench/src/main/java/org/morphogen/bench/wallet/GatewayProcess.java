@@ -37,7 +37,7 @@ final class GatewayProcess implements AutoCloseable {
      * @param list of public contracts
      * @param patience how long a request may take
      */
-    GatewayProcess(GatewayBuild build, Path settings, Path list, Path folder, Duration patience)
+    GatewayProcess(GatewayBuild build, Path settings, Path list, Path folder, Duration patience, List<String> flags)
             throws IOException, InterruptedException {
         this.patience = patience;
         Path log = folder.resolve("gateway.log");
@@ -49,6 +49,7 @@ final class GatewayProcess implements AutoCloseable {
                 "--max-age=0",
                 "--folder=" + folder,
                 "--exit-with=" + ProcessHandle.current().pid()));
+        command.addAll(flags);
         if (build.takesList()) {
             command.add(GatewayBuild.LIST_FLAG + "=" + list);
         }

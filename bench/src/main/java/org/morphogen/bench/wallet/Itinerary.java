@@ -2,6 +2,7 @@ package org.morphogen.bench.wallet;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,10 +42,13 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
         }
     }
 
-    /** Plays those that are about the EVM. */
-    void withComputation() throws IOException, InterruptedException {
+    /** Plays those whose time the EVM or a clock decides. */
+    void onLoopbackOnly() throws IOException, InterruptedException {
         if (hasAny(Journey.EVM_THOUSAND)) {
             evm();
+        }
+        if (hasAny(Journey.COVER_MINUTE)) {
+            cover();
         }
         unlisted(Journey.UNLISTED_THOUSAND, Tokens.POPULAR);
     }
@@ -144,6 +148,16 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
             }
             costs.add(Journey.EVM_THOUSAND, visit.ask(firstTokens(visit, Tokens.POPULAR)));
             costs.add(Journey.EVM_TWO_THOUSAND, visit.ask(firstTokens(visit, Tokens.ALL)));
+        }
+    }
+
+    private void cover() throws IOException, InterruptedException {
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, false, "--cover=6")) {
+            var _ = visit.readList();
+            costs.add(Journey.COVER_MINUTE, visit.idle(Duration.ofMinutes(1)));
+            Holdings few = new Holdings(List.of(visit.newUser(), visit.newUser(), visit.newUser()), 0, FEW);
+            costs.add(Journey.COVER_PORTFOLIO, visit.ask(portfolio().byMulticall(few)));
+            costs.add(Journey.COVER_NONCE, visit.ask(beforeTransfer(visit, FEW), false));
         }
     }
 

@@ -23,6 +23,7 @@ final class Visit implements AutoCloseable {
     private final GatewayBuild build;
     private final Costs costs;
     private final boolean withAccessLists;
+    private final List<String> flags;
     private final Path folder;
     private final Path list;
     private GatewayProcess gateway;
@@ -41,12 +42,14 @@ final class Visit implements AutoCloseable {
      *
      * @param costs gets the gateway's memory
      * @param withAccessLists whether the blocks are of Amsterdam, and not of Osaka
+     * @param flags further ones for the gateway
      */
-    Visit(Stage stage, GatewayBuild build, Costs costs, int listed, boolean withAccessLists)
+    Visit(Stage stage, GatewayBuild build, Costs costs, int listed, boolean withAccessLists, String... flags)
             throws IOException, InterruptedException {
         this.stage = stage;
         this.build = build;
         this.costs = costs;
+        this.flags = List.of(flags);
         this.withAccessLists = withAccessLists;
         folder = stage.newGatewayFolder();
         list = Files.write(
@@ -57,7 +60,7 @@ final class Visit implements AutoCloseable {
 
     private GatewayProcess start() throws IOException, InterruptedException {
         long block = stage.addBlock(List.of(), withAccessLists);
-        GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.patience());
+        GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.patience(), flags);
         stage.keepEvm(folder);
         started.awaitBlock(block);
         Thread.sleep(SETTLING);
@@ -126,6 +129,16 @@ final class Visit implements AutoCloseable {
         try (BadRequests _ = new BadRequests(gateway.url())) {
             return ask(ask);
         }
+    }
+
+    /** Asks nothing for a time, which begins when a wave of cover traffic has ended. */
+    Cost idle(Duration time) throws IOException, InterruptedException {
+        gateway.awaitBurstOr(new CompletableFuture<>());
+        gateway.awaitQuiet();
+        return measure(() -> {
+            Thread.sleep(time);
+            return new Answer(time.toNanos(), Optional.empty());
+        });
     }
 
     private void recover() throws IOException, InterruptedException {

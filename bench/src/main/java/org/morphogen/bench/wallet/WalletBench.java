@@ -85,10 +85,10 @@ public final class WalletBench implements AutoCloseable {
     public void play(GatewayBuild build, Set<Journey> journeys, Costs costs) throws IOException, InterruptedException {
         Itinerary itinerary = new Itinerary(stage, build, journeys, costs);
         itinerary.withTraffic();
-        itinerary.withComputation();
+        itinerary.onLoopbackOnly();
     }
 
-    /** Plays journeys over a line, other than the session and those that are about the EVM. */
+    /** Plays journeys over a line, other than the session and those whose time the EVM or a clock decides. */
     public void play(GatewayBuild build, Set<Journey> journeys, Line line, Costs costs)
             throws IOException, InterruptedException {
         stage.meter().use(Optional.of(line));
