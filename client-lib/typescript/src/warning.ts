@@ -1,8 +1,10 @@
+/** A party chooses the words of its refusals. */
+const MAX_WARNINGS = 64;
 const warned = new Set<string>();
 
 /** Tells the developer of a page or program something once. */
 export function warnOnce(text: string): void {
-  if (!warned.has(text)) {
+  if (!warned.has(text) && warned.size < MAX_WARNINGS) {
     warned.add(text);
     console.warn(`@morphogen/client: ${text}`);
   }

@@ -17,9 +17,10 @@ export async function callOnEmptyChain(
   fork: 'osaka' | 'amsterdam',
   call: object,
   overrides: object = {},
+  sendsCover = false,
 ): Promise<Hex> {
   const zero = '00'.repeat(32);
   const header = readHeader(`0x${headerOf(zero, zero, 5, 1_800_000_000, fork === 'amsterdam' ? 2 : 0)}`)!;
-  const evm = new Evm({ chainId: 1, now: () => 0 });
+  const evm = new Evm({ chainId: 1, now: () => 0, sendsCover });
   return (await evm.answer('eth_call', [call, 'latest', overrides], { header, ancestors: [] }, NO_ACCOUNTS)) as Hex;
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHeader } from '../src/view/block-header.js';
+import { TimeSlices, Turns } from '../src/wallet/evm/time-slices.js';
 import { Evm, type EvmSettings } from '../src/wallet/evm/evm.js';
 import { forkOf } from '../src/wallet/evm/forks.js';
 import type { Found, Leaf } from '../src/wallet/evm/leaves.js';
@@ -109,6 +110,27 @@ test('a call that loops holds up no other, and ends when its gas is used up', as
   await looping;
 
   assert.deepEqual(ended, [5n, 'out of gas']);
+});
+
+test('turns that come first get every slice, however long they have run', async () => {
+  let millis = 0;
+  const slices = new TimeSlices();
+  const order: string[] = [];
+  const run = (name: string, turns: Turns): Promise<void> =>
+    turns.spend(async () => {
+      for (let i = 0; i < 3; i++) {
+        order.push(name);
+        millis += 100;
+        await turns.pace();
+      }
+    });
+
+  await Promise.all([
+    run('warm-up', new Turns(slices, () => millis).first()),
+    run('call', new Turns(slices, () => millis)),
+  ]);
+
+  assert.deepEqual(order, ['warm-up', 'warm-up', 'warm-up', 'call', 'call', 'call']);
 });
 
 test('a result does not depend on the clock', async () => {

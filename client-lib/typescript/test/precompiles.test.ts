@@ -55,3 +55,12 @@ test('a precompile that refuses its input has neither reverted nor run out of ga
   await assert.rejects(direct(5, lengths(1025, 1, 1)), { code: -32000, message: /exceeded 1024 bytes/ });
   await assert.rejects(direct(6, '01'.repeat(128)), { code: -32000, message: /invalid input/ });
 });
+
+test('beside cover traffic, a pairing is refused and a multiplication is not', async () => {
+  const covered = (precompile: number, input: string): Promise<Hex> =>
+    callOnEmptyChain('osaka', { to: addressOf(precompile), data: `0x${input}` }, {}, true);
+
+  assert.equal(await covered(7, zeros(96)), `0x${zeros(64)}`);
+  await assert.rejects(covered(8, zeros(192)), /with coverSeconds, a precompile gets at most 10000 gas/);
+  await assert.rejects(covered(8, digits(1, 192)), /Use the gateway/);
+});

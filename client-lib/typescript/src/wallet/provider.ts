@@ -76,7 +76,11 @@ class Provider implements WalletProvider {
       // It would see when the wallet asks for history.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
-      evm: new Evm({ chainId: settings.chainId ?? 1, fork: settings.fork }),
+      evm: new Evm({
+        chainId: settings.chainId ?? 1,
+        fork: settings.fork,
+        sendsCover: settings.coverSeconds !== undefined,
+      }),
       notes: settings.notes ?? usualNotes(),
       notify: (data) => this.emit('message', { type: 'eth_subscription', data }),
       tell: (progress) => this.emit('publicContracts', progress),

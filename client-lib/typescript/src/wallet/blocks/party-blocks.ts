@@ -53,7 +53,7 @@ export class PartyBlocks {
   /** The oldest block that `follow` has last looked at. */
   private oldestFollowed = Infinity;
   /** Ends when `follow` has its headers, and so begins to fetch their blocks. */
-  private finding: Promise<unknown> = Promise.resolve();
+  private finding: Promise<unknown> | undefined;
   /** When headers may be looked for again that could not be had. */
   private headersDue = -Infinity;
 
@@ -78,14 +78,15 @@ export class PartyBlocks {
    * else a request would ask for the next block first.
    */
   async follow(latest: Block): Promise<void> {
-    if (this.clock.now() < this.headersDue) {
+    if (this.clock.now() < this.headersDue || (this.chain.isCovered && this.finding !== undefined)) {
       return;
     }
     const finding = this.followedHeaders(latest).catch((error: unknown) => {
       this.headersDue = this.clock.now() + FIRST_RETRY_MILLIS;
       throw error;
     });
-    this.finding = finding.catch(() => {});
+    const forget = (): void => (this.finding = undefined);
+    this.finding = finding.then(forget, forget);
     const headers = await finding;
     this.evict(headers);
     await this.start(headers, true);

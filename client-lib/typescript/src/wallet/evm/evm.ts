@@ -8,8 +8,8 @@ import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
 import { type Found, type Leaf, Leaves, RememberedLeaves } from './leaves.js';
 import { type Attempt, Machine } from './machine.js';
-import { Meter } from './meter.js';
-import { MAX_PRECOMPILE_GAS, PrecompileTooLong } from './precompile-bound.js';
+import { MAX_PRECOMPILE_GAS, Meter } from './meter.js';
+import { PrecompileTooLong } from './precompile-bound.js';
 import { Reads } from './reads.js';
 import { RequestText } from './request-text.js';
 import { type Message, NO_BLOCK_OVERRIDES, readRequest } from './request.js';
@@ -46,11 +46,16 @@ const METHODS = {
   eth_simulateV1: simulate,
 } as const;
 
+/** About one slice of time: enough for a signature, and too little for a pairing. */
+const MAX_PRECOMPILE_GAS_UNDER_COVER = 10_000n;
+
 export type EvmMethod = keyof typeof METHODS;
 
 export interface EvmSettings {
   readonly chainId: number;
   readonly fork?: Fork | undefined;
+  /** Whether this thread also sends cover traffic, whose ticks a contract could delay by a long precompile. */
+  readonly sendsCover?: boolean;
   /** The clock by which requests take turns, in milliseconds. */
   readonly now?: () => number;
 }
@@ -95,19 +100,23 @@ export class Evm {
     const text = new RequestText(parameters);
     const leaves = new Leaves(this.remembered, block.header.hash);
     const turns = this.newTurns(state.signal);
+    const { sendsCover = false } = this.settings;
     leaves.add(state.first);
     for (;;) {
       const reads = new Reads(leaves, text);
-      const meter = new Meter((instructions) => {
-        reads.requireProgress(instructions);
-        return turns.pace();
-      });
+      const meter = new Meter(
+        (instructions) => {
+          reads.requireProgress(instructions);
+          return turns.pace();
+        },
+        sendsCover ? MAX_PRECOMPILE_GAS_UNDER_COVER : MAX_PRECOMPILE_GAS,
+      );
       const [outcome] = await Promise.allSettled([turns.spend(() => attemptAt({ engine, reads, meter }, fork, block))]);
       turns.requireWanted();
       if (reads.isProven) {
         state.done([...reads.all]);
         if (outcome.status === 'rejected') {
-          throw explained(outcome.reason);
+          throw explained(outcome.reason, sendsCover);
         }
         return outcome.value;
       }
@@ -130,7 +139,7 @@ export class Evm {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
     // Which ancestors are at hand depends on the wallet's use.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
-    const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns());
+    const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns().first());
     const leaves = await warmUps.run(contracts, read);
     warmUps.codes.forEach((code, hash) => this.remembered.publicCodes.set(hash, code));
     return leaves;
@@ -148,9 +157,13 @@ export class Evm {
 }
 
 /** The library's own errors may name what the call has read. */
-function explained(error: unknown): ProviderError {
+function explained(error: unknown, sendsCover: boolean): ProviderError {
   if (error instanceof PrecompileTooLong) {
-    return failed(`execution aborted: a precompile gets at most ${MAX_PRECOMPILE_GAS} gas here`);
+    return failed(
+      sendsCover
+        ? `execution aborted: with coverSeconds, a precompile gets at most ${MAX_PRECOMPILE_GAS_UNDER_COVER} gas, since a longer one would delay the waves. Use the gateway for this call.`
+        : `execution aborted: a precompile gets at most ${MAX_PRECOMPILE_GAS} gas here`,
+    );
   }
   return error instanceof ProviderError ? error : failed('The EVM cannot run this call.');
 }

@@ -1,12 +1,9 @@
 // Bounds the work of a precompile, and changes the outcome of none that a node would not run to its end.
 import { EVMError, type ExecResult, type PrecompileInput } from '@ethereumjs/evm';
 import { bytesToBigInt, setLengthRight } from '@ethereumjs/util';
-import type { Meter } from './meter.js';
+import { MAX_PRECOMPILE_GAS, type Meter } from './meter.js';
 
 type Precompile = (input: PrecompileInput) => ExecResult | Promise<ExecResult>;
-
-/** A precompile cannot be interrupted. This is some thirty pairings, a second or two. */
-export const MAX_PRECOMPILE_GAS = 1_100_000n;
 
 /** Thrown if a precompile would run with more gas than it gets here. */
 export class PrecompileTooLong extends Error {}
@@ -26,8 +23,9 @@ const MODEXP_TOO_LONG = `one or more of base/exponent/modulus length exceeded ${
 
 /** Returns the precompile with its bound. One that the call cannot pay for, or that refuses its input, fails alone. */
 export function bounded(address: number, precompile: Precompile, meter: Meter): Precompile {
+  const maxGas = meter.maxPrecompileGas;
   return async (input) => {
-    const gasLimit = input.gasLimit < MAX_PRECOMPILE_GAS ? input.gasLimit : MAX_PRECOMPILE_GAS;
+    const gasLimit = input.gasLimit < maxGas ? input.gasLimit : maxGas;
     const result = await precompile({ ...input, gasLimit });
     const error = result.exceptionError?.error;
     meter.instructions += error === OUT_OF_GAS ? 0 : WORK_OF_GAS * Number(result.executionGasUsed);
@@ -45,7 +43,11 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
     if (address === MODEXP && exceedsModexpLimit(input)) {
       return failure(input, MODEXP_TOO_LONG);
     }
-    if (price <= MAX_PRECOMPILE_GAS || (await refusesAnItem(address, precompile, input, meter))) {
+    // Under a lower bound, one item alone would take too long.
+    if (
+      price <= maxGas ||
+      (maxGas === MAX_PRECOMPILE_GAS && (await refusesAnItem(address, precompile, input, meter)))
+    ) {
       return failure(input, INVALID_INPUT);
     }
     throw new PrecompileTooLong();

@@ -39,6 +39,12 @@ export class Turns {
     private readonly signal?: AbortSignal,
   ) {}
 
+  /** Puts these turns before all others. A warm-up's are, or its reads in the clear would show how busy the wallet is. */
+  first(): this {
+    this.spent = -Number.MAX_VALUE;
+    return this;
+  }
+
   /** Does work in slices. The work must call `pace` often. */
   async spend<T>(work: () => Promise<T>): Promise<T> {
     await this.begin();

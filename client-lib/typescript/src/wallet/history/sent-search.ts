@@ -4,6 +4,7 @@ import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { within } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
+import { notAtHand } from '../blocks/header-chain.js';
 import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { BlockQueries } from './block-queries.js';
 import type { SentStore } from './sent-store.js';
@@ -71,8 +72,15 @@ export class SentSearch {
     if (known === undefined) {
       return undefined;
     }
-    const { searched, sentAt = Math.max(0, latest.number - ALIGNED) } = known;
+    const { store } = this.blocks;
+    const since = store.chain.isCovered
+      ? Math.min(store.firstOfSuffix(latest), latest.number) + EARLIER
+      : Math.max(0, latest.number - ALIGNED);
+    const { searched, sentAt = since } = known;
     let one: SentTransaction = { ...known, sentAt };
+    if (store.chain.isCovered && one.outcome === undefined && !this.needsNoFetch(one, latest)) {
+      return this.searchAfterGap(one, latest);
+    }
     let first = Math.max(0, Math.min(sentAt, latest.number) - EARLIER);
     if (searched !== undefined && (await this.isOnChain(one, searched, latest))) {
       first = searched.number + 1;
@@ -86,6 +94,16 @@ export class SentSearch {
       this.sent.update(one);
     }
     return one;
+  }
+
+  /** Under cover traffic, searches the blocks at hand. The gap before them stays to be searched, unless they have it. */
+  private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
+    for (const found of await this.blocks.store.suffix(latest)) {
+      if ((await outcomeIn(found.block, one, async () => found)) !== undefined) {
+        return this.search(one, found.header.number, latest);
+      }
+    }
+    throw notAtHand('The blocks since the transaction was sent are not all at hand, and it is in none that is.');
   }
 
   private async isOnChain(

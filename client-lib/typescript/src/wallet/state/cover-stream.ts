@@ -85,7 +85,8 @@ export class CoverStream extends WaveStream {
     try {
       await this.contracts.update();
       const { last } = this.head;
-      if (last !== undefined && last.hash !== this.rootsReadAt?.hash && this.contracts.isInForce) {
+      // Where no list has carried them, all their warm-ups would run again.
+      if (last && this.cache.publicLeaves(last) && last.hash !== this.rootsReadAt?.hash && this.contracts.isInForce) {
         this.rootsReadAt = last;
         await this.contracts.readRoots(last);
       }
@@ -146,6 +147,7 @@ export class CoverStream extends WaveStream {
 
   private fill(): Filled {
     const block = this.blockOfThisTick();
+    this.cache.addBlock(block);
     const asked = this.unansweredAt(block).flatMap(({ leaves, spotChecked }) =>
       leaves.filter((leaf) => !spotChecked.has(leaf)),
     );
@@ -204,7 +206,10 @@ export class CoverStream extends WaveStream {
       }
       if (proven.isIntact) {
         this.answeredAt = this.clock.now();
-        this.waves.keep(filled, proven);
+        // If only a right seal brought a forgotten block back, later requests for lists would show that.
+        if (this.cache.has(filled.block.hash)) {
+          this.waves.keep(filled, proven);
+        }
       }
     } catch (error) {
       const { reason, message } = asFailure(error);

@@ -192,7 +192,7 @@ public final class HeaderChain {
     }
 
     /** Returns the error for history that cover traffic does not bring. */
-    static RpcError notAtHand(String what) {
+    public static RpcError notAtHand(String what) {
         return RpcError.failed(what + " With --cover, no block is fetched for a request. For older history, start the"
                 + " gateway once without --cover.");
     }

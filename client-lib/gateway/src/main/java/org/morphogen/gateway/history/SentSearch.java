@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import org.morphogen.gateway.blocks.BlockRange;
+import org.morphogen.gateway.blocks.BlockReceipts;
 import org.morphogen.gateway.blocks.ChainBlocks;
+import org.morphogen.gateway.blocks.HeaderChain;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.blocks.VerifiedBlock;
 import org.morphogen.gateway.head.ChainHead;
@@ -90,9 +92,14 @@ final class SentSearch {
     private SentTransaction advance(SentTransaction known, BlockInfo latest) throws InterruptedException {
         SentTransaction one = known;
         if (one.sentAt().isEmpty()) {
-            long since = Math.max(0, latest.number() - BlockRange.ALIGNED);
+            long since = store.chain().isCovered()
+                    ? Math.min(store.firstOfSuffix(latest), latest.number()) + EARLIER
+                    : Math.max(0, latest.number() - BlockRange.ALIGNED);
             one = one.unsearched(since);
             sent.update(one, true);
+        }
+        if (store.chain().isCovered() && one.outcome().isEmpty() && !needsNoFetch(one, latest)) {
+            return searchAfterGap(one, latest);
         }
         long first = Math.max(0, Math.min(one.sentAt().orElseThrow(), latest.number()) - EARLIER);
         if (one.searched().isPresent() && isOnChain(one, one.searched().get(), latest)) {
@@ -111,6 +118,21 @@ final class SentSearch {
             sent.update(one, true);
         }
         return one;
+    }
+
+    /** Under cover traffic, searches the blocks at hand. The gap before them stays to be searched, unless they have it. */
+    private SentTransaction searchAfterGap(SentTransaction one, BlockInfo latest) throws InterruptedException {
+        long number = store.suffix(latest).stream()
+                .map(BlockReceipts::block)
+                .filter(block ->
+                        block.transactions().stream().anyMatch(other -> other.conflictsWith(one.transaction())))
+                .findFirst()
+                .orElseThrow(() -> HeaderChain.notAtHand(
+                        "The blocks since the transaction was sent are not all at hand, and it is in none that is."))
+                .header()
+                .block()
+                .number();
+        return search(one, new BlockRange(number, number), latest);
     }
 
     private boolean isOnChain(SentTransaction one, BlockInfo block, BlockInfo latest) throws InterruptedException {

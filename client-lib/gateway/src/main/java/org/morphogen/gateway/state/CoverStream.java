@@ -94,7 +94,8 @@ public final class CoverStream extends WaveStream {
     public void readPublicContracts() throws InterruptedException {
         contracts.update();
         Optional<BlockInfo> latest = head.last();
-        if (latest.isPresent() && !latest.equals(rootsReadAt) && contracts.isInForce()) {
+        // Where no list has carried them, all their warm-ups would run again.
+        if (latest.flatMap(cache::publicLeaves).isPresent() && !latest.equals(rootsReadAt) && contracts.isInForce()) {
             rootsReadAt = latest;
             var _ = contracts.readRoots(latest.get());
         }
@@ -119,6 +120,7 @@ public final class CoverStream extends WaveStream {
 
     private Filled fill() {
         BlockInfo block = blockOfThisTick();
+        cache.add(block);
         Set<Leaf> asked = unanswered.stream()
                 .filter(wave -> wave.block().equals(block))
                 .flatMap(wave -> wave.leaves().stream()
@@ -169,7 +171,10 @@ public final class CoverStream extends WaveStream {
             if (proven.intact()) {
                 change(() -> {
                     answeredAt = clock.getAsLong();
-                    waves.keep(filled, proven);
+                    // If only a right seal brought a forgotten block back, later requests for lists would show that.
+                    if (cache.has(filled.block().hash())) {
+                        waves.keep(filled, proven);
+                    }
                 });
             }
         } catch (MorphogenException e) {
