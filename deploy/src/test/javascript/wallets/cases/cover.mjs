@@ -77,7 +77,8 @@ async function record(c, wallet, { answers, shows }, periods, coverSeconds) {
   let answered = 0;
   const { options, asked, stop } = await c.parties({
     view(view, party) {
-      for (const { epoch, blockNumber } of view.serving.window) blockOf.set(`${party} ${epoch}`, Number(blockNumber) - first);
+      for (const { epoch, blockNumber } of view.serving.window)
+        blockOf.set(`${party} ${epoch}`, Number(blockNumber) - first);
       if (party === 1) hideAfter(view, first + shown);
     },
     Query({ table, epoch }, { party, size }) {
@@ -100,14 +101,19 @@ async function record(c, wallet, { answers, shows }, periods, coverSeconds) {
   await sent(periods * TICKS_OF_A_BLOCK + 2);
   isOver = true;
   const last = queries.at(-1).block;
-  const numbersOf = ({ number = -1, numbers }) => numbers?.split(',') ?? [number];
+  // The window, whose headers come at the start, grows with the chain.
+  const numbersOf = ({ number = -1, numbers }) => numbers?.split(',').filter((one) => one >= first) ?? [number];
   const seen = {
     queries: counted(queries.filter(({ block }) => block !== last).map(({ text, block }) => `${text} at ${block}`)),
     // Which party is asked for a block or a list follows from its hash.
-    others: counted(asked.flatMap((call) => numbersOf(call).map((number) => `${call.method} ${number < 0 ? '' : number - first}`))),
+    others: counted(
+      asked.flatMap((call) => numbersOf(call).map((number) => `${call.method} ${number < 0 ? '' : number - first}`)),
+    ),
   };
   // The first waves open connections, and run code that is not compiled yet.
-  const ticks = times.map((all) => all.slice(2, periods * TICKS_OF_A_BLOCK).map((time, i) => time - 1000 * coverSeconds * i));
+  const ticks = times.map((all) =>
+    all.slice(2, periods * TICKS_OF_A_BLOCK).map((time, i) => time - 1000 * coverSeconds * i),
+  );
   const told = await endpoint.told();
   // A slow machine's wallet may need further blocks.
   shown = Infinity;
@@ -120,7 +126,9 @@ async function record(c, wallet, { answers, shows }, periods, coverSeconds) {
 }
 
 const wavesAt = ({ queries }) =>
-  Object.entries(queries).flatMap(([text, count]) => (/^party 0.* account-groups /.test(text) ? `${count} at ${text.split(' ').at(-1)}` : []));
+  Object.entries(queries).flatMap(([text, count]) =>
+    /^party 0.* account-groups /.test(text) ? `${count} at ${text.split(' ').at(-1)}` : [],
+  );
 
 export const alone = {
   async 'cover-refuses-bad-settings'(c) {
@@ -128,7 +136,11 @@ export const alone = {
     for (const coverSeconds of [0, -1, 61]) {
       expect(`${coverSeconds} s`, /cover\w*: must be .*from 1 to 60/.test(await refusal({ coverSeconds })), true);
     }
-    expect('an upstream', /upstream: .*Leave one of them out/.test(await refusal({ coverSeconds: 6, upstream: c.node })), true);
+    expect(
+      'an upstream',
+      /upstream: .*Leave one of them out/.test(await refusal({ coverSeconds: 6, upstream: c.node })),
+      true,
+    );
   },
 
   async 'cover-hides-a-busy-wallet'(c) {

@@ -114,7 +114,11 @@ async function passGrpc(target, stream, headers, treat) {
   const { message, end } = treat(method, request.subarray(FRAME_HEAD));
   const session = http2.connect(`http://${target}`).on('error', () => stream.destroy());
   stream.on('close', () => session.destroy());
-  if (isStream) stream.on('data', unframing((query) => treat(method, query)));
+  if (isStream)
+    stream.on(
+      'data',
+      unframing((query) => treat(method, query)),
+    );
   const call = isStream ? stream.pipe(session.request(headers)) : session.request(headers).end(request);
   let trailers = {};
   call.on('trailers', (sent) => (trailers = sent));
