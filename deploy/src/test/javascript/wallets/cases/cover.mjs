@@ -81,7 +81,9 @@ async function record(c, wallet, { answers, shows }, periods, coverSeconds) {
         blockOf.set(`${party} ${epoch}`, Number(blockNumber) - first);
       if (party === 1) hideAfter(view, first + shown);
     },
-    Query({ table, epoch }, { party, size }) {
+    Query({ table, epoch, cancel }, { party, size }) {
+      // After one party's refusal, a query to the other is cancelled unless its answer came first.
+      if (cancel) return undefined;
       queries.push({ text: `party ${party}: ${size} bytes for ${table}`, block: blockOf.get(`${party} ${epoch}`) });
       if (table === 'account-branches') times[party].push(performance.now());
       return party === 1 && table === 'account-groups' ? answers[answered++] : undefined;
