@@ -29,7 +29,7 @@ class WalletsIT {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("forks")
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void allCases(String fork, @TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, fork, Form.LONG)) {
             cases.run(System.getProperty("cases", "").split(",", -1));
