@@ -211,3 +211,12 @@ test('bad values of publicLogs are refused', () => {
   assert.throws(() => requireValid({ parties, publicLogs: [POOL] }), /publicLogs: needs 'upstream'/);
   requireValid({ parties, upstream, publicLogs: [POOL, POOL.toUpperCase()] });
 });
+
+test('cover traffic is refused beside what needs an upstream, and under the name of its flag', () => {
+  const parties: any = [['https://a.example'], ['https://b.example']];
+
+  assert.throws(() => requireValid({ parties, coverSeconds: 6, publicLogs: [POOL] }), /publicLogs: .*Leave one/);
+  assert.throws(() => requireValid({ parties, cover: 6 } as any), /Use 'coverSeconds'/);
+  assert.throws(() => requireValid({ parties, proxy: 'socks5h://127.0.0.1:9050' } as any), /Use 'tor'/);
+  requireValid({ parties, coverSeconds: 6 });
+});

@@ -53,10 +53,11 @@ export interface WalletSettings extends Settings {
 
 export function requireValid(settings: WalletSettings): void {
   const { parties, tor = false, chainId = 1, searchBlocks = 1, historyBlocks = 1 } = settings;
+  requireNoFlagNames(settings);
+  requireValidCover(settings);
   if (logContractsOf(settings.publicLogs).length > 0 && (settings.upstream ?? settings.fallback) === undefined) {
     throw new MorphogenError('REQUEST_INVALID', "publicLogs: needs 'upstream', which has these logs.");
   }
-  requireValidCover(settings);
   for (const name of ['fallback', 'upstream'] as const) {
     const node = settings[name];
     if (tor && typeof node === 'string') {
@@ -76,6 +77,16 @@ export function requireValid(settings: WalletSettings): void {
     }
   }
   contractListOf(settings.publicContracts, chainId);
+}
+
+/** Who writes the gateway's names for these would go without the protection, and never notice. */
+function requireNoFlagNames(settings: object): void {
+  const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as the README shows." };
+  for (const [name, instead] of Object.entries(advice)) {
+    if ((settings as Record<string, unknown>)[name] !== undefined) {
+      throw new MorphogenError('REQUEST_INVALID', `${name}: is no setting of the provider. ${instead}`);
+    }
+  }
 }
 
 function requireValidCover({ coverSeconds, upstream, publicLogs }: WalletSettings): void {

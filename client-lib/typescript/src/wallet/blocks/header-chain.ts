@@ -26,7 +26,8 @@ export interface Anchors {
 /** Returns the error for history that cover traffic does not bring. */
 export function notAtHand(what: string): ProviderError {
   return failed(
-    `${what} With coverSeconds, no block is fetched for a request. For older history, connect once without it.`,
+    `${what} With coverSeconds, no block is fetched for a request: at hand are those since 20 before the start, and the ` +
+      'last 128 at most. A provider without it has more, and shows the parties when you ask.',
   );
 }
 

@@ -9,6 +9,7 @@ import { type BlockName, type BlockTag, isHash } from '../rpc/block-name.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { ChainHead } from './chain-head.js';
 import type { ChosenBlock } from './chosen-block.js';
+import { COVER_TICKS } from './freshness.js';
 import { type Head, isSame } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
@@ -87,7 +88,10 @@ export class NamedBlocks {
     const block = window.find(isIt);
     if (block === undefined) {
       throw failed(
-        `${what} is outside the parties' window. The state of blocks ${window[0].number} to ${latest.number} can be read.`,
+        this.chain.isCovered
+          ? `${what} is not at hand. With coverSeconds, the latest block moves every ${COVER_TICKS} ticks, and is ` +
+              `${latest.number} now: ask for "latest".`
+          : `${what} is outside the parties' window. The state of blocks ${window[0].number} to ${latest.number} can be read.`,
       );
     }
     await this.trust.requireAncestor(block, latest, this.chain);

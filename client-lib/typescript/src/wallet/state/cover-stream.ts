@@ -186,8 +186,8 @@ export class CoverStream extends WaveStream {
       this.note(
         new MorphogenError(
           'UNAVAILABLE',
-          `A tick has passed without a wave, since ${MAX_IN_FLIGHT} were on their way: the line or a party is too slow. ` +
-            'If it lasts, raise coverSeconds.',
+          `A tick has passed without a wave, since ${MAX_IN_FLIGHT} were on their way: a party does not answer, or the ` +
+            'line is too slow for coverSeconds.',
         ),
       );
     }

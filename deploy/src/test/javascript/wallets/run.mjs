@@ -18,11 +18,11 @@ const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
     reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
-    simulate-approval-and-swap cover-hides-a-busy-wallet`.split(/\s+/),
+    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings`.split(/\s+/),
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
-    simulate-approval-and-swap cover-hides-a-busy-wallet`.split(/\s+/),
+    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings`.split(/\s+/),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;

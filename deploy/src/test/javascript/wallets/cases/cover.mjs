@@ -143,6 +143,9 @@ export const alone = {
       /upstream: .*Leave one of them out/.test(await refusal({ coverSeconds: 6, upstream: c.node })),
       true,
     );
+    for (const flag of c.kind === 'gateway' ? ['--refresh=100', `--public-logs=${TOKENS[0]}`] : []) {
+      expect(flag, /Leave one of them out/.test(await refusal({ coverSeconds: 6, flags: [flag] })), true);
+    }
   },
 
   async 'cover-hides-a-busy-wallet'(c) {

@@ -133,8 +133,8 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--cover",
             paramLabel = "SECONDS",
             description =
-                    "Send one wave of lookups in this time, whatever the wallet does, so that the parties do not see when you"
-                            + " read. Each takes some megabytes, and reads are slow.")
+                    "Send one wave of lookups in this time, from 1 to 60, whatever the wallet does, so that the parties do not see"
+                            + " when you read. Each takes some 2 MB, reads are slow, 'latest' moves with every 16th, and there is no --upstream.")
     private @Nullable Integer cover;
 
     @Option(
@@ -235,13 +235,19 @@ final class GatewayCommand implements Callable<Integer> {
                 searchBlocks > 0 && searchBlocks <= MAX_SEARCH_BLOCKS,
                 "--search-blocks: must be from 1 to " + MAX_SEARCH_BLOCKS + ".");
         require(historyBlocks >= searchBlocks, "--history-blocks: must be at least --search-blocks.");
-        require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
         require(
                 cover == null || (cover >= 1 && cover <= MAX_COVER_SECONDS),
                 "--cover: must be from 1 to " + MAX_COVER_SECONDS + " seconds. Leave it out for no cover traffic.");
         require(
                 cover == null || upstream == null,
                 "--upstream: would see when you ask for history, which --cover is to hide. Leave one of them out.");
+        require(
+                cover == null || publicLogs.isEmpty(),
+                "--public-logs: needs an upstream, which --cover does not allow. Leave one of them out.");
+        require(
+                cover == null || refresh == 0,
+                "--refresh: with --cover, the ticks decide when 'latest' moves. Leave one of them out.");
+        require(publicLogs.isEmpty() || upstream != null, "--public-logs: needs --upstream URL, which has these logs.");
         Optional<String> rules = Optional.ofNullable(fork).map(name -> name.toLowerCase(Locale.ROOT));
         require(
                 rules.stream().allMatch(EvmProcess.FORKS::contains),

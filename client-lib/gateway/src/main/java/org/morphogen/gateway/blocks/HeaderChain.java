@@ -193,8 +193,9 @@ public final class HeaderChain {
 
     /** Returns the error for history that cover traffic does not bring. */
     public static RpcError notAtHand(String what) {
-        return RpcError.failed(what + " With --cover, no block is fetched for a request. For older history, start the"
-                + " gateway once without --cover.");
+        return RpcError.failed(
+                what + " With --cover, no block is fetched for a request: at hand are those since 20 before the"
+                        + " start, and the last 128 at most. A gateway without --cover has more, and shows the parties when you ask.");
     }
 
     private BlockHeader fetch(Link link) throws InterruptedException {

@@ -55,9 +55,14 @@ public record NamedBlocks(
         BlockInfo block = now.window().stream()
                 .filter(isIt)
                 .findFirst()
-                .orElseThrow(() -> RpcError.failed(what + " is outside the parties' window. The state of blocks "
-                        + now.window().getFirst().number() + " to "
-                        + now.newest().number() + " can be read."));
+                .orElseThrow(() -> RpcError.failed(what
+                        + (chain.isCovered()
+                                ? " is not at hand. With --cover, the latest block moves every "
+                                        + HeadSettings.COVER_TICKS + " ticks, and is "
+                                        + now.latest().number() + " now: ask for \"latest\"."
+                                : " is outside the parties' window. The state of blocks "
+                                        + now.window().getFirst().number() + " to "
+                                        + now.newest().number() + " can be read.")));
         try {
             trust.requireAncestor(block, now.newest(), chain);
             return block;

@@ -89,8 +89,8 @@ public final class BrowserPages {
                 <p>In your wallet, add a network or change the RPC URL of this chain to <code>%s</code>.</p>
                 <h2>Who learns what</h2>
                 <ul>
-                <li>Each party: your IP address unless a proxy hides it, your list of public contracts, when you read, and roughly how
-                much. Not what.</li>
+                <li>Each party: your IP address unless a proxy hides it, your list of public contracts, and, unless there is cover
+                traffic, when you read and roughly how much. Not what.</li>
                 <li>An upstream, if you have named one: which ranges of old blocks you look at, and the contracts of --public-logs.
                 Three ranges can identify you.</li>
                 <li>A source of headers, if you have named one: that you follow the chain, and which ranges of old blocks you look at.</li>

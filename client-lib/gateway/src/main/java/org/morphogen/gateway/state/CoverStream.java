@@ -155,7 +155,7 @@ public final class CoverStream extends WaveStream {
             sender.execute(() -> send(filled, begin));
         } else {
             note("A tick has passed without a wave, since " + MAX_IN_FLIGHT
-                    + " were on their way: the line or a party is too slow. If it lasts, raise --cover.");
+                    + " were on their way: a party does not answer, or the line is too slow for --cover.");
             sender.execute(() -> end(filled));
         }
     }
