@@ -204,7 +204,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Classes in which geth must finish within its own time limits get the machine to themselves. -->
+            <!-- Tests in which geth or a wallet must keep its own time limits get the machine to themselves. -->
             <id>alone</id>
             <goals>
               <goal>integration-test</goal>

@@ -15,7 +15,11 @@ import org.morphogen.deploy.cluster.WalletCases.Form;
 
 /** Asks the gateway, the provider and a real geth the same, with the libraries that wallets use, and compares. */
 class WalletsIT {
+    /** Takes five minutes of two slow cores, and its waves of cover traffic must keep up with their ticks. */
     @Test
+    @Tag("slow")
+    @Tag("alone")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void oneCaseOfEachKind(@TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, "osaka", Form.SHORT)) {
             cases.run();
