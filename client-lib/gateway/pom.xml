@@ -14,8 +14,6 @@
 
   <properties>
     <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
-    <!-- Other modules are built beside this one. -->
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

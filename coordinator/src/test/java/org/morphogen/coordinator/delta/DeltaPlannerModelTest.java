@@ -16,11 +16,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.morphogen.fixture.Tier;
 
 /** Applies random blocks to small tables, and compares the results with a map and with {@link ReferencePlan}. */
 @Tag("slow")
 class DeltaPlannerModelTest {
-    private static final int TABLES = 100;
+    private static final int TABLES = Tier.size(30, 100);
     private static final int BLOCKS = 25;
     private static final PlanningBounds ROW_BY_ROW = new PlanningBounds(1, 1, 0);
     private static final PlanningBounds SMALL_CACHE = new PlanningBounds(7, 11, 2);

@@ -100,7 +100,7 @@ class FollowedStateTest {
 
     /** So many writes take 120 million gas. {@link FullestBlockTest} shows what they change in larger tables. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void aBlockMayRewriteEveryRowManyTimes() throws IOException {
         RandomChain chain = new RandomChain(1, 10, 100_000);
         SnapshotDirectory snapshot = build(chain, "snapshot");

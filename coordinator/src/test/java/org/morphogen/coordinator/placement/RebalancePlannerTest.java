@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.morphogen.coordinator.placement.PlannedNode.Standing;
 import org.morphogen.fixture.Seeds;
+import org.morphogen.fixture.Tier;
 import org.morphogen.snapshot.ChunkId;
 
 final class RebalancePlannerTest {
-    private static final int CLUSTERS = Integer.getInteger("morphogen.clusters", 150);
+    private static final int CLUSTERS = Integer.getInteger("morphogen.clusters", Tier.size(25, 150));
     private static final long AMPLE = 1L << 40;
 
     @Test

@@ -13,7 +13,7 @@ public final class Main {
     /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         bridgeLogs();
-        System.exit(commandLine(MorphogenCommand.subcommandsFor(arguments)).execute(arguments));
+        System.exit(commandLineFor(arguments).execute(arguments));
     }
 
     /**
@@ -35,9 +35,14 @@ public final class Main {
         return ExitCode.USAGE;
     }
 
-    /** Creates the parser for all {@code morphogen} commands, for the launcher and for tests. */
+    /** Creates the parser for all {@code morphogen} commands. */
     static CommandLine commandLine() {
         return commandLine(MorphogenCommand.SUBCOMMANDS);
+    }
+
+    /** Creates a parser that has only the commands which these arguments need, and so is made sooner. */
+    static CommandLine commandLineFor(String[] arguments) {
+        return commandLine(MorphogenCommand.subcommandsFor(arguments));
     }
 
     private static CommandLine commandLine(List<Class<?>> subcommands) {

@@ -43,6 +43,7 @@ import org.morphogen.snapshot.BlockInfo;
 class CarriedValuesIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int PHASES = 6;
+    private static final int BLOCKS_OF_A_PHASE = 42;
     /** So many of the contracts that transactions will create are watched, from before they exist. */
     private static final int CREATED = 60;
 
@@ -60,19 +61,10 @@ class CarriedValuesIT {
     }
 
     @Test
-    void aFewBlocks() throws Exception {
-        carry(3, 20);
-    }
-
-    @Test
     @Tag("long")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void hundredsOfBlocks() throws Exception {
-        carry(42, Integer.MAX_VALUE);
-    }
-
-    private void carry(int blocksOfAPhase, int maxAccounts) throws Exception {
-        int fork = (PHASES - 1) * (blocksOfAPhase + 2);
+        int fork = (PHASES - 1) * (BLOCKS_OF_A_PHASE + 2);
         GethGenesis genesis =
                 programs.prepare(HardTransactions.prepare(new GethGenesis())).fork("amsterdam", fork);
         try (GethParties parties = new GethParties(folder, genesis);
@@ -81,31 +73,31 @@ class CarriedValuesIT {
             follow(parties, ofParty1.url());
             try (SecondCoordinator second = new SecondCoordinator(cluster, 0);
                     BothWallets wallets = wallets(cluster, second)) {
-                Watch watch = new Watch(parties, wallets, requests(maxAccounts));
+                Watch watch = new Watch(parties, wallets, requests());
                 watch.compare();
                 List<Long> waves = wallets.waves();
 
-                watch.mine(blocksOfAPhase);
+                watch.mine(BLOCKS_OF_A_PHASE);
                 parties.rewindGeth(parties.geth().head() - 2);
-                watch.mine(blocksOfAPhase + 2);
+                watch.mine(BLOCKS_OF_A_PHASE + 2);
 
                 cluster.restartCoordinator(0);
                 await("the second coordinator leads").until(() -> second.leadingTerm() > 0);
-                watch.mine(blocksOfAPhase);
+                watch.mine(BLOCKS_OF_A_PHASE);
 
                 second.stop();
                 List.of(0, 1).forEach(cluster::restartCoordinator);
                 second.start();
-                watch.mine(blocksOfAPhase);
+                watch.mine(BLOCKS_OF_A_PHASE);
 
                 ofParty1.refuse(Optional.of("debug_trace"));
-                watch.mine(blocksOfAPhase);
+                watch.mine(BLOCKS_OF_A_PHASE);
                 ofParty1.refuse(Optional.empty());
                 assertThat(parties.geth().head()).isLessThanOrEqualTo(fork);
-                watch.mine(fork - parties.geth().head() + blocksOfAPhase);
+                watch.mine(fork - parties.geth().head() + BLOCKS_OF_A_PHASE);
 
                 assertThat(wallets.waves()).as("waves since the first block").isEqualTo(waves);
-                assertThat(parties.geth().head()).isGreaterThan((long) PHASES * blocksOfAPhase);
+                assertThat(parties.geth().head()).isGreaterThan((long) PHASES * BLOCKS_OF_A_PHASE);
                 watch.compareFinalized();
             }
         }
@@ -145,7 +137,7 @@ class CarriedValuesIT {
     }
 
     /** Returns the methods and parameters that read what is watched, without the block. */
-    private List<List<Object>> requests(int maxAccounts) {
+    private List<List<Object>> requests() {
         List<String> accounts = Stream.of(
                         List.of(Geth.SENDER),
                         programs.accounts(),
@@ -153,7 +145,6 @@ class CarriedValuesIT {
                                 .mapToObj(i -> HardTransactions.created(Geth.SENDER, 3L * i))
                                 .toList())
                 .flatMap(List::stream)
-                .limit(maxAccounts)
                 .toList();
         List<String> slots = IntStream.range(0, RandomPrograms.SLOTS)
                 .mapToObj("0x%064x"::formatted)

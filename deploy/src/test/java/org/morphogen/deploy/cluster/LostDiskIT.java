@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -21,6 +22,7 @@ import org.morphogen.failure.MorphogenException;
  * Two parties of two nodes each, with every chunk on both nodes, that have followed the chain for much longer than
  * their window.
  */
+@Tag("long")
 class LostDiskIT {
     @TempDir
     private Path folder;

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -25,6 +26,7 @@ import org.morphogen.settings.ByteSize;
 import picocli.CommandLine;
 
 /** ZooKeeper loses its data in a party of real processes, while clients continue their lookups. */
+@Tag("long")
 class LostZooKeeperIT {
 
     @Test

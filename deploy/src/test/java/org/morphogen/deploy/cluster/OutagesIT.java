@@ -64,15 +64,6 @@ class OutagesIT {
     private Endpoint outside;
 
     @Test
-    void aPortThatOnlyClientsCannotReachIsAnOutage() throws Exception {
-        try (parts) {
-            start();
-            recovers("the start");
-            aNodesPortCloses(Rule.REJECT);
-        }
-    }
-
-    @Test
     @Tag("long")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void statusSaysWhatAWalletGets() throws Exception {

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -20,6 +21,7 @@ import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 
 /** What parties serve is saved and backed up, and one party alone goes on from a backup after it has lost everything. */
+@Tag("long")
 class SavedSnapshotIT {
     /** Number of blocks before the loss; the others come while the party is away. */
     private static final int BEFORE = 12;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.Tier;
 
 /** Makes a release, and installs it as the guide says, where nothing of the repository is. */
 class ReleaseIT {
@@ -28,7 +29,7 @@ class ReleaseIT {
     private static final int MINUTES = 25;
 
     /** The full form also makes the start-up caches, and runs the demo in the image. */
-    private static final boolean FULL = Boolean.getBoolean("morphogen.long");
+    private static final boolean FULL = Tier.IS_LONG;
     /** The demo serves its page, which a release brings along. */
     private static final String DEMO = """
             bin/morphogen demo --keep >story &

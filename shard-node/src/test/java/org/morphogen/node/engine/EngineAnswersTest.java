@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.morphogen.fixture.Tier;
 import org.morphogen.node.layout.SlicedLayout;
 
 /** Compares every engine that this machine can run with sums over plain rows that are computed bit by bit. */
@@ -47,7 +48,7 @@ class EngineAnswersTest {
     @MethodSource("engines")
     @Tag("slow")
     void batchesOfEveryWidth(HostEngine engine) {
-        for (int rowBytes : new int[] {16, 32, 112, 256, 1024}) {
+        for (int rowBytes : new int[] {16, 32, 112, 256, Tier.size(272, 1024)}) {
             for (int keys : KEYS) {
                 check(engine, new Case(rowBytes, 1024 + 640, keys, 1024, Fill.RANDOM));
             }

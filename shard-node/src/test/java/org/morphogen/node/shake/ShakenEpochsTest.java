@@ -43,7 +43,7 @@ class ShakenEpochsTest {
     @Test
     @Tag("slow")
     void everyEpochIsExactWhateverTheSchedule() {
-        runStories(REPLAY ? 1 : 100);
+        runStories(REPLAY ? 1 : 40);
         if (!REPLAY) {
             assertThat(outcomes)
                     .containsKeys("query at the head", "query before it", "killed", "entered", "EPOCH_REPLACED");

@@ -73,7 +73,7 @@ class SnapshotBuilderTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void threeHundredThousandKeysFitAtTheUsualLoad() throws IOException {
         RandomAccounts accounts = new RandomAccounts(300_000, 23);
         BuildReport report = Plans.build(Plans.plan(random(accounts)), out());
