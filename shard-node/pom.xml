@@ -13,8 +13,6 @@
   <properties>
     <!-- Who builds without tests needs no C++ compiler and does not wait for it. -->
     <maven.test.skip>false</maven.test.skip>
-    <!-- A third of these tests' work is the JVM's compiling, which a second JVM would do again. -->
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -199,20 +199,24 @@ export class FakeParty {
     // Each table is one stripe.
     const lanes = { lanes: way.lanes, keysPerLane: way.keys.length / (way.lanes || 1) };
     const scanning = keysOf(lanes, table.seedOf(way.way), table.rowBytes, 0);
+    const words = new Int32Array(table.ways[way.way].buffer);
+    const rowWords = table.rowBytes / Int32Array.BYTES_PER_ELEMENT;
     const sums = way.keys.map((key, index) => {
       if (key[1] !== this.party) {
         throw new Error('a key of the other party');
       }
       const leaves = expand(key);
-      const sum = new Uint8Array(table.rowBytes);
+      const sum = new Int32Array(rowWords);
       for (const [first, end] of way.lanes === 0 || scanning.includes(index) ? spans : []) {
         for (let row = first * CHUNK_ROWS; row < Math.min(end * CHUNK_ROWS, table.rowsPerWay); row++) {
           if ((leaves[row >> 3] >> (row & 7)) & 1) {
-            table.row(way.way, row).forEach((byte, i) => (sum[i] ^= byte));
+            for (let i = 0; i < rowWords; i++) {
+              sum[i] ^= words[row * rowWords + i];
+            }
           }
         }
       }
-      return sum;
+      return new Uint8Array(sum.buffer);
     });
     return concatBytes(...sums);
   }
