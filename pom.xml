@@ -77,7 +77,9 @@
       rows does with the quick one.
     -->
     <test.jvm.compilers>-XX:+TieredCompilation --add-modules jdk.incubator.vector</test.jvm.compilers>
-    <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.plugin>
+    <!-- Every module compiles the fixtures, and proto alone checks them. -->
+    <errorprone.excluded>(target/generated-sources|src/fixtures)</errorprone.excluded>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/${errorprone.excluded}/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.plugin>
     <!-- The quick tier. The profiles "all" and "long" are the others. -->
     <test.groups.excluded>slow,long</test.groups.excluded>
     <it.groups>quick</it.groups>

@@ -16,6 +16,7 @@
     <maven.compiler.source>21</maven.compiler.source>
     <maven.compiler.target>21</maven.compiler.target>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <errorprone.excluded>target/generated-sources</errorprone.excluded>
   </properties>
 
   <dependencies>
