@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.fixture.Tier;
 import org.morphogen.node.epoch.EpochStore;
 
 /**
@@ -43,7 +44,7 @@ class ShakenEpochsTest {
     @Test
     @Tag("slow")
     void everyEpochIsExactWhateverTheSchedule() {
-        runStories(REPLAY ? 1 : 40);
+        runStories(REPLAY ? 1 : Tier.size(40, 100));
         if (!REPLAY) {
             assertThat(outcomes)
                     .containsKeys("query at the head", "query before it", "killed", "entered", "EPOCH_REPLACED");
