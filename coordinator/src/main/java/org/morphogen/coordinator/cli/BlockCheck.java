@@ -19,13 +19,13 @@ final class BlockCheck {
 
     @Option(
             names = "--block-hash",
-            paramLabel = "0xHASH",
+            paramLabel = "HASH",
             description = "Hash of the block, from a source that you trust.")
     private Optional<String> hash = Optional.empty();
 
     @Option(
             names = "--state-root",
-            paramLabel = "0xHASH",
+            paramLabel = "HASH",
             description = "State root of the block, from a source that you trust.")
     private Optional<String> stateRoot = Optional.empty();
 

@@ -25,16 +25,16 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Records what each new block of an execution client changes, until Ctrl-C.",
+            "Record the state changes of each new block, until Ctrl-C.",
             "A party whose own execution client no longer has these blocks takes them from the file:",
             "name it as 'blockFile' beside 'ethereumNode'.",
             "With a file that exists, the recording goes on after its last block."
         })
 public final class RecordCommand implements Callable<Integer> {
     /** The node may be away for so long; the recording then goes on, if the node still can trace the missed blocks. */
-    private static final Duration PATIENCE = Duration.ofDays(1);
+    private static final Duration BLOCK_TIMEOUT = Duration.ofDays(1);
 
-    private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
             names = "--ethereum-node",
@@ -52,11 +52,11 @@ public final class RecordCommand implements Callable<Integer> {
 
     @Option(
             names = "--after",
-            paramLabel = "NUMBER",
-            description = "Begin after this block; default: after the execution client's newest.")
+            paramLabel = "N",
+            description = "Begin after this block. Default: after the execution client's newest.")
     private @Nullable Long after;
 
-    @Option(names = "--until", paramLabel = "NUMBER", description = "End after this block; default: never.")
+    @Option(names = "--until", paramLabel = "N", description = "End after this block. Default: never.")
     private long until = Long.MAX_VALUE;
 
     @Spec
@@ -70,7 +70,7 @@ public final class RecordCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (JsonRpcFeed feed = new JsonRpcFeed(node, FeedLimits.DEFAULT, this::warn)) {
-            BlockRecorder recorder = new BlockRecorder(feed, PATIENCE, this::print);
+            BlockRecorder recorder = new BlockRecorder(feed, BLOCK_TIMEOUT, this::print);
             if (!Files.exists(file)) {
                 recorder.record(base(feed), until, file);
             } else if (after == null) {
@@ -105,7 +105,7 @@ public final class RecordCommand implements Callable<Integer> {
     private BlockInfo base(JsonRpcFeed feed) throws InterruptedException {
         OptionalLong number = after == null ? feed.newestBlock() : OptionalLong.of(after);
         if (number.isPresent()) {
-            return feed.block(number.getAsLong(), START_PATIENCE)
+            return feed.block(number.getAsLong(), START_TIMEOUT)
                     .orElseThrow(() -> FailureReason.SETTINGS_INVALID.because(
                             "--after: the execution client does not have block " + number.getAsLong() + "."));
         }

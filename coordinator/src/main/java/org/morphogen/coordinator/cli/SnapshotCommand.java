@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code morphogen snapshot}: builds, fetches, shows and checks snapshots. */
 @Command(
         name = "snapshot",
-        description = "Builds, fetches, inspects and verifies snapshots.",
+        description = "Build, fetch, inspect and verify snapshots.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {SnapshotVerifyCommand.class, SnapshotFetchCommand.class})
@@ -44,12 +44,12 @@ public final class SnapshotCommand {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = {
-                "Builds a snapshot of the whole state of a chain, with proofs, or of tables of your own.",
+                "Build a snapshot of the whole state of a chain, with proofs, or of tables of your own.",
                 "The same input gives the same bytes on any machine. A build that was stopped goes on where it was when the"
                         + " same command is given again."
             },
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:built", "1:the input is invalid or the disk failed", "2:the options are invalid"})
+            exitCodeList = {"0:built", "1:the input is invalid or the disk failed", "2:usage"})
     int build(
             @Option(
                             names = "--out",
@@ -61,30 +61,30 @@ public final class SnapshotCommand {
             @Option(
                             names = "--seed",
                             paramLabel = "HEX",
-                            description = "Master seed, 64 hex digits; default: derived from the block hash.")
+                            description = "Master seed, 64 hex digits. Default: derived from the block hash.")
                     Optional<String> seed,
             @Option(
                             names = "--load",
-                            paramLabel = "0.50..0.915",
+                            paramLabel = "FACTOR",
                             defaultValue = "0.90",
-                            description = "Keys for each row in tables of your own (default 0.90).")
+                            description = "Keys per row in tables of your own, from 0.50 to 0.915. Default: ${DEFAULT-VALUE}.")
                     double load,
             @Option(
                             names = "--chunk-rows",
                             paramLabel = "N",
                             description =
-                                    "Most rows of a chunk, a power of two from 128; default: as many as make 1 GiB.")
+                                    "Maximum rows per chunk, a power of two from 128. Default: as many as make 1 GiB.")
                     Optional<Integer> chunkRows,
             @Option(
                             names = "--threads",
                             paramLabel = "N",
-                            description = "Number of threads; default: one for each CPU.")
+                            description = "Number of threads. Default: one for each CPU.")
                     Optional<Integer> threads,
             @Option(
                             names = "--renew-blocks",
                             paramLabel = "N",
                             defaultValue = "" + Manifest.DEFAULT_RENEW_BLOCKS,
-                            description = "Blocks after which the next snapshot is due (default ${DEFAULT-VALUE}).")
+                            description = "Blocks after which the next snapshot is due. Default: ${DEFAULT-VALUE}.")
                     long renewBlocks,
             @Option(
                             names = "--renew-by-load",
@@ -92,9 +92,10 @@ public final class SnapshotCommand {
                             paramLabel = "N",
                             fallbackValue = "" + Manifest.DEFAULT_LOAD_CHECK_BLOCKS,
                             description =
-                                    "Also renew when a table is nearly full, checked every N blocks (default ${FALLBACK-VALUE}). Earlier releases of servers and Java clients cannot read such a snapshot.")
+                                    "Also renew when a table is nearly full, checked every N blocks. Servers and Java clients"
+                    + " before 0.4.0 cannot read such a snapshot. Default: off; without N, ${FALLBACK-VALUE}.")
                     Optional<Long> loadCheckBlocks,
-            @Option(names = "--output", defaultValue = "text", description = "text (default) or json.")
+            @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
                     OutputFormat output,
             @ArgGroup(exclusive = false, multiplicity = "0..*", heading = "For each table of your own:%n")
                     List<TableOptions> tables) {
@@ -117,10 +118,10 @@ public final class SnapshotCommand {
         return ExitCode.OK;
     }
 
-    @Command(name = "inspect", mixinStandardHelpOptions = true, description = "Shows what a snapshot holds.")
+    @Command(name = "inspect", mixinStandardHelpOptions = true, description = "Show what a snapshot holds.")
     int inspect(
             @Parameters(paramLabel = "DIR", description = "The snapshot's folder.") Path folder,
-            @Option(names = "--output", defaultValue = "text", description = "text (default) or json.")
+            @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
                     OutputFormat output) {
         show(SnapshotDirectory.open(folder), output);
         return ExitCode.OK;

@@ -18,15 +18,16 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Fetches a snapshot from a web server or a folder, and checks all files against its digest.",
+            "Fetch a snapshot from a web server, an S3 bucket or a folder, and check all files"
+                    + " against its digest.",
             "A fetch that was stopped goes on where it was when the same command is given again."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:fetched", "1:the source fails or has something else", "2:the options are invalid"})
+        exitCodeList = {"0:fetched", "1:the source fails or has something else", "2:usage"})
 final class SnapshotFetchCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "URL",
-            description = "Folder of the snapshot: https://..., http://..., file:... or a path.")
+            description = "Folder of the snapshot: an https://, http://, s3:// or file: URL, or a path.")
     private String address = "";
 
     @Option(names = "--out", required = true, paramLabel = "DIR", description = "Folder to create; it must not exist.")
@@ -39,10 +40,10 @@ final class SnapshotFetchCommand implements Callable<Integer> {
             description = "The snapshot's digest, as 'snapshot inspect' shows it to its maker.")
     private String digest = "";
 
-    @Option(names = "--connections", paramLabel = "N", description = "Files to fetch at a time (${DEFAULT-VALUE}).")
+    @Option(names = "--connections", paramLabel = "N", description = "Files to fetch at a time. Default: ${DEFAULT-VALUE}.")
     private int connections = 4;
 
-    @Option(names = "--output", defaultValue = "text", description = "text (default) or json.")
+    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Spec

@@ -19,12 +19,12 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Checks every file's length and checksum, and every row with its seal.",
-            "Computes the state root from the rows, and compares the block with what you know of it. So a snapshot can"
-                    + " come from anywhere."
+            "Check every file's length and checksum, and every row with its seal.",
+            "Recompute the state root from the rows and compare the block with a trusted source, so"
+                    + " that the snapshot's origin need not be trusted."
         },
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:nothing is wrong", "1:the snapshot is damaged or of another block"})
+        exitCodeList = {"0:nothing is wrong", "1:the snapshot is damaged or of another block", "2:usage"})
 final class SnapshotVerifyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The snapshot's folder.")
     private Path folder = Path.of("");
@@ -36,10 +36,10 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
             names = "--work",
             paramLabel = "DIR",
             description =
-                    "Where up to half of the snapshot's size is needed for a while; default: beside the snapshot.")
+                    "Scratch folder, for up to half of the snapshot's size. Default: beside the snapshot.")
     private Optional<Path> work = Optional.empty();
 
-    @Option(names = "--output", defaultValue = "text", description = "text (default) or json.")
+    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Spec

@@ -54,12 +54,12 @@ final class StateOptions {
             description = "Block of the state, if no execution client is named or it is too old to be found.")
     private Optional<Long> number = Optional.empty();
 
-    @Option(names = "--block-hash", paramLabel = "0xHASH", description = "Its hash.")
+    @Option(names = "--block-hash", paramLabel = "HASH", description = "Its hash.")
     private Optional<String> hash = Optional.empty();
 
     @Option(
             names = "--state-root",
-            paramLabel = "0xHASH",
+            paramLabel = "HASH",
             description = "Its state root; compared with that of --state.")
     private Optional<String> stateRoot = Optional.empty();
 

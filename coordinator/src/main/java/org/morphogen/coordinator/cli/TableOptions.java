@@ -23,7 +23,7 @@ final class TableOptions {
             names = "--schema",
             paramLabel = "SCHEMA",
             defaultValue = Account32.NAME,
-            description = "account-32 (default) or bytes-N.")
+            description = "account-32 or bytes-N. Default: ${DEFAULT-VALUE}.")
     private String schema = Account32.NAME;
 
     @Option(
@@ -36,7 +36,7 @@ final class TableOptions {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "csv (.csv) or jsonl (.jsonl, .ndjson); default: by file name.")
+            description = "csv (.csv) or jsonl (.jsonl, .ndjson). Default: by file name.")
     private String format = "";
 
     @Option(names = "--allow-empty", description = "Build the table even if its input has no entry.")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "certificates",
         description = {
-            "Make and renew the certificates with which a party's processes and administrators know each other.",
+            "Issue and renew a party's certificates for mutual TLS.",
             "For parties without a CA of their own. Clients get a certificate of a public CA; see 'clients' in"
                     + " 'morphogen settings node'."
         },
@@ -37,8 +37,9 @@ public final class CertificatesCommand {
             name = "make",
             description = {
                 "Make certificates.",
-                "Writes NAME.pem and NAME.key for each, for processes NAME-zookeeper.pem, and authority.pem, which "
-                        + "is what 'tls.trusted' and 'tls.members' name. Keep authority.key where nobody else can read it.",
+                "Write NAME.pem and NAME.key for each, for processes NAME-zookeeper.pem, and"
+                    + " authority.pem, which is what 'tls.trusted' and 'tls.members' name. Keep authority.key"
+                    + " where nobody else can read it.",
                 "What is there already stays, unless its role or hosts have changed."
             },
             mixinStandardHelpOptions = true)
@@ -47,7 +48,8 @@ public final class CertificatesCommand {
             @Option(
                             names = "--party",
                             defaultValue = "Morphogen party",
-                            description = "Name of a new CA (${DEFAULT-VALUE}).")
+                            paramLabel = "NAME",
+                            description = "Name of a new CA. Default: ${DEFAULT-VALUE}.")
                     String party,
             @Parameters(
                             arity = "1..*",

@@ -23,9 +23,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = {
-            "Check a settings file of a node, coordinator, client or administrator, as its start would.",
-            "Prints what is in force and where it comes from. Starts nothing.",
-            "Tries the execution clients of a coordinator, and connects to nobody else."
+            "Check a settings file without starting anything.",
+            "The file is that of a node, coordinator, client or administrator. The output shows each"
+                    + " effective setting and where it comes from.",
+            "A coordinator's execution clients are tried; no other connection is made."
         },
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {

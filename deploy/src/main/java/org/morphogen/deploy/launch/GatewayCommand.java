@@ -14,6 +14,7 @@ import org.morphogen.client.ClientSettings;
 import org.morphogen.client.MorphogenClient;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.Gateway;
 import org.morphogen.gateway.GatewaySettings;
@@ -39,9 +40,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "gateway",
         description = {
-            "Serve wallets and light clients on this machine as an execution client does.",
+            "Run a private Ethereum JSON-RPC endpoint for wallets.",
             "Balances, nonces, code, storage and proofs are looked up at both parties; neither learns which.",
             "Contracts run on this machine, which needs Node.js 20 or newer."
+        },
+        customSynopsis = {
+            "morphogen gateway --config=FILE [OPTION...]",
+            "       morphogen gateway --party0=HOST:PORT --party1=HOST:PORT [OPTION...]"
+        },
+        footer = {
+            "",
+            "Example:",
+            "  morphogen gateway --config client.yaml --relay https://rpc.example",
+            "Then give your wallet the RPC URL http://127.0.0.1:8545."
         },
         mixinStandardHelpOptions = true)
 final class GatewayCommand implements Callable<Integer> {
@@ -51,6 +62,29 @@ final class GatewayCommand implements Callable<Integer> {
     private static final int MAX_SEARCH_BLOCKS = 8192;
     private static final int MAX_COVER_SECONDS = 60;
 
+    private static final HelpGroups OPTION_GROUPS = new HelpGroups(
+            Group.of("Parties and chain", "--config", "--party0", "--party1", "--chain-id"),
+            Group.of("RPC endpoint", "--listen", "--secret-url", "--allow-origin"),
+            Group.of(
+                    "Transactions and history",
+                    "--relay",
+                    "--upstream",
+                    "--search-blocks",
+                    "--history-blocks",
+                    "--public-logs",
+                    "--null-receipts"),
+            Group.of(
+                    "Trust and freshness",
+                    "--headers",
+                    "--consensus",
+                    "--checkpoint",
+                    "--trust-change-lists",
+                    "--max-age",
+                    "--refresh"),
+            Group.of("Network privacy", "--proxy", "--proxy-except", "--cover"),
+            Group.of("Contracts", "--public-contracts", "--fork", "--no-evm"),
+            Group.of("Local storage", "--folder", "--no-remember"));
+
     @ArgGroup(multiplicity = "1")
     private QueryCommand.Parties parties = new QueryCommand.Parties();
 
@@ -58,13 +92,15 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--listen",
             defaultValue = "127.0.0.1:8545",
             paramLabel = "HOST:PORT",
-            description = "Where to listen (${DEFAULT-VALUE}). Whoever can connect can use the gateway.")
+            description = "Address to listen on. Without --secret-url, whoever can connect can use the gateway."
+                    + " Default: ${DEFAULT-VALUE}.")
     private String listen = "";
 
     @Option(
             names = "--chain-id",
             defaultValue = "1",
-            description = "The id of the chain that the parties follow (${DEFAULT-VALUE}, mainnet). Wallets show it.")
+            paramLabel = "N",
+            description = "Id of the chain that the parties follow; 1 is mainnet. Default: ${DEFAULT-VALUE}.")
     private long chainId;
 
     @Option(
@@ -72,14 +108,15 @@ final class GatewayCommand implements Callable<Integer> {
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description =
-                    "Execution client of your own. Only blocks that it has count; by default, both parties are trusted.")
+                    "Accept only blocks that this execution client of your own has. Default: trust the blocks"
+                    + " on which both parties agree.")
     private @Nullable URI headers;
 
     @Option(
             names = "--trust-change-lists",
             description =
-                    "With --headers or --consensus: still refresh without lookups on a chain without access lists."
-                            + " Both parties together could then forge a value.")
+                    "With --headers or --consensus, still refresh without lookups on a chain without block"
+                    + " access lists. Both parties together could then forge a value.")
     private boolean trustsChangeLists;
 
     @Option(
@@ -103,22 +140,24 @@ final class GatewayCommand implements Callable<Integer> {
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
             description =
-                    "Consensus client for the light client Helios, on mainnet. Only blocks that Helios has verified count.")
+                    "Accept only blocks that the light client Helios has verified with this consensus client."
+                    + " Mainnet only.")
     private @Nullable URI consensus;
 
     @Option(
             names = "--checkpoint",
-            paramLabel = "0xROOT",
+            paramLabel = "ROOT",
             description =
-                    "Finalized checkpoint root of the last two weeks for Helios to begin with. By default, that of"
-                            + " the run before; or else the consensus client's own, which is then trusted.")
+                    "Finalized checkpoint root of the last two weeks at which Helios starts. Default: that of"
+                    + " the previous run, or else the consensus client's, which is then trusted.")
     private @Nullable String checkpoint;
 
     @Option(
             names = "--folder",
             paramLabel = "DIR",
             description =
-                    "Keeps your transactions, what was read, the code of contracts, and Helios (${DEFAULT-VALUE}).")
+                    "Folder for your transactions, cached reads, contract code and Helios. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
 
     @Option(
@@ -126,43 +165,49 @@ final class GatewayCommand implements Callable<Integer> {
             defaultValue = "0",
             paramLabel = "SECONDS",
             description =
-                    "Let 'latest' move only once in this time, which spares reads (${DEFAULT-VALUE}: with every block).")
+                    "Advance 'latest' at most once per interval, which saves reads; 0 advances it with every"
+                    + " block. Default: ${DEFAULT-VALUE}.")
     private int refresh;
 
     @Option(
             names = "--cover",
             paramLabel = "SECONDS",
             description =
-                    "Send one wave of lookups in this time, from 1 to 60, whatever the wallet does, so that the parties do not see"
-                            + " when you read. Each takes some 2 MB, reads are slow, 'latest' moves with every 16th, and there is no --upstream.")
+                    "Send cover traffic: one wave of lookups per interval, from 1 to 60 seconds, so that the"
+                    + " parties do not see when you read. Each wave takes some 2 MB, reads are slow, 'latest'"
+                    + " advances with every 16th wave, and --upstream is refused.")
     private @Nullable Integer cover;
 
     @Option(
             names = "--max-age",
             paramLabel = "SECONDS",
-            description = "Refuse a 'latest' block that is older (${DEFAULT-VALUE}). 0: no limit, for test chains.")
+            description = "Refuse a 'latest' block that is older than this; 0 sets no limit, for test chains."
+                    + " Default: ${DEFAULT-VALUE}.")
     private long maxAge = HeadSettings.USUAL.maxAge().toSeconds();
 
     @Option(
             names = "--search-blocks",
             paramLabel = "N",
-            description = "Blocks searched for logs, or for a transaction that was sent elsewhere (${DEFAULT-VALUE}).")
+            description = "Number of blocks to search for logs, or for a transaction that was sent elsewhere."
+                    + " Default: ${DEFAULT-VALUE}.")
     private int searchBlocks = HistoryLimits.USUAL.searchBlocks();
 
     @Option(
             names = "--history-blocks",
             paramLabel = "N",
             description =
-                    "How far back blocks are verified by their parents' hashes (${DEFAULT-VALUE}). With --headers, any.")
+                    "Number of past blocks that can be verified by their parent hashes; --headers lifts this"
+                    + " limit. Default: ${DEFAULT-VALUE}.")
     private int historyBlocks = HistoryLimits.USUAL.historyBlocks();
 
     @Option(
             names = "--public-contracts",
             paramLabel = "FILE",
             description =
-                    "Token List, CSV, or addresses one a line, of contracts whose code is read in the clear, which is much"
-                            + " faster. The parties see the list: take one that many use. 'default' is the list for"
-                            + " mainnet that applies without this flag, and 'none' turns it off. Repeatable.")
+                    "Contracts whose code is read in the clear, which is much faster: a Token List, CSV, or"
+                    + " one address per line. The parties see these contracts, so take a file that many use."
+                    + " 'none' turns this off. Repeatable. Default: 'default', the built-in contracts for"
+                    + " mainnet.")
     private List<String> publicContracts = new ArrayList<>();
 
     @Option(
@@ -173,14 +218,15 @@ final class GatewayCommand implements Callable<Integer> {
                             + " the block of its deployment on. The upstream learns the address, but no topic. Repeatable.")
     private List<String> publicLogs = new ArrayList<>();
 
-    @Option(names = "--null-receipts", description = "A transaction hash that is not found is null, not an error.")
+    @Option(names = "--null-receipts", description = "Return null instead of an error for an unknown transaction hash.")
     private boolean nullReceipts;
 
     @Option(
             names = "--fork",
             paramLabel = "NAME",
             description =
-                    "Rules for calls, such as prague; by default, the newest fork that fits a block's header and time.")
+                    "Fork whose rules calls follow, such as prague. Default: the newest that fits the block's"
+                    + " header and time.")
     private @Nullable String fork;
 
     @Option(names = "--no-evm", description = "Run no contracts, and be ready without Node.js.")
@@ -211,8 +257,13 @@ final class GatewayCommand implements Callable<Integer> {
     @Mixin
     private ServerProcess process = new ServerProcess();
 
-    @Spec
     private CommandSpec spec = CommandSpec.create();
+
+    @Spec
+    void setSpec(CommandSpec spec) {
+        this.spec = spec;
+        OPTION_GROUPS.groupOptionsOf(spec);
+    }
 
     @Override
     public Integer call() throws InterruptedException {

@@ -6,14 +6,22 @@ import org.morphogen.coordinator.cli.SnapshotCommand;
 import org.morphogen.coordinator.cli.admin.AdminCommand;
 import org.morphogen.deploy.certificates.CertificatesCommand;
 import org.morphogen.deploy.demo.DemoCommand;
+import org.morphogen.deploy.launch.HelpGroups.Group;
 import org.morphogen.deploy.warmup.WarmUpCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** The command {@code morphogen}, which groups all others. */
 @Command(
         name = "morphogen",
-        description = "Private Ethereum account lookups from two clusters that do not collude.",
+        description = {
+            "A private Ethereum RPC endpoint for wallets.",
+            "It reads state from two parties by private information retrieval (PIR). Unless they collude, neither"
+                    + " learns which accounts a wallet reads."
+        },
+        optionListHeading = "%nOptions:%n",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
@@ -22,7 +30,10 @@ import picocli.CommandLine.HelpCommand;
             "0:done",
             "1:failed; the reason is on stderr",
             "2:wrong usage, or settings that cannot be used",
-            "3:done, but the party is not fully serving"
+            "3:done, but the party is not fully serving",
+            "4:lookups fail ('admin status', 'probe')",
+            "5:no coordinator could tell the party's state ('admin status')",
+            "6:a party corrupted an answer ('query', 'probe'). Do not retry: that could reveal what was read"
         },
         footer = {"", "'morphogen test' runs the tests. Start with 'morphogen demo'."})
 final class MorphogenCommand {
@@ -45,6 +56,17 @@ final class MorphogenCommand {
             WarmUpCommand.class,
             ManualCommand.class,
             HelpCommand.class);
+
+    private static final HelpGroups COMMAND_GROUPS = new HelpGroups(
+            Group.of("Try it", "demo"),
+            Group.of("Read privately", "gateway", "query", "tokens", "round"),
+            Group.of("Set up a party", "snapshot", "record", "certificates", "settings", "check"),
+            Group.of("Run a party", "coordinator", "node", "zookeeper", "admin", "probe"));
+
+    @Spec
+    void groupCommands(CommandSpec spec) {
+        COMMAND_GROUPS.groupCommandsOf(spec);
+    }
 
     /**
      * Returns the subcommands that these arguments need. Picocli studies every command that it is given, which for all of

@@ -31,8 +31,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "probe",
         description = {
-            "Read a random account with its proof, as a new client does, and say whether wallets would get it.",
-            "Run it outside both parties' networks."
+            "Check that wallets can read from both parties.",
+            "The probe reads a random account with its proof, as a new client does. Run it outside"
+                    + " both parties' networks."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
@@ -51,7 +52,7 @@ final class ProbeCommand implements Callable<Integer> {
             names = "--max-age",
             paramLabel = "SECONDS",
             defaultValue = "120",
-            description = "Age from which wallets refuse a block (${DEFAULT-VALUE}); 0 for any.")
+            description = "Age from which wallets refuse a block; 0 sets no limit. Default: ${DEFAULT-VALUE}.")
     private int maxAgeSeconds;
 
     @Option(
@@ -64,10 +65,10 @@ final class ProbeCommand implements Callable<Integer> {
             names = "--every",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "With --listen: the pause between two reads (${DEFAULT-VALUE}).")
+            description = "With --listen: the pause between two reads. Default: ${DEFAULT-VALUE}.")
     private int everySeconds;
 
-    @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Mixin

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 final class ProxyOptions {
     @Option(
             names = "--proxy",
-            paramLabel = "socks5h://HOST:PORT",
-            description = "Make every connection through this SOCKS5 proxy; Tor's is socks5h://127.0.0.1:9050."
+            paramLabel = "URL",
+            description = "Make every connection through this SOCKS5 proxy, such as Tor's socks5h://127.0.0.1:9050."
                     + " It replaces 'proxy' of --config.")
     private @Nullable String proxy;
 

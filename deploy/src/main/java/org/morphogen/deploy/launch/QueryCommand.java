@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "query",
         description = {
-            "Look accounts up at two parties, neither of which learns which, and check their Merkle proofs.",
+            "Read accounts privately, and verify their Merkle proofs.",
             "With --table, look keys up in a table without proofs.",
             "The parties see about how many accounts, slots or keys are looked up, but not which.",
             "The parties also see which block is read; the last line of the output names it.",
@@ -52,11 +52,11 @@ final class QueryCommand implements Callable<Integer> {
 
     @Option(
             names = "--block",
-            paramLabel = "NUMBER|HASH",
-            description = "Block whose state to read; by default the newest that both parties have.")
+            paramLabel = "N|HASH",
+            description = "Block whose state to read. Default: the newest that both parties have.")
     private @Nullable String block;
 
-    @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Parameters(
@@ -126,7 +126,7 @@ final class QueryCommand implements Callable<Integer> {
 
     /** The options that name the parties' coordinators: a settings file, or one endpoint for each party. */
     static final class Parties {
-        @Option(names = "--config", required = true, description = "Settings, YAML; see 'morphogen settings client'.")
+        @Option(names = "--config", required = true, paramLabel = "FILE", description = "Settings, YAML; see 'morphogen settings client'.")
         private @Nullable Path config;
 
         @ArgGroup(exclusive = false)
@@ -154,13 +154,15 @@ final class QueryCommand implements Callable<Integer> {
         @Option(
                 names = "--party0",
                 required = true,
-                description = "host:port of a coordinator of party 0, on loopback.")
+                paramLabel = "HOST:PORT",
+                description = "A coordinator of party 0, on loopback.")
         private String party0 = "";
 
         @Option(
                 names = "--party1",
                 required = true,
-                description = "host:port of a coordinator of party 1, on loopback.")
+                paramLabel = "HOST:PORT",
+                description = "A coordinator of party 1, on loopback.")
         private String party1 = "";
     }
 

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "round",
         description = {
-            "Put keys and values together with others, in rounds, and read them without telling which.",
+            "Exchange key-value pairs privately with other programs.",
             "A round is complete when all its publishers have published; then it never changes again."
         },
         mixinStandardHelpOptions = true)
@@ -63,10 +63,11 @@ final class RoundCommand {
                 names = "--secret",
                 paramLabel = "FILE",
                 description =
-                        "What all who take part share: 64 hex digits. Without it, whoever guesses a key can read it.")
+                        "File with the participants' shared secret, 64 hex digits. Without it, whoever guesses a"
+                    + " key can read its value.")
         private @Nullable Path secret;
 
-        @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+        @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
         private OutputFormat output = OutputFormat.TEXT;
 
         private <T> T with(Function<Rounds, T> work) {
@@ -99,19 +100,19 @@ final class RoundCommand {
                             required = true,
                             split = ",",
                             paramLabel = "NAME",
-                            description = "For whom the round waits.")
+                            description = "Publishers that the round waits for.")
                     List<String> publishers,
             @Option(
                             names = "--value-bytes",
                             defaultValue = "8",
                             paramLabel = "N",
-                            description = "The most bytes of a value (${DEFAULT-VALUE}).")
+                            description = "Maximum length of a value in bytes. Default: ${DEFAULT-VALUE}.")
                     int valueBytes,
             @Option(
                             names = "--keep",
                             defaultValue = "1h",
                             paramLabel = "TIME",
-                            description = "How long the parties keep the round, at most 7d (${DEFAULT-VALUE}).")
+                            description = "How long the parties keep the round, at most 7d. Default: ${DEFAULT-VALUE}.")
                     String keep,
             @Parameters(paramLabel = "NAME", description = "A name that was not used before.") String name) {
         return print(common, common.with(rounds -> {
@@ -152,7 +153,7 @@ final class RoundCommand {
     }
 
     /** Shows a round. */
-    @Command(name = "status", description = "Say how far a round is.", mixinStandardHelpOptions = true)
+    @Command(name = "status", description = "Show a round's progress.", mixinStandardHelpOptions = true)
     int status(
             @Mixin Common common,
             @Option(names = "--wait", description = "Wait up to a minute until it can be read.") boolean wait,

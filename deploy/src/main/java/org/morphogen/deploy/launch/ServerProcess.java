@@ -16,6 +16,7 @@ final class ServerProcess {
     @Option(
             names = "--exit-with",
             hidden = true,
+            paramLabel = "PID",
             description = "End when the process with this id ends, which is the one that started this server.")
     private long ownerPid = -1;
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code morphogen settings}: prints a description of all settings of a program. */
 @Command(name = "settings", description = "Print the reference of a settings file.", mixinStandardHelpOptions = true)
 final class SettingsCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "${COMPLETION-CANDIDATES}")
+    @Parameters(paramLabel = "KIND", description = "Kind of settings file: ${COMPLETION-CANDIDATES}.")
     private Kind kind = Kind.NODE;
 
     @Spec

@@ -38,15 +38,15 @@ final class StateQuery {
 
     @Option(
             names = "--slot",
-            paramLabel = "NUMBER",
-            description = "Storage slot to read of every account, decimal or hex with 0x. Repeat it for more.")
+            paramLabel = "N",
+            description = "Storage slot to read of every account, decimal or hex with 0x. Repeatable.")
     private List<String> slots = new ArrayList<>();
 
     @Option(
             names = "--token",
             paramLabel = "NAME|CONTRACT:SLOT",
             description = {
-                "Also read the accounts' balance of this token. Repeat it for more.",
+                "Also read the accounts' balance of this token. Repeatable.",
                 "USDC, USDT, DAI, WETH, WBTC, LINK and UNI are known; 'morphogen tokens find' finds others.",
                 "Add :vyper for a contract in Vyper, and then :BITS if a balance is narrower than its word."
             })

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tokens",
         description =
-                "Find out where a token's contract keeps balances, so that 'morphogen query --token' can read them.",
+                "Find a token's balance slot, for 'query --token'.",
         mixinStandardHelpOptions = true)
 final class TokensCommand {
     @Spec
@@ -43,7 +43,7 @@ final class TokensCommand {
                             names = "--holder",
                             paramLabel = "ADDRESS",
                             description =
-                                    "Somebody who has such tokens; by default, who got some in the newest blocks.")
+                                    "An account that holds the token. Default: its recipients in the newest blocks.")
                     List<String> holders,
             @Parameters(paramLabel = "CONTRACT", description = "The token's contract, or its proxy.") String contract) {
         Address.parseStrict(contract);

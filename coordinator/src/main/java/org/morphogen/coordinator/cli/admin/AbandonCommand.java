@@ -13,9 +13,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "abandon",
         mixinStandardHelpOptions = true,
-        description = "Cancels the publication of a generation, or retires at once an earlier generation that "
-                + "nodes still hold. Refuses the served generation, and without --force also an earlier "
-                + "one that clients may still need.")
+        description = "Cancel the publication of a generation, or retire at once an earlier generation that"
+                    + " nodes still hold. The served generation is refused, and without --force so is an earlier"
+                    + " one that clients may still need.")
 final class AbandonCommand implements Callable<Integer> {
     @Mixin
     private GenerationChange change = new GenerationChange();

@@ -84,11 +84,11 @@ public final class AdminClient {
         return askAll(Long.MAX_VALUE, question);
     }
 
-    private <T> List<Answer<T>> askAll(long mostNanos, Function<AdminServiceBlockingStub, T> question) {
+    private <T> List<Answer<T>> askAll(long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
         try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
             return coordinators.stream()
                     .map(coordinator ->
-                            CompletableFuture.supplyAsync(() -> answer(coordinator, mostNanos, question), calls))
+                            CompletableFuture.supplyAsync(() -> answer(coordinator, timeoutNanos, question), calls))
                     .toList()
                     .stream()
                     .map(CompletableFuture::join)
@@ -96,9 +96,9 @@ public final class AdminClient {
         }
     }
 
-    private <T> Answer<T> answer(Endpoint coordinator, long mostNanos, Function<AdminServiceBlockingStub, T> question) {
+    private <T> Answer<T> answer(Endpoint coordinator, long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
         try {
-            T value = call(coordinator, mostNanos, question);
+            T value = call(coordinator, timeoutNanos, question);
             return new Answer<>(coordinator, Optional.of(value), Optional.empty());
         } catch (MorphogenException e) {
             return new Answer<>(coordinator, Optional.empty(), Optional.of(e));
@@ -123,22 +123,22 @@ public final class AdminClient {
         return askLeader(Long.MAX_VALUE, question);
     }
 
-    private <T> T askLeader(long mostNanos, Function<AdminServiceBlockingStub, T> question) {
+    private <T> T askLeader(long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
         try {
-            return first(coordinators, mostNanos, question);
+            return first(coordinators, timeoutNanos, question);
         } catch (MorphogenException e) {
             Endpoint leader = leaderEndpoint(e).orElseThrow(() -> e);
-            return first(List.of(leader), mostNanos, question);
+            return first(List.of(leader), timeoutNanos, question);
         }
     }
 
-    private <T> T first(List<Endpoint> among, long mostNanos, Function<AdminServiceBlockingStub, T> question) {
+    private <T> T first(List<Endpoint> among, long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
         MorphogenException last = FailureReason.SETTINGS_INVALID.because("No coordinator is named.");
         for (Endpoint coordinator : among) {
             boolean isLast =
                     coordinator.equals(among.getLast()) && leaderEndpoint(last).isEmpty();
             try {
-                return call(coordinator, isLast ? Long.MAX_VALUE : mostNanos, question);
+                return call(coordinator, isLast ? Long.MAX_VALUE : timeoutNanos, question);
             } catch (MorphogenException e) {
                 last = moreUseful(last, e);
                 // During an upgrade, the next coordinator may know the call.
@@ -221,8 +221,8 @@ public final class AdminClient {
         return last;
     }
 
-    private <T> T call(Endpoint coordinator, long mostNanos, Function<AdminServiceBlockingStub, T> question) {
-        long nanos = Math.min(mostNanos, untilNanos - System.nanoTime());
+    private <T> T call(Endpoint coordinator, long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
+        long nanos = Math.min(timeoutNanos, untilNanos - System.nanoTime());
         if (nanos <= 0) {
             throw FailureReason.DEADLINE_PASSED.because(
                     "The command did not finish in time; allow more with --timeout.");

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "admin",
         mixinStandardHelpOptions = true,
-        description = "Manages one party: shows its state and publishes snapshots.",
+        description = "Manage a party: show its state and publish snapshots.",
         subcommands = {
             StatusCommand.class,
             NodesCommand.class,

@@ -72,14 +72,16 @@ final class AdminOptions {
             scope = ScopeType.INHERIT,
             names = "--output",
             defaultValue = "text",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}. JSON has the field names of --help.")
+            paramLabel = "FORMAT",
+            description = "Output format: text or json, whose fields each command's --help names. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Option(
             scope = ScopeType.INHERIT,
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Longest wait for the whole command; default 30, for publish 86400.")
+            description = "Longest wait for the whole command. Default: 30, for publish 86400.")
     private @Nullable Integer timeoutSeconds;
 
     /** Returns the output to which a command prints its result, in the format that the user has requested. */

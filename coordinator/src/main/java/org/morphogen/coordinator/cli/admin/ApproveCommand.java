@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "approve",
         mixinStandardHelpOptions = true,
         description = {
-            "Lets a new node take part, where coordinators have the setting 'admission: approved'.",
+            "Let a new node take part, where coordinators have the setting 'admission: approved'.",
             "'morphogen admin nodes' says WAITING for a node that needs this."
         },
         exitCodeListHeading = "Exit codes:%n",

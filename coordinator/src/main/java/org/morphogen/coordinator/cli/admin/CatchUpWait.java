@@ -13,7 +13,7 @@ import org.morphogen.server.metrics.LookupVerdict;
 /** A party that served nothing serves a generation at once, and catches up afterwards. This looks at that part. */
 record CatchUpWait(AdminClient client, long generation) {
     /** A head that stands for so long is not catching up, whatever the party says. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     /** A party takes a moment to notice that it is behind. */
     private static final Duration SETTLING = Duration.ofSeconds(3);
@@ -58,7 +58,7 @@ record CatchUpWait(AdminClient client, long generation) {
             }
             boolean isSettled =
                     now - behindNanos > SETTLING.toNanos() && !LookupVerdict.isPending(status.getCondition());
-            if (isSettled || now - movedNanos > PATIENCE.toNanos()) {
+            if (isSettled || now - movedNanos > STALL_TIMEOUT.toNanos()) {
                 return status;
             }
             if (hasSeenIt && isBehind && now - reportedNanos >= BETWEEN_REPORTS.toNanos()) {

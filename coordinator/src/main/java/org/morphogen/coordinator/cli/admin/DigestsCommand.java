@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
         name = "digests",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints the digest of every chunk that the party serves, as its nodes hold it at one epoch. Two parties hold"
-                    + " the same rows if the line 'all chunks' is the same for the same block.",
+            "Print the digest of every chunk that the party serves, as its nodes hold it at one"
+                    + " epoch. Two parties hold the same rows if the line 'all chunks' is the same for the same"
+                    + " block.",
             "Nodes read all their rows for this, one chunk at a time, which takes seconds per GiB. They answer"
                     + " queries meanwhile."
         },
@@ -53,10 +54,10 @@ final class DigestsCommand implements Callable<Integer> {
      * is the head.
      */
     private static final class At {
-        @Option(names = "--epoch", paramLabel = "NUMBER", description = "Epoch of the digests; default: the head.")
+        @Option(names = "--epoch", paramLabel = "N", description = "Epoch of the digests. Default: the head.")
         private @Nullable Long epoch;
 
-        @Option(names = "--block", paramLabel = "NUMBER", description = "Block of the digests, instead of an epoch.")
+        @Option(names = "--block", paramLabel = "N", description = "Block of the digests, instead of an epoch.")
         private @Nullable Long block;
 
         DigestsRequest request() {

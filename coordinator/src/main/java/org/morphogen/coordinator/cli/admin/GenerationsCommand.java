@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "generations",
         mixinStandardHelpOptions = true,
-        description = "Lists the party's generations, oldest first.",
+        description = "List the party's generations, oldest first.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:done",

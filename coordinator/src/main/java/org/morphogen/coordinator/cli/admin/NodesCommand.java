@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
-        description = "Lists the party's shard nodes and coordinators, with their versions.",
+        description = "List the party's shard nodes and coordinators, with their versions.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:done",
@@ -39,8 +39,8 @@ final class NodesCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "COUNT",
-            description = "Wait until so many nodes answer, at most 5 minutes or --timeout.")
+            paramLabel = "N",
+            description = "Wait until N nodes answer, for at most 5 minutes or --timeout.")
     private int wanted;
 
     @Override

@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
         name = "plan",
         mixinStandardHelpOptions = true,
         description =
-                "Shows which chunks will move until each has its replicas and nodes hold alike, or would move if nodes"
-                        + " were drained or lost. Changes nothing.",
+                "Show which chunks will move to restore replicas and balance the nodes, or would move if"
+                    + " nodes were drained or lost. Nothing is changed.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:done", "1:failed", "2:usage", "3:some chunks cannot have all their replicas"},
         footer = "JSON: steps[copies[node, chunks, bytes], releasing, fewestReplicas], problem.")
@@ -30,10 +30,10 @@ final class PlanCommand implements Callable<Integer> {
     @Mixin
     private AdminCall admin = new AdminCall();
 
-    @Option(names = "--drain", paramLabel = "NODE", description = "Plan as if this node were drained. Can be repeated.")
+    @Option(names = "--drain", paramLabel = "NODE", description = "Plan as if this node were drained. Repeatable.")
     private List<String> drain = List.of();
 
-    @Option(names = "--lose", paramLabel = "NODE", description = "Plan as if this node were gone. Can be repeated.")
+    @Option(names = "--lose", paramLabel = "NODE", description = "Plan as if this node were gone. Repeatable.")
     private List<String> lose = List.of();
 
     /** The JSON document. */

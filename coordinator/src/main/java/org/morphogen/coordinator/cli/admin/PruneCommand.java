@@ -21,8 +21,9 @@ import picocli.CommandLine.ParameterException;
         name = "prune",
         mixinStandardHelpOptions = true,
         description = {
-            "Deletes snapshots in the snapshot directories of all coordinators that are named. The snapshots of generations that are"
-                    + " published, served or still held stay, and the newest others.",
+            "Delete snapshots in the snapshot directories of all coordinators that are named. The"
+                    + " snapshots of generations that are published, served or still held stay, and the newest"
+                    + " others.",
             "Nothing else deletes a snapshot that you have put there or saved."
         },
         exitCodeListHeading = "Exit codes:%n",
@@ -36,9 +37,9 @@ final class PruneCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep",
-            paramLabel = "COUNT",
+            paramLabel = "N",
             defaultValue = "2",
-            description = "How many snapshots that the party does not need stay, those of the newest blocks; default"
+            description = "Number of unused snapshots to keep, those of the newest blocks. Default:"
                     + " ${DEFAULT-VALUE}.")
     private int keep;
 

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
         name = "renew",
         mixinStandardHelpOptions = true,
         description = {
-            "Has the party build its next generation from its own tables, as they are at one block, with new hash seeds and room"
-                    + " for growth, and serve it. Lookups and blocks go on.",
+            "Build and serve the party's next generation from its own tables at one block, with new"
+                    + " hash seeds and room for growth. Lookups and blocks go on.",
             "Give the same command at the other party: both must build from the same block. 'morphogen admin status' shows how"
                     + " far it is."
         },
@@ -30,10 +30,10 @@ final class RenewCommand implements Callable<Integer> {
 
     @Option(
             names = "--block",
-            paramLabel = "NUMBER",
+            paramLabel = "N",
             description =
-                    "The block to build from, one that clients can still ask for or a later one; default: a round number,"
-                            + " 50 to 150 blocks from now.")
+                    "The block to build from, one that clients can still ask for or a later one. Default: a"
+                    + " round number, 50 to 150 blocks from now.")
     private @Nullable Long block;
 
     @Option(

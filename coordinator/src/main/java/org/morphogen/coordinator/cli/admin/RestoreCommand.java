@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Takes a backup from where the coordinators' setting 'backups.to' says, and serves it. If the party follows the"
-                    + " chain, the command waits until it has caught up from the backup's block.",
+            "Load a backup from the coordinators' 'backups.to', and serve it. If the party follows"
+                    + " the chain, the command waits until it has caught up from the backup's block.",
             "The party then holds the same rows as the other one, which has nothing to do. Give the same command again if it"
                     + " was interrupted."
         },
@@ -46,7 +46,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "BACKUP",
             arity = "0..1",
-            description = "Name of the backup, such as party-0-block-23000000; default: the party's newest.")
+            description = "Name of the backup, such as party-0-block-23000000. Default: the party's newest.")
     private String backup = "";
 
     /** The JSON document. */

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "save",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes what the party serves at one block into a new snapshot, on the disk of the coordinator that answers. Lookups and"
-                    + " blocks go on.",
+            "Write what the party serves at one block into a new snapshot, on the disk of the"
+                    + " coordinator that answers. Lookups and blocks go on.",
             "It is a backup, a start for another party, and the state from which 'morphogen snapshot build --state' makes a new"
                     + " generation. Both parties get the same digest for the same block."
         },
@@ -38,8 +38,8 @@ final class SaveCommand implements Callable<Integer> {
 
     @Option(
             names = "--block",
-            paramLabel = "NUMBER",
-            description = "One of the blocks that clients can ask for; default: the newest.")
+            paramLabel = "N",
+            description = "One of the blocks that clients can ask for. Default: the newest.")
     private @Nullable Long block;
 
     /** The JSON document. */

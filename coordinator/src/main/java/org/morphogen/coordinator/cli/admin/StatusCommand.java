@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Says whether clients can look up, and what to do if not. Asks all"
-                + " coordinators that are named, so name all of the party's.",
+        description = "Show whether clients can look up, and what to do if not. Only the named coordinators are"
+                    + " asked, so name all of the party's.",
         exitCodeOnExecutionException = ExitCode.UNKNOWN,
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
