@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { Story } from './story/story.js';
 import { vectors } from './vectors.js';
 
-for (const release of ['0.4.0']) {
-  test(`the notes of ${release} tell what was read and sent`, () => {
+for (const [release, name] of [['0.4.0', 'earlier-release'], ['0.5.0', 'earlier-release'], ['0.5.0', 'earlier-public-code']]) {
+  test(`the notes of ${release} tell what was read and sent: ${name}`, () => {
     const { provider: record } = vectors(`../releases/${release}-wallets.json`);
-    const text = JSON.stringify(vectors('wallet/earlier-release.json')).replace(/"\$([\w/]+)"/g, (_, path: string) =>
-      JSON.stringify(path.split('/').reduce((value, name) => value[name], record)),
+    const text = JSON.stringify(vectors(`wallet/${name}.json`)).replace(/"\$([\w/]+)"/g, (_, path: string) =>
+      JSON.stringify(path.split('/').reduce((value, member) => value[member], record)),
     );
     const story = JSON.parse(text);
     return new Story(story, new Map(Object.entries(record.notes))).playAll(story.steps);

@@ -13,13 +13,22 @@ import { ENDPOINTS } from './lib/endpoints.mjs';
 import { accountOf, rpc, sleep } from './lib/util.mjs';
 import { fill, TOKENS } from './lib/world.mjs';
 
-/** After so many blocks a transaction's outcome is settled. */
+/** The number of blocks after which a transaction's outcome is settled. */
 const SETTLING_BLOCKS = 65;
 
 const [stackFile, file] = process.argv.slice(2);
 const stack = JSON.parse(readFileSync(stackFile, 'utf8'));
 stack.chain = new Chain(stack.node, stack.fork);
 stack.world ??= await fill(stack.chain);
+
+/** Restarts the wallet with the called token on its list of public contracts, so that it also stores that code as public. */
+async function readPublicContract(kind, stopped, call) {
+  const endpoint = await stopped.again({ publicContracts: [call.to] });
+  await context(stack, kind, endpoint).settled();
+  await rpc(endpoint.url, 'eth_call', call, 'latest');
+  await sleep(2000);
+  await endpoint.stop();
+}
 
 /** Reads code, makes a call, and sends one transaction that is mined and one that stays pending. */
 async function use(kind, endpoint) {
@@ -37,12 +46,13 @@ async function use(kind, endpoint) {
   const head = await stack.chain.head();
   await sleep(2000);
   await endpoint.stop();
+  await readPublicContract(kind, endpoint, call);
   await stack.chain.mineWith(hash);
   return { head, call, code, receipt, pending };
 }
 
 function filesIn(folder) {
-  const isKept = (name) => /^(private|code|helios\/checkpoint)/.test(name) && statSync(join(folder, name)).isFile();
+  const isKept = (name) => /^(private|code|public-code|helios\/checkpoint)/.test(name) && statSync(join(folder, name)).isFile();
   const names = readdirSync(folder, { recursive: true }).filter(isKept);
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'latin1')]));
 }

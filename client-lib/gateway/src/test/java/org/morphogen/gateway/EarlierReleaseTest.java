@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.morphogen.gateway.disk.UrlSecret;
 
 /** The gateway goes on with the folder of each earlier release. The provider's test of the same name reads the same records. */
 class EarlierReleaseTest {
     @ParameterizedTest
-    @ValueSource(strings = "0.4.0")
-    void knowsWhatWasReadAndSent(String release, @TempDir Path folder) throws IOException {
+    @CsvSource({"0.4.0,earlier-release", "0.5.0,earlier-release", "0.5.0,earlier-public-code"})
+    void knowsWhatWasReadAndSent(String release, String name, @TempDir Path folder) throws IOException {
         JsonNode record = Story.read(Story.VECTORS.resolve("../../releases/" + release + "-wallets.json"))
                 .path("gateway");
         for (Map.Entry<String, JsonNode> file : record.path("files").properties()) {
             Files.createDirectories(folder.resolve(file.getKey()).resolveSibling(""));
             Files.writeString(folder.resolve(file.getKey()), file.getValue().asText(), StandardCharsets.ISO_8859_1);
         }
-        String text = Files.readString(Story.VECTORS.resolve("earlier-release.json"));
+        String text = Files.readString(Story.VECTORS.resolve(name + ".json"));
         for (String path : List.of(
                 "head",
                 "call",

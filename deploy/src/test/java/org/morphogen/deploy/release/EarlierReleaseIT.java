@@ -93,9 +93,14 @@ class EarlierReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0"})
+    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0"})
     void goesOnWithArchivesSavedEpochsBackupsAndRounds(String release) throws Exception {
         unzip(release);
+        boolean hasChangeLists = !List.of("0.3.0", "0.4.0").contains(release);
+        Optional<RecordedChangeList> changeList = hasChangeLists
+                ? Optional.of(RecordedChangeList.read(
+                        folder.resolve("party-0/snapshots"), chain.blocks().get(BLOCKS_BEFORE)))
+                : Optional.empty();
         // Only the release's archives have the earlier blocks.
         List<String> later = chain.lines().subList(BLOCKS_BEFORE, BLOCKS);
         try (PrunedExecutionClient ethereum = new PrunedExecutionClient(chain.blocks(), BLOCKS);
@@ -103,6 +108,7 @@ class EarlierReleaseIT {
             requireSameAnswers(cluster);
             assertThat(archivedBlocks(cluster.party(0))).isEqualTo(Files.readString(folder.resolve(ARCHIVED_BLOCKS)));
             requireNewestState(cluster);
+            changeList.ifPresent(stored -> stored.requireServedBy(cluster.party(0)));
             try (MorphogenClient client = connect(cluster)) {
                 RecordedRounds.requireReadable(client);
             }
@@ -115,6 +121,8 @@ class EarlierReleaseIT {
                 awaitHead(cluster.party(0), BLOCKS);
                 awaitHead(cluster.party(1), BLOCKS);
                 requireNewestState(cluster);
+                // Party 0 has applied that block again, so this version has made the change list.
+                changeList.ifPresent(stored -> stored.requireServedBy(cluster.party(0)));
             }
         }
     }
