@@ -4,10 +4,10 @@
 
   <groupId>org.morphogen</groupId>
   <artifactId>morphogen</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Morphogen</name>
-  <description>Private Ethereum account lookups from two clusters that do not collude.</description>
+  <description>Private reads of Ethereum state for wallets, by two-server private information retrieval.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -17,6 +17,7 @@
 
   <modules>
     <module>proto</module>
+    <module>proto/runtime</module>
     <module>proto/server</module>
     <module>shard-node</module>
     <module>coordinator/chain</module>
@@ -81,10 +82,16 @@
     <errorprone.excluded>(target/generated-sources|src/fixtures)</errorprone.excluded>
     <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/${errorprone.excluded}/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.plugin>
     <!-- The quick tier. The profiles "all" and "long" are the others. -->
-    <test.groups.excluded>slow,long</test.groups.excluded>
+    <test.groups.excluded>slow,long,soak,record</test.groups.excluded>
+    <test.groups />
     <it.groups>quick</it.groups>
     <test.long>false</test.long>
-    <!-- Surefire and Failsafe read this themselves: so many test classes at a time, each in a JVM of its own. -->
+    <!-- A step in the phase "none" is left out, and its plugin is not even downloaded. -->
+    <spotless.phase>process-sources</spotless.phase>
+    <sbom.phase>none</sbom.phase>
+    <emulators.phase>none</emulators.phase>
+    <tracing.phase>none</tracing.phase>
+    <!-- Surefire and Failsafe read this themselves: the number of test classes that run at a time, each in a JVM of its own. -->
     <forkCount>2</forkCount>
   </properties>
 
@@ -174,6 +181,11 @@
       <dependency>
         <groupId>org.morphogen</groupId>
         <artifactId>morphogen-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.morphogen</groupId>
+        <artifactId>morphogen-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -402,6 +414,27 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>5.1.8</version>
+          <configuration>
+            <protoc>${protobuf.version}</protoc>
+            <sourceDirectories>
+              <sourceDirectory>src/main/protobuf</sourceDirectory>
+            </sourceDirectories>
+            <plugins>
+              <plugin kind="binary-maven">
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${grpc.generator.version}</version>
+                <options>@generated=omit</options>
+              </plugin>
+            </plugins>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -476,11 +509,11 @@
           </execution>
         </executions>
       </plugin>
+      <!-- It runs in Maven's JVM, where .mvn/jvm.config opens the compiler's packages to Error Prone. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.15.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <compilerArgs>
             <arg>--add-modules</arg>
@@ -491,19 +524,6 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>${errorprone.plugin}</arg>
-            <!-- Each compilation is a short run of the JVM: what its second compiler would win costs as much again. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -548,6 +568,7 @@
         <version>3.6.0</version>
         <configuration>
           <argLine>${test.jvm.flags} ${test.jvm.compilers}</argLine>
+          <groups>${test.groups}</groups>
           <excludedGroups>${test.groups.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -572,7 +593,7 @@
             <goals>
               <goal>check</goal>
             </goals>
-            <phase>process-sources</phase>
+            <phase>${spotless.phase}</phase>
           </execution>
         </executions>
       </plugin>
@@ -616,28 +637,57 @@
         </plugins>
       </build>
     </profile>
-    <!-- For ./morphogen test: Error Prone takes three times as long as the compiler itself. -->
+    <!-- For the launcher and the quick tier: Error Prone takes three times as long as the compiler itself. -->
     <profile>
       <id>quick</id>
       <properties>
         <errorprone.plugin>-proc:none</errorprone.plugin>
-        <spotless.check.skip>true</spotless.check.skip>
+        <spotless.phase>none</spotless.phase>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>all</id>
       <properties>
-        <test.groups.excluded>long</test.groups.excluded>
-        <it.groups />
+        <test.groups.excluded>long,soak,record</test.groups.excluded>
+        <it.groups>any() | none()</it.groups>
+        <sbom.phase>package</sbom.phase>
+        <emulators.phase>process-test-classes</emulators.phase>
       </properties>
     </profile>
-    <!-- Minutes to hours: soak runs, full-size memory checks. -->
+    <!-- The full forms of tests, and soak runs. .ci/long.sh divides them into parts. -->
     <profile>
       <id>long</id>
       <properties>
-        <test.groups.excluded>none</test.groups.excluded>
-        <it.groups />
+        <test.groups.excluded>record</test.groups.excluded>
+        <it.groups>any() | none()</it.groups>
+        <sbom.phase>package</sbom.phase>
+        <emulators.phase>process-test-classes</emulators.phase>
+        <tracing.phase>pre-integration-test</tracing.phase>
         <test.long>true</test.long>
+      </properties>
+    </profile>
+    <!-- Records what this version stores and sends, for the tests of later ones. -->
+    <profile>
+      <id>record</id>
+      <activation>
+        <property>
+          <name>record.release</name>
+        </property>
+      </activation>
+      <properties>
+        <test.groups.excluded>soak</test.groups.excluded>
+        <test.groups>record</test.groups>
+        <it.groups>record</it.groups>
       </properties>
     </profile>
   </profiles>

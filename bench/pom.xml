@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.morphogen</groupId>
     <artifactId>morphogen</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>bench</artifactId>
   <name>Morphogen benchmarks</name>
@@ -14,6 +14,12 @@
     <dependency>
       <groupId>org.morphogen</groupId>
       <artifactId>deploy</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.morphogen</groupId>
+      <artifactId>deploy</artifactId>
+      <version>${project.version}</version>
+      <classifier>demo</classifier>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

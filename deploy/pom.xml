@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.morphogen</groupId>
     <artifactId>morphogen</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>deploy</artifactId>
   <name>Morphogen distribution</name>
@@ -106,7 +106,7 @@
         <version>2.9.1</version>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>${sbom.phase}</phase>
             <goals>
               <goal>makeBom</goal>
             </goals>
@@ -137,7 +137,7 @@
           <execution>
             <!-- Operators start processes with this agent if they want traces; TracesIT does so too. -->
             <id>tracing</id>
-            <phase>pre-integration-test</phase>
+            <phase>${tracing.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -157,9 +157,37 @@
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/morphogen/lib</outputDirectory>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/morphogen/lib</outputDirectory>
+              <excludes>
+                <exclude>org/morphogen/deploy/demo/**</exclude>
+                <exclude>org/morphogen/deploy/ethereum/**</exclude>
+                <exclude>org/morphogen/deploy/genesis/Recorded*</exclude>
+                <exclude>org/morphogen/deploy/genesis/blocks.jsonl</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The demo has a malicious party and installers, which belong on no server's class path. -->
+            <id>demo</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>demo</classifier>
+              <outputDirectory>${project.build.directory}/morphogen/lib/demo</outputDirectory>
+              <includes>
+                <include>org/morphogen/deploy/demo/**</include>
+                <include>org/morphogen/deploy/ethereum/**</include>
+                <include>org/morphogen/deploy/genesis/Recorded*</include>
+                <include>org/morphogen/deploy/genesis/blocks.jsonl</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
@@ -188,6 +216,9 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <additionalClasspathElements>
+            <element>${project.build.directory}/morphogen/lib/demo/${project.build.finalName}-demo.jar</element>
+          </additionalClasspathElements>
           <environmentVariables>
             <!-- Of the many processes that they start, none lives long enough for the second compiler or the cached profiles to pay. -->
             <MORPHOGEN_JAVA_OPTS>${test.jvm.compilers} -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</MORPHOGEN_JAVA_OPTS>
@@ -210,7 +241,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>alone &amp; (${it.groups})</groups>
               <forkCount>1</forkCount>
             </configuration>
           </execution>

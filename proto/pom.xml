@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.morphogen</groupId>
     <artifactId>morphogen</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>morphogen-protocol</artifactId>
   <name>Morphogen protocol</name>
@@ -69,27 +69,6 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <protoc>${protobuf.version}</protoc>
-          <sourceDirectories>
-            <sourceDirectory>src/main/protobuf</sourceDirectory>
-          </sourceDirectories>
-          <plugins>
-            <plugin kind="binary-maven">
-              <groupId>io.grpc</groupId>
-              <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.generator.version}</version>
-              <options>@generated=omit</options>
-            </plugin>
-          </plugins>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

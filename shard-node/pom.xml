@@ -4,16 +4,11 @@
   <parent>
     <groupId>org.morphogen</groupId>
     <artifactId>morphogen</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>shard-node</artifactId>
   <name>Morphogen shard node</name>
   <description>One node: chunk store, engine, query and control services.</description>
-
-  <properties>
-    <!-- Who builds without tests needs no C++ compiler and does not wait for it. -->
-    <maven.test.skip>false</maven.test.skip>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -80,12 +75,11 @@
           </execution>
           <execution>
             <id>native-engine-for-tests</id>
-            <phase>process-test-classes</phase>
+            <phase>${emulators.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${maven.test.skip}</skip>
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/main/c/compile.sh</argument>
@@ -96,12 +90,11 @@
           </execution>
           <execution>
             <id>cuda-driver-for-tests</id>
-            <phase>process-test-classes</phase>
+            <phase>${emulators.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${maven.test.skip}</skip>
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/test/cuda/compile.sh</argument>

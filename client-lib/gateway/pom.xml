@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.morphogen</groupId>
     <artifactId>morphogen</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>org.morphogen</groupId>
-      <artifactId>morphogen-server</artifactId>
+      <artifactId>morphogen-runtime</artifactId>
     </dependency>
     <!-- Java's own HTTP client speaks no SOCKS. -->
     <dependency>
@@ -58,7 +58,7 @@
       <resource>
         <directory>../typescript/src/wallet/contracts</directory>
         <includes>
-          <include>mainnet-contracts.ts</include>
+          <include>mainnet-contracts.json</include>
         </includes>
         <targetPath>org/morphogen/gateway/contracts</targetPath>
       </resource>

@@ -4,22 +4,18 @@
   <parent>
     <groupId>org.morphogen</groupId>
     <artifactId>morphogen</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>morphogen-server</artifactId>
   <name>Morphogen server library</name>
-  <description>What coordinator and shard node share: listeners, ZooKeeper, metrics, durable files, background tasks.</description>
-
-  <properties>
-    <test.jvm.compilers>-XX:TieredStopAtLevel=1</test.jvm.compilers>
-  </properties>
+  <description>What coordinator and shard node share: listeners, ZooKeeper, their own protocols, DPF expansion, trie editing, placing.</description>
 
   <dependencies>
     <dependency>
       <groupId>org.morphogen</groupId>
-      <artifactId>morphogen-protocol</artifactId>
+      <artifactId>morphogen-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
@@ -49,22 +45,6 @@
       <artifactId>zstd-jni</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-csv</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>commons-io</groupId>
-      <artifactId>commons-io</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -85,4 +65,25 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../src/test/resources</directory>
+        <includes>
+          <include>vectors/**</include>
+          <include>releases/**</include>
+        </includes>
+      </testResource>
+    </testResources>
+    <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Makes a release of what is built: an archive, a Debian package and a container image, all in deploy/target/release.
+# Makes a release of what is built: an archive, a smaller one for wallets, a Debian package and a container image, all in
+# deploy/target/release.
 # The same sources give the same archive and Debian package, byte for byte, with --no-cache: the JVM writes start-up caches
 # differently each time, and jlink the image's Java.
 #
@@ -28,7 +29,7 @@ command -v node >/dev/null || fail "the SBOM, the gateway's EVM and the demo's p
 
 rm -rf "$out"
 mkdir -p "$stage/lib" "$stage/licences" "$stage/share/man/man1" "$stage/share/bash-completion/completions"
-cp "$jars"/*.jar "$stage/lib"
+cp -r "$jars"/*.jar "$jars/demo" "$stage/lib"
 cp -r "$here/bin" "$here/examples" "$here/monitoring" "$here/systemd" "$stage"
 cp "$here/lib/launch.sh" "$stage/lib"
 cp -r "$root/deploy/kubernetes" "$stage"
@@ -104,5 +105,6 @@ touch -h -d "$time" "$stage/SHA256SUMS" "$stage"
 tar --sort=name --owner=0 --group=0 --numeric-owner -C "$out" -c "$name" | gzip -6n >"$out/$name.tar.gz"
 echo "$out/$name.tar.gz"
 
+sh "$here/wallet.sh" "$stage" "$out/wallet/morphogen-wallet-$version" "$time"
 . "$here/debian.sh"
 . "$here/image.sh"

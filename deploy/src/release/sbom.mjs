@@ -3,6 +3,8 @@
 //   sbom.mjs licences SBOM JAR                    prints the SPDX ids of a jar's licences, one a line
 //   sbom.mjs add-npm SBOM FOLDER...               adds the npm packages that are installed in these folders
 //   sbom.mjs add-image SBOM JAVA NAME=VERSION...  adds OpenJDK in the version JAVA, and these Debian packages
+//   sbom.mjs keep SBOM SHALLOW NAME...            keeps of the jars only SHALLOW, and the named ones with their
+//                                                 dependencies; prints the jars that go, as NAME-VERSION
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /**
@@ -14,8 +16,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
  * @property {string} [purl]
  */
 
+/** @typedef {{ ref: string, dependsOn: string[] }} Dependency A jar and those that it needs, by their purls. */
+
 const [command, file, ...operands] = process.argv.slice(2);
-/** @type {{ metadata: { component: Component }, components: Component[] }} */
+/** @type {{ metadata: { component: Component }, components: Component[], dependencies: Dependency[] }} */
 const sbom = JSON.parse(readFileSync(file, 'utf8'));
 
 /** @param {string} jar the file's name, which may have a classifier after the version */
@@ -59,7 +63,30 @@ function add(components) {
   writeFileSync(file, `${JSON.stringify(sbom, null, 2)}\n`);
 }
 
+/**
+ * @param {string} shallow
+ * @param {string[]} names
+ */
+function keep(shallow, names) {
+  const jars = sbom.components.filter(({ purl }) => purl?.startsWith('pkg:maven/'));
+  const needed = new Set(jars.filter(({ name }) => names.includes(name)).map(({ purl }) => purl));
+  for (const purl of needed) {
+    sbom.dependencies.find(({ ref }) => ref === purl)?.dependsOn.forEach((next) => needed.add(next));
+  }
+  const dropped = jars.filter(({ name, purl }) => name !== shallow && !needed.has(purl));
+  const gone = new Set(dropped.map(({ purl }) => purl));
+  sbom.components = sbom.components.filter(({ purl }) => !gone.has(purl));
+  sbom.dependencies = sbom.dependencies
+    .filter(({ ref }) => !gone.has(ref))
+    .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((purl) => !gone.has(purl)) }));
+  add([]);
+  dropped.forEach(({ name, version }) => console.log(`${name}-${version}`));
+}
+
 switch (command) {
+  case 'keep':
+    keep(operands[0], operands.slice(1));
+    break;
   case 'licences':
     licencesOf(operands[0]).forEach((id) => console.log(id));
     break;

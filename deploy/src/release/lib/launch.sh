@@ -95,6 +95,12 @@ launch() {
         node | coordinator | zookeeper) trap '' HUP ;;
     esac
 
+    # Only the demo, and the commands that describe it, get its jar.
+    jars="$home/lib/*"
+    case "${1:-help}" in
+        demo | help | manual | -*) jars="$jars:$home/lib/demo/*" ;;
+    esac
+
     # Servers bound their heap: chunks lie outside it. A snapshot build takes what it needs; see docs/operating/sizing.md.
     case "${1:-}" in
         # What a query leaves on the heap dies young: a collector that stays small takes less memory, and fewer pauses.
@@ -125,6 +131,6 @@ launch() {
     esac
 
     # shellcheck disable=SC2086 # options are meant to be split
-    run exec $memory $(is_good "$archive" && echo "-XX:AOTCache=$archive") ${MORPHOGEN_JAVA_OPTS:-} -cp "$home/lib/*" \
+    run exec $memory $(is_good "$archive" && echo "-XX:AOTCache=$archive") ${MORPHOGEN_JAVA_OPTS:-} -cp "$jars" \
         org.morphogen.deploy.launch.Main "$@"
 }

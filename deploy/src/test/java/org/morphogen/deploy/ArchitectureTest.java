@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
 /** Checks the dependency rules of docs/architecture.md for all modules. */
 @AnalyzeClasses(packages = "org.morphogen", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
+    private static final String DEMO_JAR = "org.morphogen.deploy.(demo|ethereum|genesis.Recorded).*";
     private static final String[] PROTO = {
         "org.morphogen.dpf..",
         "org.morphogen.addressing..",
@@ -73,6 +74,15 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("org.morphogen.gateway..")
                     .and(resideOutsideOfPackages("org.morphogen.gateway.contracts..", "org.morphogen.gateway.rpc..")));
+
+    /** Their classes are in a jar that only the demo has on its class path. */
+    @ArchTest
+    static final ArchRule NOTHING_KNOWS_THE_DEMO = noClasses()
+            .that()
+            .haveNameNotMatching(DEMO_JAR)
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(DEMO_JAR);
 
     @ArchTest
     static final ArchRule NODE_KNOWS_ONLY_PROTO = noClasses()

@@ -25,7 +25,7 @@ import org.morphogen.failure.MorphogenException;
 class Java21Test {
     private static final int JAVA_21 = 65;
     /** These load only where the module with vector instructions is, and not on Java 21. */
-    private static final Set<String> VECTORS = Set.of("VectorExpansionSteps.java", "ManyKeccak256.java");
+    private static final Set<String> VECTORS = Set.of("ManyKeccak256.java");
 
     @Test
     void classFilesAreOfThatVersion() throws IOException {

@@ -37,12 +37,12 @@ public final class Main {
 
     /** Creates the parser for all {@code morphogen} commands. */
     static CommandLine commandLine() {
-        return commandLine(MorphogenCommand.SUBCOMMANDS);
+        return commandLine(InstalledCommands.ALL);
     }
 
     /** Creates a parser that has only the commands which these arguments need, and so is made sooner. */
     static CommandLine commandLineFor(String[] arguments) {
-        return commandLine(MorphogenCommand.subcommandsFor(arguments));
+        return commandLine(InstalledCommands.neededFor(arguments));
     }
 
     private static CommandLine commandLine(List<Class<?>> subcommands) {

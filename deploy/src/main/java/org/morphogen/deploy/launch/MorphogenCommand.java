@@ -1,15 +1,7 @@
 package org.morphogen.deploy.launch;
 
-import java.util.List;
-import org.morphogen.coordinator.cli.RecordCommand;
-import org.morphogen.coordinator.cli.SnapshotCommand;
-import org.morphogen.coordinator.cli.admin.AdminCommand;
-import org.morphogen.deploy.certificates.CertificatesCommand;
-import org.morphogen.deploy.demo.DemoCommand;
 import org.morphogen.deploy.launch.HelpGroups.Group;
-import org.morphogen.deploy.warmup.WarmUpCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -34,29 +26,8 @@ import picocli.CommandLine.Spec;
             "4:lookups fail ('admin status', 'probe')",
             "5:no coordinator could tell the party's state ('admin status')",
             "6:a party corrupted an answer ('query', 'probe'). Do not retry: that could reveal what was read"
-        },
-        footer = {"", "'morphogen test' runs the tests. Start with 'morphogen demo'."})
+        })
 final class MorphogenCommand {
-    static final List<Class<?>> SUBCOMMANDS = List.of(
-            DemoCommand.class,
-            QueryCommand.class,
-            ProbeCommand.class,
-            GatewayCommand.class,
-            TokensCommand.class,
-            RoundCommand.class,
-            SnapshotCommand.class,
-            RecordCommand.class,
-            CoordinatorCommand.class,
-            NodeCommand.class,
-            ZooKeeperCommand.class,
-            AdminCommand.class,
-            SettingsCommand.class,
-            CheckCommand.class,
-            CertificatesCommand.class,
-            WarmUpCommand.class,
-            ManualCommand.class,
-            HelpCommand.class);
-
     private static final HelpGroups COMMAND_GROUPS = new HelpGroups(
             Group.of("Try it", "demo"),
             Group.of("Read privately", "gateway", "query", "tokens", "round"),
@@ -64,19 +35,13 @@ final class MorphogenCommand {
             Group.of("Run a party", "coordinator", "node", "zookeeper", "admin", "probe"));
 
     @Spec
-    void groupCommands(CommandSpec spec) {
+    void arrangeHelp(CommandSpec spec) {
         COMMAND_GROUPS.groupCommandsOf(spec);
-    }
-
-    /**
-     * Returns the subcommands that these arguments need. Picocli studies every command that it is given, which for all of
-     * them takes longer than the rest of a server's start.
-     */
-    static List<Class<?>> subcommandsFor(String[] arguments) {
-        List<Class<?>> named = SUBCOMMANDS.stream()
-                .filter(command -> arguments.length > 0 && command != HelpCommand.class)
-                .filter(command -> command.getAnnotation(Command.class).name().equals(arguments[0]))
-                .toList();
-        return named.isEmpty() ? SUBCOMMANDS : named;
+        spec.usageMessage()
+                .footer(
+                        "",
+                        InstalledCommands.HAS_SERVERS
+                                ? "Start with 'morphogen demo'. A checkout also has the commands test, lint, bench and package."
+                                : "Start with 'morphogen gateway --help'. The full release also has the demo and a party's servers.");
     }
 }

@@ -11,6 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.cluster.LocalCluster;
 
 /** The example project finds the library by its coordinates, as a project of one's own does. */
 class LibraryExampleIT {
@@ -29,7 +31,7 @@ class LibraryExampleIT {
     }
 
     @Test
-    void mavenBuildsIt() throws Exception {
+    void mavenBuildsItAndItReadsABalanceWithItsOwnDependenciesAlone() throws Exception {
         Path repository = folder.resolve("repository");
         String version = version();
         install(repository, "morphogen", version, ROOT.resolve("pom.xml"));
@@ -47,7 +49,8 @@ class LibraryExampleIT {
                         // What this build has downloaded need not be downloaded again.
                         "-Dmaven.repo.local.tail=" + Path.of(System.getProperty("user.home"), ".m2", "repository"),
                         "-Dmaven.repo.local.tail.ignoreAvailability=true",
-                        "compile")
+                        "compile",
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies")
                 .redirectErrorStream(true)
                 .start();
         maven.getOutputStream().close();
@@ -55,8 +58,23 @@ class LibraryExampleIT {
 
         assertThat(maven.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(maven.exitValue()).as(said).isZero();
-        assertThat(folder.resolve("example/target/classes/example/PrivateBalance.class"))
-                .exists();
+        assertThat(balanceByExample(folder.resolve("example/target"))).contains("10 wei at block");
+    }
+
+    private String balanceByExample(Path built) throws IOException {
+        try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), folder)) {
+            Process example = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            built.resolve("classes") + ":" + built.resolve("dependency/*"),
+                            "example.PrivateBalance",
+                            cluster.clientSettings().toString(),
+                            SmallChain.CONTRACT)
+                    .redirectErrorStream(true)
+                    .start();
+            return new String(example.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static String version() throws IOException {

@@ -16,12 +16,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.deploy.TestLauncher;
+import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.fixture.Tier;
 
 /** Makes a release, and installs it as the guide says, where nothing of the repository is. */
+@Tag("sized")
 class ReleaseIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path RELEASE = ROOT.resolve("deploy/target/release");
@@ -87,6 +91,34 @@ class ReleaseIT {
         assertThat(done.out()).contains("These settings, of a node, can be used.", "SERVING");
         if (FULL) {
             assertThat(done.out()).contains("party 0", "noble-ciphers");
+        }
+    }
+
+    @Test
+    void theArchiveForWalletsReadsWithoutTheServersLibraries() throws Exception {
+        Path wallet = Files.createDirectory(folder.resolve("wallet"));
+        Done unpacked = sh(
+                wallet,
+                "tar xzf " + RELEASE + "/wallet/*.tar.gz --strip-components=1"
+                        + " && sha256sum --quiet -c SHA256SUMS && ls lib && bin/morphogen --help");
+        assertThat(unpacked.code()).as(unpacked.out()).isZero();
+        assertThat(unpacked.out()).contains("evm.mjs").doesNotContain("zookeeper", "curator", "jcuda", "aws");
+
+        Path parties = Files.createDirectory(folder.resolve("parties"));
+        try (LocalCluster cluster = SmallParties.serve(new SmallChain(0), TestLauncher.path(), parties)) {
+            Done read =
+                    sh(wallet, """
+                    set -e
+                    bin/morphogen query --config %1$s %2$s
+                    bin/morphogen gateway --config %1$s --listen %3$s --folder data --max-age 0 --exit-with $$ >log 2>&1 &
+                    trap 'cat log; kill $!; wait' EXIT
+                    until grep -qs "Answers rest on" log; do kill -0 $!; sleep 1; done
+                    busybox wget -q -Y off -O - --header 'Content-Type: application/json' http://%3$s --post-data \\
+                      '{"jsonrpc":"2.0","id":1,"method":"eth_getBalance","params":["%2$s","latest"]}'
+                    busybox wget -q -Y off -O - http://%3$s/metrics | grep morphogen_build_version
+                    """.formatted(cluster.clientSettings(), SmallChain.CONTRACT, cluster.freeEndpoint()));
+            assertThat(read.code()).as(read.out()).isZero();
+            assertThat(read.out()).contains("\"result\":\"0xa\"");
         }
     }
 

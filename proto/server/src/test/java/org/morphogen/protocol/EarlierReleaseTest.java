@@ -40,7 +40,7 @@ import org.morphogen.protocol.v1.QueryRequest;
  */
 class EarlierReleaseTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
+    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0", "0.5.0"})
     void everythingThatAReleaseSaysHasTheSameForm(String release) throws IOException {
         Map<String, String> then;
         try (InputStream in = Objects.requireNonNull(
@@ -54,7 +54,9 @@ class EarlierReleaseTest {
 
     @Test
     void aRecordCoversEveryFileOfTheProtocol() throws IOException {
-        try (Stream<Path> sources = Files.list(Path.of("src/main/protobuf/morphogen/v1"))) {
+        try (Stream<Path> sources = Stream.concat(
+                Files.list(Path.of("src/main/protobuf/morphogen/v1")),
+                Files.list(Path.of("../src/main/protobuf/morphogen/v1")))) {
             assertThat(files().stream().map(FileDescriptorProto::getName))
                     .containsExactlyInAnyOrderElementsOf(sources.map(file -> "morphogen/v1/" + file.getFileName())
                             .toList());
@@ -66,7 +68,7 @@ class EarlierReleaseTest {
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
     @Tag("long")
     void record() throws IOException {
-        Path file = Path.of("src/test/resources/releases/" + System.getProperty("record.release") + ".protoset");
+        Path file = Path.of("../src/test/resources/releases/" + System.getProperty("record.release") + ".protoset");
         Files.write(
                 file, FileDescriptorSet.newBuilder().addAllFile(files()).build().toByteArray());
     }

@@ -1,0 +1,59 @@
+package org.morphogen.deploy.launch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.morphogen.coordinator.cli.RecordCommand;
+import org.morphogen.coordinator.cli.SnapshotCommand;
+import org.morphogen.coordinator.cli.admin.AdminCommand;
+import org.morphogen.deploy.certificates.CertificatesCommand;
+import org.morphogen.deploy.warmup.WarmUpCommand;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+
+/** The subcommands whose jars are on the class path. The demo has a jar of its own, and the archive for wallets has no servers. */
+final class InstalledCommands {
+    static final boolean HAS_SERVERS = find("org.morphogen.node.ShardNode").isPresent();
+    static final List<Class<?>> ALL = all();
+
+    private InstalledCommands() {}
+
+    private static List<Class<?>> all() {
+        List<Class<?>> commands = new ArrayList<>();
+        find("org.morphogen.deploy.demo.DemoCommand").ifPresent(commands::add);
+        commands.addAll(List.of(QueryCommand.class, GatewayCommand.class, TokensCommand.class, RoundCommand.class));
+        if (HAS_SERVERS) {
+            commands.addAll(List.of(
+                    ProbeCommand.class,
+                    SnapshotCommand.class,
+                    RecordCommand.class,
+                    CoordinatorCommand.class,
+                    NodeCommand.class,
+                    ZooKeeperCommand.class,
+                    AdminCommand.class,
+                    SettingsCommand.class,
+                    CheckCommand.class,
+                    CertificatesCommand.class,
+                    WarmUpCommand.class,
+                    ManualCommand.class));
+        }
+        commands.add(HelpCommand.class);
+        return List.copyOf(commands);
+    }
+
+    private static Optional<Class<?>> find(String name) {
+        return Optional.ofNullable(Class.forName(InstalledCommands.class.getModule(), name));
+    }
+
+    /**
+     * Returns the subcommands that these arguments need. Picocli studies every command that it is given, which for all of
+     * them takes longer than the rest of a server's start.
+     */
+    static List<Class<?>> neededFor(String[] arguments) {
+        List<Class<?>> named = ALL.stream()
+                .filter(command -> arguments.length > 0 && command != HelpCommand.class)
+                .filter(command -> command.getAnnotation(Command.class).name().equals(arguments[0]))
+                .toList();
+        return named.isEmpty() ? ALL : named;
+    }
+}
