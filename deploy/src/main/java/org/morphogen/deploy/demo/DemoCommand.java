@@ -41,18 +41,24 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep",
-            description =
-                    "Leave the clusters running until Ctrl-C, with a URL for a wallet. Its chain is geth's where geth or Go is installed.")
+            description = "Leave the clusters running until Ctrl-C, with a URL for a wallet. The chain is geth's where"
+                    + " geth or Go is installed; Go builds geth once, in about five minutes. With --chain recorded"
+                    + " no geth is needed, and wallets can only read.")
     private boolean keep;
 
-    @Option(names = "--nodes", defaultValue = "2", description = "Shard nodes of each party (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            defaultValue = "2",
+            description = "Shard nodes of each party. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(
             names = "--chain",
+            paramLabel = "MODE",
             defaultValue = "auto",
             description = {
-                "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}). live: the parties follow a local execution client that makes"
+                "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}. live: the parties follow a local execution client that makes"
                         + " new blocks; npm installs it into the demo's own folder. recorded: they follow blocks that"
                         + " come with this program. auto: live if that works within seconds, else recorded."
             })
@@ -64,7 +70,11 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Foundry's anvil, to use as the execution client instead of installing one.")
     private @Nullable Path anvil;
 
-    @Option(names = "--output", defaultValue = "text", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--output",
+            paramLabel = "FORMAT",
+            defaultValue = "text",
+            description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Spec

@@ -17,6 +17,7 @@ public final class GethInstaller {
     static final String VERSION = "v1.17.11";
 
     private static final Duration MAX_BUILD_TIME = Duration.ofMinutes(30);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
     private final Map<String, String> environment;
 
@@ -27,7 +28,7 @@ public final class GethInstaller {
     /**
      * Returns the program; fails with UNAVAILABLE if there is neither geth nor Go, or the build fails.
      *
-     * @param notice hears of a build before it begins
+     * @param notice hears of a build before it begins, and while it lasts
      */
     public Path find(Consumer<String> notice) throws InterruptedException {
         Path folder = Optional.ofNullable(environment.get("XDG_CACHE_HOME"))
@@ -46,9 +47,9 @@ public final class GethInstaller {
             return found.get();
         }
         Path go = onPath("go").orElseThrow(() -> FailureReason.UNAVAILABLE.because("neither geth nor Go is installed"));
-        notice.accept("Building geth " + VERSION + " into " + folder + "; that takes some minutes, once. To do without,"
-                + " add --chain recorded.");
-        build(go, folder);
+        notice.accept("Building geth " + VERSION + " into " + folder
+                + "; that takes about five minutes, once. To do without," + " add --chain recorded.");
+        build(go, folder, notice);
         return built;
     }
 
@@ -60,7 +61,7 @@ public final class GethInstaller {
                 .findFirst();
     }
 
-    private static void build(Path go, Path folder) throws InterruptedException {
+    private static void build(Path go, Path folder, Consumer<String> notice) throws InterruptedException {
         Path log = folder.resolve("build.log");
         try {
             ProcessBuilder command = new ProcessBuilder(
@@ -71,7 +72,12 @@ public final class GethInstaller {
             command.environment().put("GOBIN", folder.toString());
             Process process = command.start();
             try {
-                if (!process.waitFor(MAX_BUILD_TIME) || process.exitValue() != 0) {
+                Duration waited = Duration.ZERO;
+                while (waited.compareTo(MAX_BUILD_TIME) < 0 && !process.waitFor(PROGRESS_INTERVAL)) {
+                    waited = waited.plus(PROGRESS_INTERVAL);
+                    notice.accept("  %d:%02d  building geth".formatted(waited.toMinutes(), waited.toSecondsPart()));
+                }
+                if (process.isAlive() || process.exitValue() != 0) {
                     throw FailureReason.UNAVAILABLE.because("Go could not build geth; see " + log);
                 }
             } finally {

@@ -29,7 +29,11 @@ class GethInstallerTest {
 
         assertThat(find()).content().contains("cmd/geth@" + GethInstaller.VERSION);
         assertThat(find()).isEqualTo(folder.resolve(".cache/morphogen/geth-" + GethInstaller.VERSION + "/geth"));
-        assertThat(notices).singleElement().asString().startsWith("Building geth");
+        assertThat(notices)
+                .filteredOn(notice -> !notice.endsWith("  building geth"))
+                .singleElement()
+                .asString()
+                .startsWith("Building geth");
         assertThat(Path.of("../.ci/geth.sh")).content().contains("version=" + GethInstaller.VERSION + "\n");
     }
 

@@ -6,23 +6,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestScript;
 
 /** Checks when the launcher builds, in a small source tree whose build only counts its runs. */
+@Tag("slow")
 class FirstBuildTest {
     private static final Path LAUNCHER = Path.of("..", "morphogen");
 
     @TempDir
     private Path folder = Path.of("");
 
-    @Test
-    @Tag("slow")
-    void buildsWhenSourcesHaveChangedAndNotWhenOnlyTheirTimesHave() throws Exception {
-        Path source = folder.resolve("module/src/main/source.txt");
+    private Path source = Path.of("");
+
+    @BeforeEach
+    void writeSourceTree() throws IOException {
+        source = folder.resolve("module/src/main/source.txt");
         Files.createDirectories(source.getParent());
         Files.writeString(source, "one");
         Files.writeString(folder.resolve("pom.xml"), "");
@@ -31,8 +35,33 @@ class FirstBuildTest {
         Path shared = Path.of("src/release/lib/launch.sh");
         Files.createDirectories(folder.resolve("deploy").resolve(shared).getParent());
         Files.copy(shared, folder.resolve("deploy").resolve(shared));
-        TestScript.write(folder.resolve("mvnw"), "echo built >>builds\n");
+        TestScript.write(folder.resolve("mvnw"), "echo \"$@\" >>builds\n");
+        Files.copy(
+                Path.of("../.ci/progress.sh"),
+                Files.createDirectory(folder.resolve(".ci")).resolve("progress.sh"));
+    }
 
+    @Test
+    void buildsBenchmarksAndTheSbomOnlyForTheirCommands() throws Exception {
+        Path benchmark =
+                Files.createDirectories(folder.resolve("bench/src/main")).resolve("source.txt");
+        assertThat(buildsAfter("demo"))
+                .singleElement()
+                .asString()
+                .contains("-Pquick")
+                .doesNotContain("bench", "sbom");
+        assertThat(folder.resolve("target/unchecked")).exists();
+
+        makeNewer(Files.writeString(benchmark, "one"));
+        assertThat(buildsAfter("demo")).hasSize(1);
+        assertThat(buildsAfter("bench")).hasSize(2).last().asString().contains("-pl bench");
+        assertThat(buildsAfter("bench")).hasSize(2);
+        assertThat(buildsAfter("demo")).hasSize(2);
+        assertThat(buildsAfter("package")).hasSize(3).last().asString().contains("sbom");
+    }
+
+    @Test
+    void buildsWhenSourcesHaveChangedAndNotWhenOnlyTheirTimesHave() throws Exception {
         assertThat(buildsAfterARun()).isEqualTo(1);
         assertThat(buildsAfterARun()).isEqualTo(1);
 
@@ -57,13 +86,18 @@ class FirstBuildTest {
     }
 
     private int buildsAfterARun() throws Exception {
+        return buildsAfter("--help").size();
+    }
+
+    /** Returns the arguments of every build so far. */
+    private List<String> buildsAfter(String command) throws Exception {
         ProcessBuilder launcher = new ProcessBuilder(
-                        "sh", folder.resolve("morphogen").toString(), "--help")
+                        "sh", folder.resolve("morphogen").toString(), command)
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("out.txt").toFile());
         launcher.environment().put("MORPHOGEN_JAVA_HOME", System.getProperty("java.home"));
         launcher.environment().remove("MORPHOGEN_NO_BUILD");
         launcher.start().waitFor();
-        return Files.readAllLines(folder.resolve("builds")).size();
+        return Files.readAllLines(folder.resolve("builds"));
     }
 }
