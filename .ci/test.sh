@@ -1,59 +1,109 @@
 #!/bin/sh
-# ./morphogen test [--all | --long] [MAVEN OPTION...]: runs a tier of the tests, and prints a summary.
-# Expects JAVA_HOME to be a JDK 25. Maven's output goes to target/test.log.
+# ./morphogen test: runs a tier of the tests, or one part of the long tier for long.sh, and prints a summary.
+# Expects JAVA_HOME to be a JDK 25.
 set -eu
 cd "$(dirname -- "$0")/.."
+# shellcheck source=progress.sh
+. .ci/progress.sh
 
-tier=quick
+log=target/test.log
 case ${1:-} in
-    --all | --long)
-        tier=${1#--}
+    --all)
+        tier=all profiles=all npm_script='test'
         shift
+        ;;
+    --long)
+        shift
+        exec sh .ci/long.sh "$@"
+        ;;
+    --long-part)
+        tier=long profiles=quick,long npm_script='' log=target/test-$2.log
+        shift 2
         ;;
     --help | -h)
         cat <<'TEXT'
-Usage: ./morphogen test [--all | --long] [MAVEN OPTION...]
-  (none)   quick tests, all test vectors, the privacy tests, and one lookup at two real parties
-  --all    also slow tests, and all tests with real processes; builds geth for them if Go is there
-  --long   also soak runs, with a new seed; takes hours
+Usage: ./morphogen test [--all | --long [PART...]] [MAVEN OPTION...]
+  (none)   quick tests in Java and TypeScript, all test vectors, the privacy tests, and one lookup at two real parties
+  --all    also slow tests, and tests with real processes; builds geth for them if Go is there
+  --long   the full forms of tests, with a new seed; takes hours. "--long --help" lists its parts
 TEXT
         exit 0
         ;;
+    *) tier=quick profiles=quick npm_script=test:quick ;;
 esac
 
-log=target/test.log
+start=$(date +%s)
 mkdir -p target
 rm -rf ./*/target/*-reports ./*/*/target/*-reports
-# Classes that the quick tier has compiled have not met Error Prone.
-if [ "$tier" = quick ]; then
+# Classes that the profile "quick" has compiled have not met Error Prone.
+if [ "$tier" != all ]; then
     touch target/unchecked
 elif [ -f target/unchecked ]; then
     rm -rf target/unchecked ./*/target/classes ./*/target/test-classes ./*/*/target/classes ./*/*/target/test-classes
 fi
-# Without geth, the summary names the tests that need it.
-if [ "$tier" != quick ] && [ -z "${MORPHOGEN_GETH:-}" ] && command -v go >/dev/null; then
+# Maven adds jars to these folders, but never removes those of other versions.
+if [ -n "$(find pom.xml ./*/pom.xml ./*/*/pom.xml -newer deploy/target/morphogen/lib 2>/dev/null)" ]; then
+    rm -rf deploy/target/morphogen bench/target/lib
+fi
+
+failed=0
+no_typescript=
+if command -v npm >/dev/null &&
+    node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+(major * 1000 + +minor < 20019))'; then
+    sh .ci/npm.sh client-lib/typescript proto/src/test/javascript
+    [ "$tier" = quick ] || sh .ci/npm.sh deploy/src/test/javascript
+else
+    npm_script=
+    no_typescript="Skipped all TypeScript tests, and so the EVM's: they need Node.js 20.19 or newer with npm."
+    [ "${CI:-}" != true ] || failed=1
+fi
+if [ "$tier" = quick ]; then
+    set -- -pl '!bench' "$@"
+elif [ -z "${MORPHOGEN_GETH:-}" ] && command -v go >/dev/null; then
+    # Without geth, the summary names the tests that need it.
     MORPHOGEN_GETH=$(sh .ci/geth.sh) || echo "geth could not be built."
     export MORPHOGEN_GETH
 fi
-echo "Building, and running the tests of the tier '$tier'. Maven's output is in $log."
-start=$(date +%s)
-# Failures do not stop the build, so that one run shows them all.
-{
-    status=0
-    ./mvnw -B "-P$tier" -Dmaven.test.failure.ignore -Dmaven.test.redirectTestOutputToFile verify "$@" </dev/null 2>&1 || status=$?
-    echo "exit code $status"
-} | tee "$log" | grep --line-buffered -o 'Building Morphogen [A-Za-z ]*[a-z]' || true
 
-failed=0
-if [ "$(tail -n 1 "$log")" != "exit code 0" ]; then
+# Failures do not stop the build, so that one run shows them all.
+java_tests() {
+    ./mvnw -B "-P$profiles" -Dmaven.test.failure.ignore -Dmaven.test.redirectTestOutputToFile verify "$@" </dev/null >"$log" 2>&1 &&
+        return
     echo "The build failed:"
     grep -E '\[(ERROR|WARNING)\]' "$log" | cut -c 1-300 | head -n 40 | grep . || tail -n 40 "$log"
-    failed=1
-fi
+    return 1
+}
+
+typescript_tests() {
+    npm run --silent --prefix client-lib/typescript "$npm_script" </dev/null >target/typescript.log 2>&1 && return
+    echo "The TypeScript tests failed. This is the end of target/typescript.log:"
+    tail -n 40 target/typescript.log
+    return 1
+}
+
+# The TypeScript tests take the core that the build's first modules leave idle.
+all_tests() {
+    { [ -z "$npm_script" ] || typescript_tests; } &
+    typescript=$!
+    java_tests "$@" || failed=1
+    wait "$typescript" || failed=1
+}
+
+status() {
+    maven_status "$log"
+}
+
+echo "Building, and running the tests of the tier '$tier'. Maven's output is in $log."
+interval=60
+[ "$tier" != quick ] || interval=15
+with_progress "$interval" status all_tests "$@"
+
 seconds=$(($(date +%s) - start))
 echo "Took $((seconds / 60)) min $((seconds % 60)) s. Each test's output is in its module's target/*-reports."
 if [ "$tier" = quick ]; then
     echo "Left out for their time: slow tests, the other tests with real processes, Error Prone and Spotless. Add --all for them."
 fi
-"$JAVA_HOME/bin/java" deploy/src/test/java/org/morphogen/deploy/summary/TestSummary.java . "$tier" || failed=1
-exit "$failed"
+[ -z "$no_typescript" ] || echo "$no_typescript"
+"$JAVA_HOME/bin/java" deploy/src/test/java/org/morphogen/deploy/summary/TestSummary.java . >target/summary.txt || failed=1
+cat target/summary.txt
+[ "$failed" = 0 ]

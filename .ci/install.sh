@@ -1,0 +1,52 @@
+#!/bin/sh
+# Installs the programs that tests need beside a JDK 25 and Node.js, at pinned versions. Needs root on Debian 12, and micromamba.
+#
+#   install.sh [--long]    --long adds those of the long tier
+set -eu
+
+# missing PROGRAM...: whether any of them is.
+missing() {
+    for program; do
+        command -v "$program" >/dev/null || return 0
+    done
+    return 1
+}
+
+from_debian() {
+    echo "Installing $*."
+    apt-get update -qq
+    # Runlevel 1 keeps services from starting.
+    RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "$@"
+}
+
+# from_conda PROGRAM PACKAGE=VERSION
+from_conda() {
+    if missing "$1"; then
+        echo "Installing $2."
+        micromamba create -qy -p "/opt/$1" -c conda-forge "$2"
+        ln -sf "/opt/$1/bin/$1" /usr/local/bin
+    fi
+}
+
+if missing cc c++ busybox prometheus chromium shellcheck microsocks tcpdump ip; then
+    # Chromium has no fixed version: Debian keeps only its newest.
+    from_debian g++=4:12.2.0-3 busybox-static=1:1.35.0-4+deb12u1+b1 prometheus=2.42.0+ds-5+deb12u1 shellcheck=0.9.0-1 \
+        chromium microsocks=1.0.3-2 tcpdump=4.99.3-1 iproute2=6.1.0-3
+fi
+from_conda kustomize kustomize=5.8.1
+from_conda rclone rclone=1.73.3
+from_conda go go-nocgo=1.26.3
+
+if [ "${1:-}" = --long ]; then
+    if missing tor; then
+        # The package's service would join the public Tor network. Debian keeps only its newest version.
+        mkdir -p /etc/systemd/system
+        ln -sf /dev/null /etc/systemd/system/tor@default.service
+        from_debian tor
+    fi
+    # nvcc finds its headers beside itself, so it gets no link: long.sh puts its folder on the PATH.
+    if missing nvcc && [ ! -x /opt/nvcc/bin/nvcc ]; then
+        echo "Installing nvcc."
+        micromamba create -qy -p /opt/nvcc -c conda-forge cuda-nvcc-impl=13.0.88
+    fi
+fi

@@ -1,0 +1,106 @@
+#!/bin/sh
+# ./morphogen test --long [PART...] [MAVEN OPTION...]: finds or installs what the long tier needs, and runs its parts in turn.
+set -eu
+cd "$(dirname -- "$0")/.."
+
+required="units parties chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
+chains=GethChainIT,LiveChainIT,CarriedValuesIT,ExecutionApisIT,OutagesIT,TorIT
+# The commit of the newest release, whose wallets and servers meet today's.
+release=b1552dc3
+
+usage() {
+    cat <<'TEXT'
+Usage: ./morphogen test --long [PART...] [MAVEN OPTION...]
+Without a PART, all but soak run. Each of those takes under 45 minutes on two cores.
+  units        the full forms of tests without real processes
+  parties      parties of real processes lose disks and ZooKeeper, heal, renew and catch up
+  chains       parties and wallets follow geth and anvil, through outages and through Tor
+  releases     a whole release is made and installed; the last release's wallets and servers meet today's
+  gateway-osaka, provider-osaka, gateway-amsterdam, provider-amsterdam
+               wallet libraries ask that half of the wallet and geth the same, on that fork
+  bench        small runs of the benchmarks that need geth
+  soak         hours of random faults and schedules, and the Java tests of --all with a new seed
+As root on Debian, missing programs are installed. MORPHOGEN_TEST_DATA names the folder with the public test sets.
+TEXT
+}
+
+parts=
+while [ $# -gt 0 ]; do
+    case $1 in
+        --help | -h) usage && exit 0 ;;
+        -*) break ;;
+    esac
+    case " $required soak " in
+        *" $1 "*) parts="$parts $1" ;;
+        *) echo "The long tier has no part '$1'." >&2 && usage >&2 && exit 2 ;;
+    esac
+    shift
+done
+
+if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null || ! sh .ci/install.sh --long; then
+    echo "Programs could not be installed, which needs root on Debian 12 and micromamba. Tests that lack one are skipped and named."
+fi
+PATH=$PATH:/opt/nvcc/bin
+
+if data=$(cd "${MORPHOGEN_TEST_DATA:-../shared/data}" 2>/dev/null && pwd); then
+    [ ! -d "$data/mainnet" ] || set -- "-DmainnetBlocks=$data/mainnet" "$@"
+    [ ! -d "$data/execution-apis" ] || set -- "-DexecutionApis=$data/execution-apis" "$@"
+else
+    echo "The public test sets were not found. Set MORPHOGEN_TEST_DATA as CONTRIBUTING.md says."
+fi
+
+released=${XDG_CACHE_HOME:-$HOME/.cache}/morphogen/release-$release
+build_release() {
+    [ ! -f "$released/ready" ] || return 0
+    if ! git cat-file -e "$release" 2>/dev/null; then
+        echo "This clone lacks the commit $release of the last release. Run git fetch --unshallow."
+        return 1
+    fi
+    echo "Building the last release into $released, once."
+    rm -rf "$released" && mkdir -p "$released" && git archive "$release" | tar -x -C "$released" &&
+        sh .ci/npm.sh "$released/client-lib/typescript" "$released/deploy/src/test/javascript" &&
+        MAVEN_ARGS="-Pquick -Dcyclonedx.skip" MORPHOGEN_NO_BUILD='' "$released/morphogen" --version && touch "$released/ready"
+}
+
+# "sized" marks tests of the other tiers that take a larger size from the class Tier.
+full_forms='long | sized'
+run() {
+    sh .ci/test.sh --long-part "$part" -Dsurefire.failIfNoSpecifiedTests=false "$@"
+}
+
+# run_its CLASSES MAVEN_OPTION...
+run_its() {
+    classes=$1
+    shift
+    run -pl '!bench' -Dtest=None "-Dit.groups=$full_forms" "-Dit.test=$classes" "$@"
+}
+
+# The parts units and parties take whatever no other part names, so that a new test cannot be left out.
+run_part() {
+    case $part in
+        units) run -pl '!bench' -DskipITs "-Dtest.groups=$full_forms" "$@" ;;
+        parties) run_its "*IT,!ReleaseIT,!WalletsIT#allCases+besideARelease,!$(echo "$chains" | sed 's/,/,!/g')" "$@" ;;
+        chains) run_its "$chains" "$@" ;;
+        releases) build_release && run_its 'ReleaseIT,WalletsIT#besideARelease' "-Dreleased=$released" "$@" ;;
+        gateway-* | provider-*) run_its 'WalletsIT#allCases' "-Dwallets=${part%-*}" "-Dforks=${part#*-}" "$@" ;;
+        bench) run -DskipITs '-Dtest=org/morphogen/bench/**/*Test' "-Dtest.groups=$full_forms" "$@" ;;
+        soak) run '-Dtest.groups=!long & !sized | soak' '-Dit.groups=!long & !sized | soak' "$@" ;;
+    esac
+}
+
+failed=0
+results=
+for part in ${parts:-$required}; do
+    echo "== $part"
+    rm -f target/summary.txt
+    verdict=
+    run_part "$@" || { failed=1 && verdict=" (FAILED)"; }
+    results="$results$part: $(tail -n 1 target/summary.txt 2>/dev/null || echo 'not run')$verdict
+"
+    # The next part would delete them.
+    rm -rf "target/long/$part"
+    mkdir -p "target/long/$part"
+    cp ./*/target/*-reports/* ./*/*/target/*-reports/* "target/long/$part" 2>/dev/null || true
+done
+printf '\nThe reports of each part are in target/long.\n%s' "$results"
+exit "$failed"
