@@ -24,7 +24,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
       caller.call = new ScheduledCall(
         block(caller.block ?? 1),
         !caller.block,
-        caller.new ? (caller.listed ? 'burst' : 'burst with code') : 'nothing',
+        caller.new ? (caller.listed ? 'without code' : 'with code') : 'none',
         { dataBytes: caller.bytes ?? 0, targets: caller.targets ?? 1, listed: caller.listed ?? 0 },
         now,
       );
@@ -34,7 +34,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
     if (now === caller.leaves) {
       schedule.close(caller.call);
     }
-    if (!caller.call?.isOpen || caller.call.waits || now < caller.runsUntil) {
+    if (!caller.call?.isOpen || caller.call.isWaiting || now < caller.runsUntil) {
       return;
     }
     if (caller.served >= caller.waves) {
@@ -45,17 +45,17 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
       schedule.update(caller.call);
     }
   };
-  const returned = (burst: Burst, outcome: Outcome | 'gone', now: number) => {
+  const recordOutcome = (burst: Burst, outcome: Outcome | 'gone', now: number) => {
     if (outcome === 'gone') {
       burst.moveTo(block(2), now);
     } else {
-      burst.returned(outcome, now);
+      burst.recordOutcome(outcome, now);
     }
-    for (const caller of callers.filter(({ call }) => burst.calls.has(call) && call.waits)) {
-      const fails = burst.isDamaged || burst.hasGivenUp;
+    for (const caller of callers.filter(({ call }) => burst.calls.has(call) && call.isWaiting)) {
+      const fails = burst.hasWrongSeal || burst.hasExhaustedRetries;
       caller.served = fails ? caller.waves : outcome === 'gone' ? 0 : caller.served + Number(outcome !== 'refused');
       caller.call.block = burst.block;
-      caller.call.setWaiting(false, false, now);
+      caller.call.setWaiting(false, false, 0, now);
       caller.runsUntil = now + (caller.runs ?? 0);
     }
   };
@@ -65,13 +65,13 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
   for (let now = 0; now < 12_000; now++) {
     for (const [track, burst] of flying) {
       if (now === departures.get(burst)!.at(-1)! + WAVE_MILLIS) {
-        returned(burst, faults[sent++] ?? 'answered', now);
+        recordOutcome(burst, faults[sent++] ?? 'answered', now);
         flying.delete(track);
       }
     }
     callers.forEach((caller) => act(caller, now));
     for (const track of TRACKS.filter((one) => !flying.has(one))) {
-      const next = schedule.next(track, now);
+      const next = schedule.poll(track, now);
       if (typeof next !== 'number') {
         departures.set(next, [...(departures.get(next) ?? []), now]);
         flying.set(track, next);
@@ -81,7 +81,7 @@ function burstsOf({ calls, faults }: any, firstWaves: number): string[] {
   return [...departures].map(
     ([
       {
-        shape: { places: shape },
+        shape: { capacity: shape },
         block: at,
       },
       times,

@@ -11,7 +11,9 @@ export interface AccountWrites {
   readonly code: Hex | undefined;
 }
 
-/** Pairs of a transaction's index and what a field held after it. */
+/**
+ * The changes of one field within a block: pairs of a transaction index and the field's value after that transaction.
+ */
 type Changes = [index: Uint8Array, value: Uint8Array][];
 type Entry = [
   address: Uint8Array,
@@ -31,11 +33,11 @@ function last<T>(changes: Changes, read: (value: Uint8Array) => T): T | undefine
 const wordOf = (bytes: Uint8Array): Hex => word(bytesToBigInt(bytes));
 const numberOf = (bytes: Uint8Array): Hex => quantity(bytesToBigInt(bytes));
 
-/** Reads a block access list (EIP-7928), without the accounts that were only read. Throws if it has another form. */
+/** Decodes a block access list (EIP-7928), omitting accounts that were only read. Throws if it is malformed. */
 export function readAccessList(rlp: Uint8Array): Map<Hex, AccountWrites> {
   const writes = new Map<Hex, AccountWrites>();
   for (const entry of RLP.decode(rlp) as unknown as Entry[]) {
-    // A later fork's fields may be changes too.
+    // Reject unknown fields: a later fork may use them for state changes that this code would miss.
     if (entry.length !== FIELDS) {
       throw new RangeError('an entry has other fields');
     }

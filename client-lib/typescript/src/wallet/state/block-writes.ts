@@ -8,9 +8,9 @@ import { readAccessList } from './access-list.js';
 import { changeListKey, readChangeList } from './change-list.js';
 import type { CodeStore } from './code-store.js';
 import { accountOf, slotOf } from './leaf.js';
-import type { Value } from './state-cache.js';
+import type { Value } from './value.js';
 
-/** In place of a storage root that a block has changed: an access list has none. */
+/** Placeholder for a storage root that a block has changed. Block access lists do not contain the new root. */
 export const UNKNOWN_ROOT = word(1n);
 const NO_ACCOUNT: AccountLeaf = {
   nonce: '0x0',
@@ -20,17 +20,26 @@ const NO_ACCOUNT: AccountLeaf = {
 };
 const MAX_KEYS = 1 << 15;
 
-/** What a block has changed, as one of its lists tells it. A list never makes a leaf known that was not looked up. */
+/**
+ * A block's state diff, decoded from its access list (EIP-7928) or from the PIR servers' change list. It only updates
+ * values that are already cached, and never replaces the first lookup of an account or slot.
+ */
 export interface BlockWrites {
-  /** Whether they are the word of both parties. The block's header commits to an access list. */
+  /**
+   * True for a change list, which is trusted only because both PIR servers agree on it. False for a block access list,
+   * to which the header commits.
+   */
   readonly isChangeList: boolean;
-  /** Roughly how many values take as much memory. */
+  /** The approximate memory use of this state diff, in cache entries. */
   readonly weight: number;
-  /** Returns what an account or a slot holds after the block. */
+  /** Returns the value of an account or storage slot after the block, given its value before. */
   readonly after: (leaf: Leaf, before: Value) => Value;
 }
 
-/** The keys of addresses and slots in change lists. A leaf is looked for in the list of each block, and hashed once. Secret. */
+/**
+ * Caches the hashed keys under which change lists (per-block state diffs) index accounts and slots, so that a key is
+ * not hashed again for every block. Holds private data.
+ */
 export class ChangeListKeys {
   private readonly known = new Recent<Hex, Hex>(MAX_KEYS);
 
@@ -42,7 +51,7 @@ export class ChangeListKeys {
   }
 }
 
-/** Reads a block access list (EIP-7928); throws if it has another form. */
+/** Decodes a block access list (EIP-7928). Throws if it is malformed. */
 export function writesOfAccessList(rlp: Uint8Array, codes: CodeStore): BlockWrites {
   const accounts = readAccessList(rlp);
   return {
@@ -63,7 +72,7 @@ export function writesOfAccessList(rlp: Uint8Array, codes: CodeStore): BlockWrit
   };
 }
 
-/** Reads a change list; throws if it is malformed, or another block's. */
+/** Decodes a change list (the PIR servers' state diff). Throws if it is malformed or for another block. */
 export function writesOfChangeList(rlp: Uint8Array, block: Block, keys: ChangeListKeys): BlockWrites {
   const { blockHash, accounts } = readChangeList(rlp);
   if (blockHash !== block.hash) {

@@ -9,7 +9,7 @@ import { failed } from '../rpc/rpc-error.js';
 import type { BackOff } from './back-off.js';
 import { type Burst, outcomeOf } from './burst.js';
 import { accountOf, slotOf } from './leaf.js';
-import type { ListFollower } from './list-follower.js';
+import type { StateDiffFollower } from './state-diff-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import { Schedule } from './schedule.js';
@@ -17,25 +17,28 @@ import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode } from './shape.js';
 import type { StateCache } from './state-cache.js';
 import { type TrackKind, TRACKS } from './track.js';
-import { hasLeftBlock, MAX_CALLS, MAX_SILENCE, MAX_WAIT, NOT_IN_TIME, tooMany, WaveStream } from './wave-stream.js';
-import type { Filled, Waves } from './waves.js';
+import { hasLeftBlock, MAX_CALLS, MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, tooManyReads, WaveStream } from './wave-stream.js';
+import type { FilledWave, Waves } from './waves.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 
-/** Calls wait through a back-off up to this length. */
+/** Longest remaining back-off that calls wait out, in milliseconds. During a longer one they fail immediately. */
 const MAX_AWAITED_BACK_OFF = 8_000;
 
-/** What a stream tells the outside. */
+/** Callbacks for invalid answers from the PIR servers, and for the back-off that follows them. */
 export interface StreamListener {
   wrongAnswer(problem: MorphogenError): void;
   backOffChanged(backOff: BackOff): void;
 }
 
-/** Sends the bursts that the schedule calls for. Secret. */
+/**
+ * Sends PIR lookups on demand, in bursts of padded batches (waves) whose timing and size `Schedule` decides. Holds
+ * private data.
+ */
 export class BurstStream extends WaveStream {
   readonly maxAttempts = 3;
   private readonly schedule: Schedule;
   private replica = Math.floor(Math.random() * 2 ** 30);
-  /** The tracks that have a wave on its way. */
+  /** The tracks (call queues) that have a wave of PIR lookups in flight. */
   private readonly sending = new Set<TrackKind>();
   private hasBurstEnded = false;
   private answeredAt = -Infinity;
@@ -43,7 +46,7 @@ export class BurstStream extends WaveStream {
   constructor(
     private readonly waves: Waves,
     private readonly head: ChainHead,
-    private readonly lists: ListFollower,
+    private readonly stateDiffs: StateDiffFollower,
     private readonly contracts: PublicContracts,
     cache: StateCache,
     roundPause: number,
@@ -52,9 +55,9 @@ export class BurstStream extends WaveStream {
   ) {
     super(cache, clock);
     this.schedule = new Schedule(roundPause, {
-      busy: () => this.hold(),
-      idle: () => head.release(),
-      ended: (burst) => this.ended(burst),
+      onBusy: () => this.hold(),
+      onIdle: () => head.release(),
+      onBurstEnded: (burst) => this.onBurstEnded(burst),
     });
   }
 
@@ -63,7 +66,7 @@ export class BurstStream extends WaveStream {
   }
 
   async prepare(block: Block | undefined): Promise<void> {
-    await this.lists.follow(block);
+    await this.stateDiffs.follow(block);
     await this.contracts.update();
   }
 
@@ -72,73 +75,77 @@ export class BurstStream extends WaveStream {
     this.advance();
   }
 
-  protected override added(call: ScheduledCall): void {
-    // The schedule also has the closed calls that still get their burst.
+  protected override onAdded(call: ScheduledCall): void {
+    // The schedule needs its own limit: it also holds closed calls whose padding lookups have yet to be sent.
     if (this.schedule.size >= MAX_CALLS) {
-      throw tooMany();
+      throw tooManyReads();
     }
-    const backOff = this.longBackOff();
-    if (call.owed !== 'nothing' && backOff !== undefined) {
+    const backOff = this.backOffError();
+    if (call.requiredBurst !== 'none' && backOff !== undefined) {
       throw backOff;
     }
     this.schedule.update(call);
   }
 
-  protected override removed(call: ScheduledCall): void {
+  protected override onRemoved(call: ScheduledCall): void {
     this.schedule.close(call);
   }
 
-  protected override changed(): void {
+  protected override onChanged(): void {
     this.advance();
   }
 
-  protected obstacle({ waitingSince }: PendingRead, now: number): Error | undefined {
+  protected failureOf({ waitingSince }: PendingRead, now: number): Error | undefined {
     const isSilent = now > Math.max(waitingSince, this.answeredAt) + MAX_SILENCE;
-    return isSilent || now > waitingSince + MAX_WAIT ? failed(NOT_IN_TIME) : this.longBackOff();
+    return isSilent || now > waitingSince + MAX_WAIT ? failed(TIMEOUT_MESSAGE) : this.backOffError();
   }
 
   protected update(read: PendingRead, now: number): void {
-    read.call.setWaiting(read.waits, read.waits && read.needsCode(this.cache), this.listedNeeds(read), now);
+    read.call.setWaiting(read.isWaiting, read.isWaiting && read.needsCode(this.cache), this.listedNeeds(read), now);
     this.schedule.update(read.call);
   }
 
-  /** An account whose proof is wanted takes a place for accounts, of which no shape has many. */
+  /**
+   * Counts the values of public contracts that a request is waiting for. If it wants Merkle proofs, only slots count:
+   * even the largest batch of lookups has room for few accounts.
+   */
   private listedNeeds({ needs, withProofs }: PendingRead): number {
-    const isListed = (leaf: Leaf): boolean => this.contracts.isInForce && this.contracts.has(accountOf(leaf));
+    const isListed = (leaf: Leaf): boolean => this.contracts.isLoaded && this.contracts.has(accountOf(leaf));
     return needs.filter((leaf) => isListed(leaf) && (!withProofs || slotOf(leaf))).length;
   }
 
-  /** Returns the back-off as a failure, if calls do not wait through it. */
-  private longBackOff(): Error | undefined {
+  /** Returns the error for calls to fail with, if the remaining back-off is too long to wait out. */
+  private backOffError(): Error | undefined {
     const left = this.schedule.backOff.until - this.clock.now();
     return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
   }
 
   private hold(): void {
     this.head.hold();
-    // Now, or the request for a list would show when the next call comes.
-    void this.lists.follow(this.head.last);
+    // Fetch state diffs now. Fetching them on demand would reveal when the next call arrives.
+    void this.stateDiffs.follow(this.head.last);
     void this.contracts.update();
   }
 
-  private ended(burst: Burst): void {
+  private onBurstEnded(burst: Burst): void {
     this.hasBurstEnded = true;
-    if (burst.isDamaged) {
-      // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
+    if (burst.hasWrongSeal) {
+      // Switch replicas only after the burst. Switching earlier would tell a malicious server, batch by batch, whether
+      // the wallet had read a row that it corrupted.
       this.replica++;
       this.listener.backOffChanged(this.schedule.backOff);
       this.serveAll();
     }
   }
 
-  /** Sends the waves that are due, and sets a timer for the next. */
+  /** Sends the waves of PIR lookups that are due, and sets a timer for the next. */
   private advance(): void {
     this.cancelTimer();
     if (this.isClosed) {
       return;
     }
     let due: number;
-    // The end of a burst may be what the other track has waited for.
+    // Poll again whenever a burst of lookups ends, since that may unblock the other call queue.
     do {
       this.hasBurstEnded = false;
       due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
@@ -148,14 +155,14 @@ export class BurstStream extends WaveStream {
     }
   }
 
-  /** Sends a track's wave if one is due. Returns when to look again. */
+  /** Sends a call queue's next wave of PIR lookups if it is due. Returns when to poll again. */
   private advanceOn(track: TrackKind): number {
-    const next = this.sending.has(track) ? Infinity : this.schedule.next(track, this.clock.now());
+    const next = this.sending.has(track) ? Infinity : this.schedule.poll(track, this.clock.now());
     if (typeof next === 'number') {
       return next;
     }
     this.sending.add(track);
-    void (next.lacksList ? this.readList(next) : this.send(next)).finally(() => {
+    void (next.needsStorageRoots ? this.loadStorageRoots(next) : this.send(next)).finally(() => {
       this.sending.delete(track);
       this.serveAll();
       this.advance();
@@ -163,16 +170,17 @@ export class BurstStream extends WaveStream {
     return Infinity;
   }
 
-  private async readList(burst: Burst): Promise<void> {
-    const wasRead = await this.contracts.readRoots(burst.block);
-    burst.gotList(wasRead, this.clock.now());
+  private async loadStorageRoots(burst: Burst): Promise<void> {
+    const wasFetched = await this.contracts.loadStorageRoots(burst.block);
+    burst.recordStorageRoots(wasFetched, this.clock.now());
   }
 
-  private fill(burst: Burst): Filled {
+  private fill(burst: Burst): FilledWave {
     return this.waves.fill(
-      this.waves.filler(burst.shape.places, burst.block),
+      this.waves.filler(burst.shape.capacity, burst.block),
       this.readsOf(burst).filter(({ block }) => isSame(block, burst.block)),
-      // Behind a new call, how many leaves are prefetched would tell how much that call has read.
+      // No prefetching in bursts that fetch code: the amount prefetched would reveal how much state a first-time call
+      // has read.
       !hasCode(burst.shape),
       this.replica,
     );
@@ -185,19 +193,19 @@ export class BurstStream extends WaveStream {
   private async send(burst: Burst): Promise<void> {
     try {
       const filled = this.fill(burst);
-      this.answered(burst, filled, await this.waves.send(burst.block, filled.wave));
+      this.onAnswered(burst, filled, await this.waves.send(burst.block, filled.wave));
     } catch (error) {
       const why = asFailure(error);
-      if (!hasLeftBlock(why) || !(await this.move(burst, why))) {
-        this.refused(burst, why);
+      if (!hasLeftBlock(why) || !(await this.tryMoveToLatest(burst, why))) {
+        this.onRefused(burst, why);
       }
     }
   }
 
-  private answered(burst: Burst, filled: Filled, proven: ProvenWave): void {
+  private onAnswered(burst: Burst, filled: FilledWave, proven: ProvenWave): void {
     this.answeredAt = this.clock.now();
     const outcome = outcomeOf(proven);
-    burst.returned(outcome, this.answeredAt);
+    burst.recordOutcome(outcome, this.answeredAt);
     if (outcome === 'wrong seal') {
       this.fail(burst, wrongSeal());
       this.listener.wrongAnswer(wrongSeal());
@@ -205,20 +213,24 @@ export class BurstStream extends WaveStream {
     if (outcome === 'unproven') {
       this.listener.wrongAnswer(unproven());
     }
-    if (!burst.isDamaged) {
-      this.waves.keep(filled, proven);
+    if (!burst.hasWrongSeal) {
+      this.waves.cacheResults(filled, proven);
     }
   }
 
-  /** Repeats a burst at the latest block, because its own is gone. Returns false if it may not. */
-  private async move(burst: Burst, why: MorphogenError): Promise<boolean> {
+  /**
+   * Restarts a burst of lookups at the latest block, after its own was reorged out or became too old. Returns false if
+   * the headers do not confirm that, or the restart limit is reached.
+   */
+  private async tryMoveToLatest(burst: Burst, why: MorphogenError): Promise<boolean> {
     await this.head.poll();
     const target = this.head.replacementOf(burst.block);
     if (target === undefined || !burst.mayMoveTo(target.latest)) {
       return false;
     }
-    // First: a party that delayed a list while the burst went on would see by its growth whether a call was still open.
-    await this.lists.follow(target.latest);
+    // Fetch the state diffs before the burst resumes. Otherwise a server could delay one, and learn from the burst's
+    // growth whether a call was still open.
+    await this.stateDiffs.follow(target.latest);
     this.head.hold(target);
     burst.moveTo(target.latest, this.clock.now());
     this.schedule.moveLatest(target.latest);
@@ -229,15 +241,15 @@ export class BurstStream extends WaveStream {
     return true;
   }
 
-  private refused(burst: Burst, why: MorphogenError): void {
-    burst.returned('refused', this.clock.now());
-    if (burst.hasGivenUp) {
-      // A reason that is retried in silence would show a party whether a call still waited.
+  private onRefused(burst: Burst, why: MorphogenError): void {
+    burst.recordOutcome('refused', this.clock.now());
+    if (burst.hasExhaustedRetries) {
+      // Report a non-retryable error: an automatic retry would show the server that a call was still waiting.
       this.fail(burst, hasLeftBlock(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
     }
   }
 
-  /** Fails all calls of a burst alike, as soon as they need a lookup. */
+  /** Marks all calls of a burst with the same error, which each throws as soon as it needs a PIR lookup. */
   private fail(burst: Burst, why: Error): void {
     this.readsOf(burst).forEach((read) => read.fail('wave', why));
   }

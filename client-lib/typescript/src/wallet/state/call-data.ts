@@ -1,11 +1,15 @@
-// What a call's data tells without running it. Data is digits in lower case, without 0x and not checked. Secret.
+// Extracts the selector, Multicall3 subcalls and likely addresses from calldata, without executing it. The calldata is
+// private, in lower-case hex without 0x, and need not be valid.
 const SELECTOR = 8;
 const WORD = 64;
 const ADDRESS = 40;
 const MAX_INNER_CALLS = 4096;
 const MAX_ADDRESSES = 8192;
 
-/** Multicall3's functions: which argument lists the calls, and which field of a call has its data. */
+/**
+ * ABI layout by Multicall3 selector: the index of the argument with the array of calls, and of the calldata field in
+ * each call.
+ */
 const MULTICALLS = new Map([
   ['252dba42', [0, 1]],
   ['c3077fa9', [0, 1]],
@@ -15,7 +19,7 @@ const MULTICALLS = new Map([
   ['174dea71', [0, 3]],
 ]);
 
-/** A contract and a selector, as digits. */
+/** A contract address and a function selector, in hex without 0x. */
 export interface Target {
   readonly contract: string;
   readonly selector: string;
@@ -29,7 +33,7 @@ export function innerCalls(data: string): Target[] {
   if (layout === undefined) {
     return [];
   }
-  // NaN if the word is not there, or too large for an offset or a length; and so is all that is computed from it.
+  // Reads an ABI word. Gives NaN, which propagates, if it is out of bounds or too large for an offset or a length.
   const number = (at: number): number => {
     const word = at >= 0 ? data.slice(at, at + WORD) : '';
     return /^0{58}[0-9a-f]{6}$/.test(word) ? parseInt(word, 16) : NaN;
@@ -46,9 +50,9 @@ export function innerCalls(data: string): Target[] {
 }
 
 /**
- * Returns what looks like an address, at any offset, since arguments may follow creation code: 20 bytes with fewer than
- * half their digits zero, right after 12 or more zero bytes. Of those that begin with zero bytes, only listed
- * ones are found.
+ * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more zero
+ * bytes. Scans every byte offset, since arguments may follow creation code. An address that starts with a zero byte is
+ * found only if it is on the list of public contracts.
  */
 export function addressesIn(data: string, isListed: (address: string) => boolean): Set<string> {
   const found = new Set<string>();
@@ -65,7 +69,10 @@ export function addressesIn(data: string, isListed: (address: string) => boolean
   return found;
 }
 
-/** Returns the address that begins at a digit, or a listed one that begins up to so many digits before. */
+/**
+ * Returns the likely address that starts at hex digit `at`, or a public contract's address that starts up to
+ * `maxBefore` digits earlier (because it has leading zeros).
+ */
 function addressAround(
   data: string,
   at: number,

@@ -6,22 +6,25 @@ import { addressesIn, innerCalls, selectorOf, type Target } from './call-data.js
 import type { CallSize } from './call-size.js';
 import { accountOf, isCode, isLeaf } from './leaf.js';
 
-/** What a wallet asks, as far as it decides about traffic. Secret. */
+/** The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data. */
 export interface CallProfile {
-  /** Equal for requests that probably read the same leaves. */
+  /** A hash that is equal for requests that probably read the same state. */
   readonly key: string;
-  /** The contracts and selectors that it calls. It is new until all were asked before. */
+  /** The (contract, selector) pairs called. The request counts as a first-time call unless all were called before. */
   readonly targets: readonly string[];
-  /** Those contracts, the outermost first. */
+  /** The addresses of the called contracts, outermost first. */
   readonly called: readonly Hex[];
-  /** The accounts and codes that a call names. They are guesses for its first wave, which may leave before it has run. */
+  /** The accounts and code that the request's parameters mention, to prefetch before the EVM has run the call. */
   readonly named: readonly Leaf[];
   readonly size: CallSize;
-  /** Whether each contract that it calls is on the list, or has its code in the request. */
+  /**
+   * Whether every called contract is on the list of public contracts (fetched without PIR), or has its code in the
+   * request.
+   */
   readonly isListed: boolean;
 }
 
-/** The public contracts. */
+/** The set of public contracts: well-known contracts whose code the wallet fetches without PIR. */
 export interface Listed {
   has(address: Hex): boolean;
 }
@@ -33,7 +36,10 @@ const digits = (field: unknown): string => (typeof field === 'string' ? field.to
 const fieldsOf = (value: unknown): Record<string, unknown> => (value ?? {}) as Record<string, unknown>;
 const itemsOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
-/** Returns a read of leaves. One of code is new for each new address. */
+/**
+ * Describes a direct state read, such as eth_getBalance, for scheduling. A code read counts as a first-time call once
+ * per address.
+ */
 export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile {
   const ofListed = (leaf: Leaf): boolean => listed.has(accountOf(leaf));
   const codes = leaves.filter(isCode);
@@ -51,7 +57,10 @@ export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile 
   };
 }
 
-/** Returns a request to the EVM, whatever its parameters hold: the EVM checks them. */
+/**
+ * Describes an EVM request, such as eth_call, for scheduling. Tolerates malformed parameters, which the EVM rejects
+ * later.
+ */
 export function profileOfCalls(method: string, parameters: readonly unknown[], listed: Listed): CallProfile {
   const blocks =
     method === 'eth_simulateV1'

@@ -1,11 +1,20 @@
-/** More calls, addresses or leaves than this are a portfolio. */
+/**
+ * Maximum number of calls, addresses or slots in an ordinary request. A larger one is scheduled as a portfolio (bulk
+ * read).
+ */
 export const MAX_ORDINARY = 64;
 
-/** How much a request asks for, by its text alone. */
+/** The size of an RPC request, estimated from its parameters without executing it. */
 export interface CallSize {
   readonly dataBytes: number;
-  /** Its calls, those inside a Multicall3 in place of that one, or the addresses in its data if they are more; or the slots and codes that it reads. */
+  /**
+   * The number of calls (a Multicall3 counts as its subcalls) or of addresses in the calldata, whichever is greater.
+   * For a direct state read, the number of slots and codes.
+   */
   readonly targets: number;
-  /** Likewise, counting only public contracts. */
+  /**
+   * The number of the request's targets (calls, addresses or slots) that belong to contracts on the list of public
+   * contracts.
+   */
   readonly listed: number;
 }

@@ -8,16 +8,16 @@ import { quantity, word } from '../rpc/parameters.js';
 export interface ChangedAccount {
   readonly nonce: Hex;
   readonly balance: Hex;
-  /** The root of the empty trie marks storage as wiped, and then no slot is listed. */
+  /** The new storage root, if it changed. The empty trie's root means that storage was wiped; `slots` is then empty. */
   readonly storageHash: Hex | undefined;
   readonly codeHash: Hex | undefined;
   readonly slots: ReadonlyMap<Hex, Hex>;
 }
 
-/** The accounts and slots whose value after a block differs from that after its parent, by their keys. */
+/** A block's state diff: the accounts and slots that differ from the parent block, indexed by truncated trie key. */
 export interface ChangeList {
   readonly blockHash: Hex;
-  /** Null for an account that is gone, with all its storage. */
+  /** The changed accounts by truncated trie key. Null means that the account and its storage were deleted. */
   readonly accounts: ReadonlyMap<Hex, ChangedAccount | null>;
 }
 
@@ -26,12 +26,12 @@ type Item = Uint8Array | NestedUint8Array;
 const KEY_BYTES = 20;
 const ACCOUNT_FIELDS = 5;
 
-/** Returns the key of an address or a slot: the first bytes of its path in the trie. */
+/** Returns the key of an address or slot in a change list (state diff): the first 20 bytes of its Keccak hash. */
 export function changeListKey(name: Hex): Hex {
   return hashOfBytes(hexToBytes(name)).slice(0, 2 + 2 * KEY_BYTES) as Hex;
 }
 
-/** Reads a change list, as docs/protocol.md specifies it. Throws for any other bytes. */
+/** Decodes a change list (a block's state diff), as specified in docs/protocol.md. Throws if it is malformed. */
 export function readChangeList(rlp: Uint8Array): ChangeList {
   const top = items(RLP.decode(rlp));
   const blockHash = hash(top[0]);

@@ -7,48 +7,52 @@ import { COVER_TICKS } from '../head/freshness.js';
 import { type Head, isSame } from '../head/head.js';
 import { failed } from '../rpc/rpc-error.js';
 import { outcomeOf } from './burst.js';
-import type { ListFollower } from './list-follower.js';
+import type { StateDiffFollower } from './state-diff-follower.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
 import type { StateCache } from './state-cache.js';
-import { MAX_SILENCE, MAX_WAIT, NOT_IN_TIME, WaveStream } from './wave-stream.js';
-import type { Filled, Waves } from './waves.js';
+import { MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, WaveStream } from './wave-stream.js';
+import type { FilledWave, Waves } from './waves.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 
 const SHAPE: WaveShape = { accounts: 8, slots: 16, codes: 2 };
-/** A wave is filled so long before it leaves, since filling takes longer for a busy wallet. */
-const LEAD = 200;
-/** More would only make a slow line slower. */
+/**
+ * Milliseconds between assembling a wave of PIR lookups and sending it. Hides that assembly takes longer in a busy
+ * wallet.
+ */
+const FILL_LEAD_MILLIS = 200;
+/** Maximum number of waves of PIR lookups in flight. More would only congest a slow connection. */
 const MAX_IN_FLIGHT = 4;
 const MAX_SILENT_TICKS = 16;
 const MAX_TICKS_OF_A_CALL = 128;
 
 /**
- * Cover traffic: one wave of one shape at each tick. Its time, block and replica follow from the clock and the parties'
- * views. Neither a request nor an answer changes them, so a liar learns nothing from a wrong seal, and there is no
- * back-off. Times are in milliseconds. Secret.
+ * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per clock tick, whether or not the
+ * wallet needs anything. A wave's time, block and replica depend only on the clock and on what the servers announce,
+ * never on requests or answers. A malicious server thus learns nothing by corrupting an answer, and no back-off is
+ * needed. Times are in milliseconds. Holds private data.
  */
 export class CoverStream extends WaveStream {
-  /** The time limit of a call ends its attempts. */
+  /** Unlimited: under cover traffic, a call is retried at each new block until it times out. */
   readonly maxAttempts = Infinity;
-  /** The newest head whose lists and blocks have been asked for. */
+  /** The newest chain head up to which state diffs and blocks have been requested. */
   private followed: Head | undefined;
-  private held: Head | undefined;
-  private heldTicks = 0;
+  private pinned: Head | undefined;
+  private pinnedTicks = 0;
   private rootsReadAt: Block | undefined;
   private isFollowing = false;
   private isReadingContracts = false;
-  private readonly unanswered = new Set<Filled>();
+  private readonly unanswered = new Set<FilledWave>();
   private flights = 0;
   private answeredAt = -Infinity;
   private fault = '';
   private replica = Math.floor(Math.random() * 2 ** 30);
 
-  /** @param report hears what the user should know of the waves */
+  /** @param report receives failures of PIR lookups that the user should see */
   constructor(
     private readonly waves: Waves,
     private readonly head: ChainHead,
-    private readonly lists: ListFollower,
+    private readonly stateDiffs: StateDiffFollower,
     private readonly contracts: PublicContracts,
     cache: StateCache,
     private readonly tick: number,
@@ -62,21 +66,27 @@ export class CoverStream extends WaveStream {
     return this.flights > 0;
   }
 
-  /** Carries what is known to a new head, which waves may name from then on. So no tick waits for a list. */
+  /**
+   * Applies state diffs to the cache up to a new head, and only then lets lookups use that head. Cover traffic thus
+   * never waits for a download.
+   */
   async follow(newest: Head | undefined): Promise<void> {
     if (newest === undefined || this.isFollowing) {
       return;
     }
     this.isFollowing = true;
-    await this.lists.follow(newest.latest).finally(() => (this.isFollowing = false));
+    await this.stateDiffs.follow(newest.latest).finally(() => (this.isFollowing = false));
     const isFirst = this.followed === undefined;
     this.followed = newest;
     if (isFirst && !this.isClosed) {
-      this.fillFor(this.clock.now() + LEAD);
+      this.fillFor(this.clock.now() + FILL_LEAD_MILLIS);
     }
   }
 
-  /** Reads what is due of the public contracts, and their storage roots at each block that waves name. */
+  /**
+   * Refreshes the public contracts (read without PIR), and loads their storage roots once for each block that cover
+   * traffic queries.
+   */
   async readPublicContracts(): Promise<void> {
     if (this.isReadingContracts) {
       return;
@@ -85,22 +95,22 @@ export class CoverStream extends WaveStream {
     try {
       await this.contracts.update();
       const { last } = this.head;
-      // Where no list has carried them, all their warm-ups would run again.
-      if (last && this.cache.publicLeaves(last) && last.hash !== this.rootsReadAt?.hash && this.contracts.isInForce) {
+      // Skip blocks at which the public contracts' state is not cached: loading the roots would fetch all of it again.
+      if (last && this.cache.publicLeaves(last) && last.hash !== this.rootsReadAt?.hash && this.contracts.isLoaded) {
         this.rootsReadAt = last;
-        await this.contracts.readRoots(last);
+        await this.contracts.loadStorageRoots(last);
       }
     } finally {
       this.isReadingContracts = false;
     }
   }
 
-  /** Requests fetch nothing. */
+  /** Does nothing: under cover traffic, a request must never trigger a fetch. */
   async prepare(): Promise<void> {}
 
-  protected obstacle(read: PendingRead, now: number): Error | undefined {
+  protected failureOf(read: PendingRead, now: number): Error | undefined {
     if (now > Math.max(read.openedAt, this.answeredAt) + Math.max(MAX_SILENCE, MAX_SILENT_TICKS * this.tick)) {
-      return failed(`${NOT_IN_TIME} ${this.fault}`.trim());
+      return failed(`${TIMEOUT_MESSAGE} ${this.fault}`.trim());
     }
     const limit = Math.max(MAX_WAIT, MAX_TICKS_OF_A_CALL * this.tick);
     if (now > read.openedAt + limit) {
@@ -110,33 +120,33 @@ export class CoverStream extends WaveStream {
           'when the latest block moves.',
       );
     }
-    const { latest } = this.held!;
+    const { latest } = this.pinned!;
     if (isSame(read.block, latest)) {
       return undefined;
     }
-    if (read.call.namesLatest) {
+    if (read.call.followsLatest) {
       return new MorphogenError('EPOCH_REPLACED', 'The latest block has moved.');
     }
     return this.unansweredAt(read.block).length > 0
       ? undefined
       : failed(
           `With coverSeconds, state is looked up only at the latest block, ${latest.number}. What this call needs of ` +
-            `block ${read.block.number} is not at hand: ask for "latest".`,
+            `block ${read.block.number} is not cached: ask for "latest".`,
         );
   }
 
   protected update(read: PendingRead, now: number): void {
-    read.call.setWaiting(read.waits, false, 0, now);
+    read.call.setWaiting(read.isWaiting, false, 0, now);
   }
 
-  /** Fills the wave of a tick, and sets the timer that sends it. */
+  /** Assembles the next wave of PIR lookups, and sets a timer to send it at time `due`. */
   private fillFor(due: number): void {
     const filled = this.fill();
     this.at(due, () => {
       const late = Math.max(0, this.clock.now() - due);
-      // Ticks that this page has slept through are not made up for.
+      // Skip the ticks that were missed while the page was suspended.
       const next = due + this.tick * (1 + Math.floor(late / this.tick));
-      this.at(next - LEAD, () => this.fillFor(next));
+      this.at(next - FILL_LEAD_MILLIS, () => this.fillFor(next));
       void this.send(filled, performance.now() - late);
     });
   }
@@ -145,7 +155,7 @@ export class CoverStream extends WaveStream {
     this.cancelTimer = this.clock.after(due - this.clock.now(), task);
   }
 
-  private fill(): Filled {
+  private fill(): FilledWave {
     const block = this.blockOfThisTick();
     this.cache.addBlock(block);
     const asked = this.unansweredAt(block).flatMap(({ leaves, spotChecked }) =>
@@ -153,10 +163,10 @@ export class CoverStream extends WaveStream {
     );
     const filled = this.waves.fill(
       this.waves.filler(SHAPE, block, new Set(asked)),
-      // A call that is about to begin anew at this block will mostly need the same leaves.
-      [...this.reads.values()].filter((read) => read.call.namesLatest || isSame(read.block, block)),
+      // Include calls for "latest" that are about to restart at this block: they will mostly need the same state.
+      [...this.reads.values()].filter((read) => read.call.followsLatest || isSame(read.block, block)),
       true,
-      // In turn, so that a damaged replica is left without any reaction to its answers.
+      // Round-robin, so that the wallet moves off a faulty replica without visibly reacting to its answers.
       this.replica++,
     );
     this.unanswered.add(filled);
@@ -166,24 +176,24 @@ export class CoverStream extends WaveStream {
 
   private blockOfThisTick(): Block {
     const newest = this.followed!;
-    if (this.held === undefined || this.heldTicks === COVER_TICKS || !this.head.mayStay(this.held, newest)) {
-      this.held = newest;
-      this.heldTicks = 0;
+    if (this.pinned === undefined || this.pinnedTicks === COVER_TICKS || !this.head.mayStay(this.pinned, newest)) {
+      this.pinned = newest;
+      this.pinnedTicks = 0;
       this.head.hold(newest);
     }
-    this.heldTicks++;
-    return this.held.latest;
+    this.pinnedTicks++;
+    return this.pinned.latest;
   }
 
-  private unansweredAt(block: Block): Filled[] {
+  private unansweredAt(block: Block): FilledWave[] {
     return [...this.unanswered].filter((wave) => isSame(wave.block, block));
   }
 
-  private async send(filled: Filled, begin: number): Promise<void> {
+  private async send(filled: FilledWave, begin: number): Promise<void> {
     if (this.flights < MAX_IN_FLIGHT) {
-      await this.fly(filled, begin);
+      await this.exchange(filled, begin);
     } else {
-      this.note(
+      this.reportFault(
         new MorphogenError(
           'UNAVAILABLE',
           `A tick has passed without a wave, since ${MAX_IN_FLIGHT} were on their way: a party does not answer, or the ` +
@@ -191,35 +201,36 @@ export class CoverStream extends WaveStream {
         ),
       );
     }
-    // Later waves may take the leaves that this one has not proved.
+    // This wave of lookups is finished, so later waves can retry whatever it failed to fetch.
     this.unanswered.delete(filled);
     this.serveAll();
   }
 
-  private async fly(filled: Filled, begin: number): Promise<void> {
+  private async exchange(filled: FilledWave, begin: number): Promise<void> {
     this.flights++;
     try {
       const proven = await this.waves.send(filled.block, { ...filled.wave, begin });
       const outcome = outcomeOf(proven);
       if (outcome === 'wrong seal' || outcome === 'unproven') {
-        this.note(outcome === 'unproven' ? unproven() : wrongSeal());
+        this.reportFault(outcome === 'unproven' ? unproven() : wrongSeal());
       }
       if (proven.isIntact) {
         this.answeredAt = this.clock.now();
-        // If only a right seal brought a forgotten block back, later requests for lists would show that.
+        // Do not re-add an evicted block: later requests for state diffs would reveal that this answer passed its
+        // checksums.
         if (this.cache.has(filled.block.hash)) {
-          this.waves.keep(filled, proven);
+          this.waves.cacheResults(filled, proven);
         }
       }
     } catch (error) {
       const { reason, message } = asFailure(error);
-      this.note(new MorphogenError(reason, `A wave has got no answer. ${message}`));
+      this.reportFault(new MorphogenError(reason, `A wave has got no answer. ${message}`));
     } finally {
       this.flights--;
     }
   }
 
-  private note(problem: MorphogenError): void {
+  private reportFault(problem: MorphogenError): void {
     this.fault = problem.message;
     if (!this.isClosed) {
       this.report(problem);

@@ -5,10 +5,10 @@ import { hasCode, PORTFOLIO, type Shape, shapeOf } from './shape.js';
 const MAX_SMALL_CALLS = 8;
 const MAX_SMALL_BYTES = 1024;
 
-/** The burst that some calls would get by themselves. */
+/** The batch size (shape) and number of batches (waves) of PIR lookups that a group of calls would get on its own. */
 export interface Demand {
   readonly shape: Shape;
-  /** How many it has at least. */
+  /** The minimum number of waves (batches of PIR lookups) to send. */
   readonly waves: number;
 }
 
@@ -16,24 +16,29 @@ const sum = (calls: readonly ScheduledCall[], count: (call: ScheduledCall) => nu
   calls.reduce((total, call) => total + count(call), 0);
 
 export function demandOf(calls: readonly ScheduledCall[]): Demand {
-  const areNew = calls.some(({ owed }) => owed !== 'nothing');
-  const haveCode = calls.some(({ owed }) => owed === 'burst with code');
-  const listed = areNew ? sum(calls, (call) => (call.isOfPortfolio ? call.size.listed : 0)) : 0;
+  const areNew = calls.some(({ requiredBurst }) => requiredBurst !== 'none');
+  const haveCode = calls.some(({ requiredBurst }) => requiredBurst === 'with code');
+  const listed = areNew ? sum(calls, (call) => (call.isInPortfolio ? call.size.listed : 0)) : 0;
   if (!haveCode && (listed > MAX_ORDINARY || needPortfolioWave(calls))) {
-    const waves = Math.ceil(listed / PORTFOLIO.places.slots);
+    const waves = Math.ceil(listed / PORTFOLIO.capacity.slots);
     return { shape: PORTFOLIO, waves: Math.min(Math.max(1, waves), PORTFOLIO.lengths.at(-1)!) };
   }
   const areMany = calls.length > MAX_SMALL_CALLS || sum(calls, ({ size }) => size.dataBytes) > MAX_SMALL_BYTES;
   const shape = shapeOf(areMany, haveCode);
-  return { shape, waves: areNew ? shape.leastLength : 1 };
+  return { shape, waves: areNew ? shape.minLength : 1 };
 }
 
-/** Returns whether calls wait for so many leaves of public contracts that the largest shape pays. */
+/**
+ * Returns whether bulk reads are waiting for enough values of public contracts to justify the largest batch of PIR
+ * lookups.
+ */
 export function needPortfolioWave(calls: readonly ScheduledCall[]): boolean {
-  return sum(calls, (call) => (call.isOfPortfolio ? call.listedNeeds : 0)) > MAX_ORDINARY;
+  return sum(calls, (call) => (call.isInPortfolio ? call.listedNeeds : 0)) > MAX_ORDINARY;
 }
 
-/** Returns how many waves calls add to a burst of a shape that covers theirs. */
+/**
+ * Returns how many waves (batches of PIR lookups) to reserve when the calls join a burst with the batch size `running`.
+ */
 export function wavesIn(running: Shape, { shape, waves }: Demand): number {
-  return hasCode(shape) ? running.leastLength : waves;
+  return hasCode(shape) ? running.minLength : waves;
 }

@@ -9,10 +9,16 @@ const CAUSES = {
   unreadable: 'This release cannot read the list',
 } as const;
 
-/** Why a block's list was not followed. It depends on the parties and the chain alone, so a page may show it. */
+/**
+ * Why a block's state diff could not be applied. It depends only on the servers and the chain, so it is safe to
+ * display.
+ */
 export type ListOutcome = keyof typeof CAUSES;
 
-/** Returns why the digests that the two parties state for a change list are of no use, if that is so. */
+/**
+ * Compares the digests that the two PIR servers announce for a block's state diff. Returns the problem if one is
+ * missing or they differ.
+ */
 export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): ListOutcome | undefined {
   if (zero === undefined) {
     return one === undefined ? 'unstated' : 'unstated by party 0';
@@ -23,7 +29,7 @@ export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): 
   return zero === one ? undefined : 'digests differ';
 }
 
-/** Returns what the user is told of a block whose list was not followed. */
+/** Returns the warning for the user about a block whose state diff could not be applied. */
 export function missedList(outcome: ListOutcome, block: number): MorphogenError {
   return new MorphogenError(
     outcome === 'digests differ' ? 'PARTIES_DISAGREE' : 'UNAVAILABLE',

@@ -2,12 +2,15 @@ import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
 import { accountOf, isCode } from './leaf.js';
 import type { ScheduledCall } from './scheduled-call.js';
-import type { Proof, StateCache, Value } from './state-cache.js';
+import type { Proof, StateCache } from './state-cache.js';
+import type { Value } from './value.js';
 
 /**
- * Where a failure arose. Its reason cannot tell that, since a party chooses the reason of a refusal.
- * - `leaf`: a leaf could not be proved under right seals, so the failure depends on what was read.
- * - `wave`: a wave was refused, damaged or late, whatever was in it.
+ * Where a failure arose. The error code cannot tell, since an untrusted server chooses it.
+ *
+ * `leaf`: one value's proof failed although all row checksums were correct, so the failure depends on what was read.
+ *
+ * `wave`: a whole batch of PIR lookups was refused, corrupt or late, regardless of what it asked for.
  */
 export type Origin = 'leaf' | 'wave';
 
@@ -16,10 +19,15 @@ export interface Failure {
   readonly error: Error;
 }
 
-/** What a request still lacks of the state, and what it has found. Secret. */
+/**
+ * The accounts, slots and code that one request is still waiting for, and the values found so far. Holds private data.
+ */
 export class PendingRead {
   readonly openedAt: number;
-  /** The block that it reads. That of its call changes first when a burst moves, so that no value of the new one gets here. */
+  /**
+   * The block whose state is read. After a reorg, `call.block` changes first and this field only when the request
+   * restarts, so values of two blocks never mix.
+   */
   block: Block;
   needs: readonly Leaf[] = [];
   guesses: readonly Leaf[] = [];
@@ -35,34 +43,37 @@ export class PendingRead {
     this.openedAt = call.since;
   }
 
-  get waits(): boolean {
+  get isWaiting(): boolean {
     return this.needs.length > 0 && this.failure === undefined;
   }
 
-  /** Fails it as soon as it needs a lookup. The first failure counts. */
+  /** Records an error that the request throws as soon as it needs a PIR lookup. Only the first error is kept. */
   fail(origin: Origin, error: Error | undefined): void {
     if (this.failure === undefined && error !== undefined) {
       this.failure = { origin, error };
     }
   }
 
-  /** Takes what is known of its needs. Its wait begins anew with each leaf that it gets. */
-  takeFrom(cache: StateCache, now: number): void {
-    const lacking: Leaf[] = [];
+  /** Resolves as many needed values as possible from the cache. Any progress resets the request's timeout. */
+  resolveFrom(cache: StateCache, now: number): void {
+    const missing: Leaf[] = [];
     for (const leaf of this.needs) {
       const value = this.withProofs ? cache.proof(this.block, leaf) : cache.find(this.block, leaf);
       if (value !== undefined) {
         this.found.set(leaf, value);
       } else {
-        lacking.push(leaf);
+        missing.push(leaf);
         this.fail('leaf', cache.failure(this.block, leaf));
       }
     }
-    this.waitingSince = lacking.length < this.needs.length ? now : this.waitingSince;
-    this.needs = lacking;
+    this.waitingSince = missing.length < this.needs.length ? now : this.waitingSince;
+    this.needs = missing;
   }
 
-  /** Returns whether it lacks the code of an account that is known, which only a wave with code can bring. */
+  /**
+   * Returns whether the request is waiting for the bytecode of a cached account. Only some batches of lookups can fetch
+   * code.
+   */
   needsCode(cache: StateCache): boolean {
     return this.needs.some((leaf) => isCode(leaf) && cache.find(this.block, accountOf(leaf)) !== undefined);
   }

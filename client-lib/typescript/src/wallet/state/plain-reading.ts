@@ -3,21 +3,22 @@ import type { PlainReader } from '../../read/plain-reader.js';
 import type { AccountLeaf, Leaf } from '../evm/leaves.js';
 import type { CodeStore } from './code-store.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
-import { leavesOf, type Value } from './state-cache.js';
+import { leavesOf } from './state-cache.js';
+import type { Value } from './value.js';
 
 /**
- * Reads leaves of warm-ups in the clear, at one block. It sees nothing that was read privately, so what it asks for cannot
- * depend on that.
+ * Reads public contracts' state at one block without PIR, so the servers see the keys. It has no access to privately
+ * read state, which therefore cannot influence its requests.
  */
 export class PlainReading {
-  /** @param values the public accounts and slots that lists have carried to the block */
+  /** @param values the public accounts and slots already cached at this block, which need no fetch */
   constructor(
     private readonly reader: PlainReader,
     private readonly publicCodes: CodeStore,
     private readonly values = new Map<Leaf, Value>(),
   ) {}
 
-  /** Returns all of these leaves; fails if neither party supplies one. */
+  /** Returns the values of all given accounts, slots and code. Throws if neither server supplies one. */
   async read(leaves: readonly Leaf[]): Promise<Map<Leaf, Value>> {
     await this.fetchAccounts(leaves);
     const hashOf = (leaf: Leaf): Hex => (this.values.get(accountOf(leaf)) as AccountLeaf).codeHash;
@@ -42,9 +43,9 @@ export class PlainReading {
 
   private async codes(hashes: readonly Hex[]): Promise<Map<Hex, Hex | undefined>> {
     const codes = new Map(hashes.map((hash) => [hash, this.publicCodes.find(hash)]));
-    const lacking = [...codes.keys()].filter((hash) => codes.get(hash) === undefined);
-    const fetched = lacking.length > 0 ? await this.reader.codes(lacking) : new Map<Hex, Hex>();
-    for (const hash of lacking) {
+    const missing = [...codes.keys()].filter((hash) => codes.get(hash) === undefined);
+    const fetched = missing.length > 0 ? await this.reader.codes(missing) : new Map<Hex, Hex>();
+    for (const hash of missing) {
       codes.set(hash, fetched.get(hash));
       this.publicCodes.add(fetched.get(hash)!, hash);
     }

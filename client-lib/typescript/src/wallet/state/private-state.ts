@@ -11,37 +11,43 @@ import { BurstStream } from './burst-stream.js';
 import { profileOf, profileOfCalls } from './call-profile.js';
 import { CodeStore } from './code-store.js';
 import { CoverStream } from './cover-stream.js';
-import { Kept } from './kept.js';
-import { ListFollower } from './list-follower.js';
+import { PersistedJson } from './persisted-json.js';
+import { StateDiffFollower } from './state-diff-follower.js';
 import { type ListSetup, PublicContracts } from './public-contracts.js';
 import { Reading, type Sources } from './reading.js';
-import { RememberedReads } from './remembered-reads.js';
+import { ReadHistory } from './read-history.js';
 import { StateCache } from './state-cache.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import { Waves } from './waves.js';
 
-/** Where the private state is kept. */
+/** Storage settings for the wallet's code cache, read history and back-off. */
 export interface StateNotes {
   readonly notes: Notes;
   readonly chainId: number;
-  /** Whether code, and which leaves were read, outlive the page. If not, what an earlier page has kept is deleted. */
+  /** Whether cached code and the read history persist across page loads. If false, previously stored data is erased. */
   readonly remembers: boolean;
 }
 
-/** When waves leave. */
+/**
+ * Timing of PIR lookups: the pause after each round trip in milliseconds, and the interval of cover traffic, if
+ * enabled.
+ */
 export interface Pacing {
   readonly roundPause: number;
   readonly coverSeconds: number | undefined;
 }
 
-/** The chain's state as wallets ask for it. The parties see bursts of waves or cover traffic, and that lists are followed. */
+/**
+ * Entry point for reading Ethereum state privately. The PIR servers see padded batches of lookups and downloads of
+ * public data, but not which accounts or slots the user reads.
+ */
 export class PrivateState {
   private readonly stream: BurstStream | CoverStream;
-  private readonly remembered: RememberedReads;
+  private readonly remembered: ReadHistory;
   private readonly sources: Sources;
-  private readonly keptBackOff: Kept<Pick<BackOff, 'millis' | 'until'>>;
+  private readonly backOffStore: PersistedJson<Pick<BackOff, 'millis' | 'until'>>;
 
-  /** @param wrongAnswer hears what the user should know of a party's answers */
+  /** @param wrongAnswer receives warnings for the user about invalid or missing answers from a PIR server */
   constructor(
     parties: PartiesWithPlainReads,
     private readonly head: ChainHead,
@@ -55,50 +61,54 @@ export class PrivateState {
     wrongAnswer: (problem: MorphogenError) => void,
     suspects: SuspectContracts,
   ) {
-    const secret = <T>(key: string): Kept<T> => (remembers ? new Kept(notes, key) : Kept.forgotten(notes, key));
-    this.remembered = new RememberedReads(secret(`morphogen-reads-${chainId}`));
-    // Public code lies apart: if code that was read privately spared a read in the clear, that would show.
+    const secret = <T>(key: string): PersistedJson<T> => (remembers ? new PersistedJson(notes, key) : PersistedJson.erase(notes, key));
+    this.remembered = new ReadHistory(secret(`morphogen-reads-${chainId}`));
+    // Public contracts have a separate code cache: skipping a visible fetch would reveal that the code had been read
+    // privately.
     const cache = new StateCache(
       new CodeStore(secret('morphogen-code')),
       new CodeStore(secret('morphogen-public-code')),
       new Set(list.contracts),
       coverSeconds === undefined,
     );
-    const lists = new ListFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
-    const contracts = new PublicContracts(list, parties, head, lists, cache, usage);
-    const waves = new Waves(parties, lists, cache, this.remembered);
+    const stateDiffs = new StateDiffFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
+    const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
+    const waves = new Waves(parties, stateDiffs, cache, this.remembered);
     this.stream =
       coverSeconds === undefined
-        ? new BurstStream(waves, head, lists, contracts, cache, roundPause, clock, {
+        ? new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock, {
             wrongAnswer,
             backOffChanged: (backOff) => this.saveBackOff(backOff),
           })
-        : new CoverStream(waves, head, lists, contracts, cache, 1000 * coverSeconds, clock, wrongAnswer);
+        : new CoverStream(waves, head, stateDiffs, contracts, cache, 1000 * coverSeconds, clock, wrongAnswer);
     this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
-    // People load a page anew when it shows errors, which must not give a liar its next guess.
-    this.keptBackOff = new Kept(notes, 'morphogen-pause');
-    this.keptBackOff.load(({ millis, until }) => {
+    // Persist the back-off: users reload a page that shows errors, which must not let a malicious server probe again
+    // sooner.
+    this.backOffStore = new PersistedJson(notes, 'morphogen-pause');
+    this.backOffStore.load(({ millis, until }) => {
       const stored = new BackOff(Number(millis) || 0, Number(until) || 0);
-      this.setBackOff(stored.onClock(clock.wallTime(), clock.now()));
+      this.setBackOff(stored.toClock(clock.wallTime(), clock.now()));
     });
   }
 
-  /** Whether a burst runs, or a wave of cover traffic is on its way. */
+  /** Whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
   get isAsking(): boolean {
     return this.stream.isRunning;
   }
 
-  /** Opens a request for these leaves. */
+  /** Opens a state reader for a request that reads these accounts, slots or code directly, such as eth_getBalance. */
   open(leaves: readonly Leaf[], signal: AbortSignal | undefined): Reading {
     return new Reading(this.sources, profileOf(leaves, this.sources.contracts), signal);
   }
 
-  /** Opens a request that the EVM runs. */
+  /** Opens a state reader for a request that executes in the EVM, such as eth_call. */
   openCalls(method: string, parameters: readonly unknown[], signal: AbortSignal | undefined): Reading {
     return new Reading(this.sources, profileOfCalls(method, parameters, this.sources.contracts), signal);
   }
 
-  /** Carries what is known to a new block, and reads what is due of the public contracts, if the wallet is in use. */
+  /**
+   * Brings the cached state, including that of the public contracts, up to the newest block, if the wallet is in use.
+   */
   async follow(): Promise<void> {
     const { stream, head } = this;
     await (stream instanceof CoverStream
@@ -106,7 +116,7 @@ export class PrivateState {
       : stream.prepare(head.last));
   }
 
-  /** Fails the requests that have waited too long, and writes to the notes what has changed. Call it on a clock. */
+  /** Fails requests that have timed out, and persists any changes. Call it periodically. */
   tick(): void {
     this.stream.serveAll();
     this.sources.cache.codes.save();
@@ -114,7 +124,7 @@ export class PrivateState {
     this.remembered.save();
   }
 
-  /** Ends the back-off, because the user says so. */
+  /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */
   resume(): void {
     this.saveBackOff(BackOff.NONE);
     this.setBackOff(BackOff.NONE);
@@ -125,7 +135,7 @@ export class PrivateState {
     this.tick();
   }
 
-  /** Cover traffic has none. */
+  /** Sets the back-off for on-demand lookups. Does nothing under cover traffic, which never backs off. */
   private setBackOff(backOff: BackOff): void {
     if (this.stream instanceof BurstStream) {
       this.stream.setBackOff(backOff);
@@ -133,8 +143,8 @@ export class PrivateState {
   }
 
   private saveBackOff(backOff: BackOff): void {
-    const { millis, until } = backOff.onClock(this.clock.now(), this.clock.wallTime());
-    this.keptBackOff.markChanged();
-    this.keptBackOff.save(() => ({ millis, until: Math.max(0, Math.round(until)) }));
+    const { millis, until } = backOff.toClock(this.clock.now(), this.clock.wallTime());
+    this.backOffStore.markChanged();
+    this.backOffStore.save(() => ({ millis, until: Math.max(0, Math.round(until)) }));
   }
 }

@@ -7,26 +7,31 @@ import { isSame } from '../head/head.js';
 import type { PartiesWithPlainReads } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { isCode } from './leaf.js';
-import type { ListFollower } from './list-follower.js';
+import type { StateDiffFollower } from './state-diff-follower.js';
 import { PlainReading } from './plain-reading.js';
 import { PublicLeaves, type WarmUp } from './public-leaves.js';
-import type { StateCache, Value } from './state-cache.js';
+import type { StateCache } from './state-cache.js';
+import type { Value } from './value.js';
 import type { WarmUpRunner } from './warm-up-runner.js';
 
-/** The code of so many contracts is handed to the EVM at once. */
-const AT_ONCE = 512;
-/** After failures, or a gap in the lists, the list is read again within so many blocks. */
+/** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
+const BATCH_SIZE = 512;
+/** Maximum number of blocks to wait before reloading the public contracts, after failures or a missed state diff. */
 const MAX_RETRY_BLOCKS = 64;
 
-/** How far the list of public contracts is read. Calls wait until all are read, or reading has failed. */
+/** Progress of preloading the list of public contracts. Calls wait until all are loaded, or loading has failed. */
 export interface ListProgress {
   readonly read: number;
   readonly total: number;
-  /** Why the list cannot be read. Calls then fetch these contracts privately, which is slow, and it is tried again. */
+  /**
+   * Why the public contracts could not be preloaded. Until a retry succeeds, calls fetch them by PIR, which is slow.
+   */
   readonly failure?: string;
 }
 
-/** The contracts of the list, who runs their warm-ups, and who hears how far they are. */
+/**
+ * The public contracts' addresses, the runner of the calls that find their state to preload, and a progress callback.
+ */
 export interface ListSetup {
   readonly contracts: readonly Hex[];
   readonly runner: WarmUpRunner;
@@ -36,13 +41,14 @@ export interface ListSetup {
 interface Attempt {
   readonly periodOfUse: number;
   readonly block: Block;
-  /** In a row; 0 if it succeeded. */
+  /** The number of consecutive failures; 0 if this attempt succeeded. */
   readonly failures: number;
 }
 
 /**
- * Reads the list of public contracts in the clear, and keeps it current. What it reads depends on the list, the chain,
- * whether the wallet is in use and the blocks of its portfolios' bursts; never on what a call names or finds.
+ * Preloads the code and shared state of the public contracts (a configured set, such as popular tokens) without PIR,
+ * and keeps them current. The servers see these reads, so they depend only on that set, the chain, whether the wallet
+ * is in use and the blocks of its bulk reads; never on a call's arguments or results.
  */
 export class PublicContracts {
   private readonly listed: ReadonlySet<Hex>;
@@ -53,15 +59,18 @@ export class PublicContracts {
     private readonly setup: ListSetup,
     private readonly parties: PartiesWithPlainReads,
     private readonly head: ChainHead,
-    private readonly lists: ListFollower,
+    private readonly stateDiffs: StateDiffFollower,
     private readonly cache: StateCache,
     private readonly usage: Usage,
   ) {
     this.listed = new Set(setup.contracts);
   }
 
-  /** Whether calls are scheduled by the list: the last attempt to read it has succeeded. */
-  get isInForce(): boolean {
+  /**
+   * Whether the last attempt to preload the public contracts succeeded. If not, calls treat them like any other
+   * contract.
+   */
+  get isLoaded(): boolean {
     return this.last?.failures === 0;
   }
 
@@ -70,39 +79,41 @@ export class PublicContracts {
   }
 
   /**
-   * Reads what is due at the latest block, or waits for who does. Calls do this first: if they raced the list, their
-   * bursts would show how far it had got.
+   * Refreshes the public contracts at the latest block if needed, or waits for a refresh in progress. Calls do this
+   * first: if they raced the refresh, their PIR traffic would reveal whether it had reached their contracts.
    */
   async update(): Promise<void> {
-    if ((await this.due()) !== undefined) {
+    if ((await this.catchUpAndFindDueBlock()) !== undefined) {
       await this.updating.run(async () => {
-        const latest = await this.due();
+        const latest = await this.catchUpAndFindDueBlock();
         if (latest !== undefined) {
-          await this.attempt(latest, () => this.current(latest));
+          await this.attempt(latest, () => this.refresh(latest));
         }
       });
     }
   }
 
   /**
-   * Makes sure of the storage roots at a block, so that a portfolio's slots need no places for their accounts. Returns
-   * whether anything had to be read.
+   * Loads the public contracts' missing storage roots at a block, so that their slots can be proven without PIR lookups
+   * of their accounts. Returns whether a fetch was needed.
    */
-  async readRoots(block: Block): Promise<boolean> {
+  async loadStorageRoots(block: Block): Promise<boolean> {
     return this.updating.run(async () => {
       const known = this.cache.publicLeaves(block);
       if (known?.withoutRoot.length === 0) {
         return false;
       }
-      await this.attempt(block, () => (known ? this.withRoots(known, block) : this.current(block)));
+      await this.attempt(block, () => (known ? this.withRoots(known, block) : this.refresh(block)));
       return true;
     });
   }
 
-  /** Returns the latest block, if something is to be read at it. */
-  private async due(): Promise<Block | undefined> {
+  /**
+   * Applies state diffs up to the latest block, and returns that block if the public contracts need a refresh at it.
+   */
+  private async catchUpAndFindDueBlock(): Promise<Block | undefined> {
     const latest = this.listed.size > 0 && this.usage.isInUse ? this.head.last : undefined;
-    await this.lists.follow(latest);
+    await this.stateDiffs.follow(latest);
     return latest && this.isDue(latest) ? latest : undefined;
   }
 
@@ -114,10 +125,11 @@ export class PublicContracts {
     }
     const known = this.cache.publicLeaves(latest);
     if (known !== undefined) {
-      return known.outdated.length > 0 || !this.isInForce;
+      return known.outdated.length > 0 || !this.isLoaded;
     }
-    // Where no list carries it, reading it at each block would cost more than it saves.
-    return before === undefined || (blocks >= MAX_RETRY_BLOCKS && this.cache.isCarriedTo(latest));
+    // Without state diffs to keep the public contracts current, reloading them at every block would cost more than it
+    // saves.
+    return before === undefined || (blocks >= MAX_RETRY_BLOCKS && this.cache.isLinkedToParent(latest));
   }
 
   private async withRoots(known: PublicLeaves, block: Block): Promise<PublicLeaves> {
@@ -136,8 +148,11 @@ export class PublicContracts {
     }
   }
 
-  /** Runs the warm-ups that lists have not carried to a block, or have outdated. */
-  private async current(block: Block): Promise<PublicLeaves> {
+  /**
+   * Returns the public contracts' preloaded state at a block, re-running the warm-up calls whose results are missing or
+   * outdated.
+   */
+  private async refresh(block: Block): Promise<PublicLeaves> {
     const known = this.cache.publicLeaves(block);
     const reading = this.reading(block, known?.all());
     const contracts = known?.outdated ?? this.setup.contracts;
@@ -145,7 +160,7 @@ export class PublicContracts {
     const tell = (): void => (known ? undefined : this.setup.tell({ read: warmUps.length, total: contracts.length }));
     while (warmUps.length < contracts.length) {
       tell();
-      warmUps.push(...(await this.warmUps(contracts.slice(warmUps.length, warmUps.length + AT_ONCE), block, reading)));
+      warmUps.push(...(await this.warmUps(contracts.slice(warmUps.length, warmUps.length + BATCH_SIZE), block, reading)));
     }
     tell();
     return known?.replacing(warmUps) ?? new PublicLeaves(warmUps);

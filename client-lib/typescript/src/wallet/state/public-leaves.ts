@@ -1,22 +1,27 @@
 import type { Hex } from '../../hex.js';
 import type { AccountLeaf, Leaf } from '../evm/leaves.js';
 import { UNKNOWN_ROOT } from './block-writes.js';
-import type { Value } from './state-cache.js';
+import type { Value } from './value.js';
 
-/** The accounts and slots that one contract's warm-up has read, its own account among them. */
+/**
+ * The accounts and slots read by a public contract's warm-up (fixed calls that find the state which every user needs,
+ * such as a proxy's implementation). Includes the contract's own account.
+ */
 export interface WarmUp {
   readonly contract: Hex;
   readonly values: ReadonlyMap<Leaf, Value>;
-  /** Whether one of its slots or codes has changed since it ran, so that it may read others now. */
+  /** Whether a preloaded slot or code hash has changed, so that the contract may now read other state. */
   readonly isOutdated: boolean;
 }
 
 type Change = (leaf: Leaf, before: Value) => Value;
 
-/** What of a value decides which other leaves a warm-up reads. */
-const wayOf = (value: Value): Hex => (typeof value === 'string' ? value : value.codeHash);
+/**
+ * The part of a value that can change which state a contract reads next: a slot's content, or an account's code hash.
+ */
+const controlValueOf = (value: Value): Hex => (typeof value === 'string' ? value : value.codeHash);
 
-/** Returns the same warm-up if nothing changes. */
+/** Applies `change` to each preloaded value of one contract. Returns the same instance if no value changes. */
 function changed(warmUp: WarmUp, change: Change): WarmUp {
   let values: Map<Leaf, Value> | undefined;
   let { isOutdated } = warmUp;
@@ -24,25 +29,28 @@ function changed(warmUp: WarmUp, change: Change): WarmUp {
     const after = change(leaf, before);
     if (after !== before) {
       (values ??= new Map(warmUp.values)).set(leaf, after);
-      isOutdated ||= wayOf(after) !== wayOf(before);
+      isOutdated ||= controlValueOf(after) !== controlValueOf(before);
     }
   }
   return values === undefined ? warmUp : { contract: warmUp.contract, values, isOutdated };
 }
 
-/** What the warm-ups of all public contracts have read, at one block. Blocks share what they have not changed. */
+/**
+ * The preloaded accounts and slots of all public contracts at one block. Immutable; unchanged entries are shared
+ * between blocks.
+ */
 export class PublicLeaves {
   constructor(
     private readonly warmUps: readonly WarmUp[],
-    private readonly places: ReadonlyMap<Hex, number> = new Map(warmUps.map(({ contract }, i) => [contract, i])),
+    private readonly indexes: ReadonlyMap<Hex, number> = new Map(warmUps.map(({ contract }, i) => [contract, i])),
   ) {}
 
-  /** The contracts whose warm-up must run again. */
+  /** The contracts that must be preloaded again, because a slot or code that they depend on has changed. */
   get outdated(): Hex[] {
     return this.warmUps.filter(({ isOutdated }) => isOutdated).map(({ contract }) => contract);
   }
 
-  /** The contracts whose storage an access list has changed. */
+  /** The contracts whose storage root is unknown: a block access list changed their storage, and gives no new root. */
   get withoutRoot(): Hex[] {
     return this.warmUps
       .filter(({ contract, values }) => (values.get(contract) as AccountLeaf).storageHash === UNKNOWN_ROOT)
@@ -50,27 +58,27 @@ export class PublicLeaves {
   }
 
   warmUpOf(contract: Hex): WarmUp | undefined {
-    const place = this.places.get(contract);
-    return place === undefined ? undefined : this.warmUps[place];
+    const index = this.indexes.get(contract);
+    return index === undefined ? undefined : this.warmUps[index];
   }
 
-  /** Returns the accounts and slots of all warm-ups. */
+  /** Returns the preloaded accounts and slots of all public contracts. */
   all(): Map<Leaf, Value> {
     return new Map(this.warmUps.flatMap(({ values }) => [...values]));
   }
 
-  /** Returns the same leaves with what a function makes of each value. */
+  /** Returns a copy with `change` applied to the value of each account and slot. */
   with(change: Change): PublicLeaves {
     return new PublicLeaves(
       this.warmUps.map((one) => changed(one, change)),
-      this.places,
+      this.indexes,
     );
   }
 
-  /** Returns these in place of the same contracts' warm-ups. */
+  /** Returns a copy in which `newer` replaces the preloaded state of the same contracts. */
   replacing(newer: readonly WarmUp[]): PublicLeaves {
     const all = [...this.warmUps];
-    newer.forEach((one) => (all[this.places.get(one.contract)!] = one));
-    return new PublicLeaves(all, this.places);
+    newer.forEach((one) => (all[this.indexes.get(one.contract)!] = one));
+    return new PublicLeaves(all, this.indexes);
   }
 }

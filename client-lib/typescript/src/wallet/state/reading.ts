@@ -7,25 +7,26 @@ import { MAX_ORDINARY } from './call-size.js';
 import { accountOf, isCode } from './leaf.js';
 import type { PendingRead } from './pending-read.js';
 import type { PublicContracts } from './public-contracts.js';
-import type { RememberedReads } from './remembered-reads.js';
-import type { Proof, StateCache, Value } from './state-cache.js';
+import type { ReadHistory } from './read-history.js';
+import type { Proof, StateCache } from './state-cache.js';
+import type { Value } from './value.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import type { WaveStream } from './wave-stream.js';
 
-/** What all requests share. */
+/** The lookup sender, caches and read history that all requests share. */
 export interface Sources {
   readonly stream: WaveStream;
   readonly contracts: PublicContracts;
   readonly cache: StateCache;
-  readonly remembered: RememberedReads;
+  readonly remembered: ReadHistory;
   readonly suspects: SuspectContracts;
 }
 
-/** One request's reads. Secret. */
+/** Reads state for one RPC request, from the cache or by PIR. Holds private data. */
 export class Reading {
   private pending: PendingRead | undefined;
 
-  /** @param signal tells that the client has left */
+  /** @param signal fires when the caller cancels the request */
   constructor(
     private readonly sources: Sources,
     private readonly profile: CallProfile,
@@ -35,33 +36,37 @@ export class Reading {
   private readonly abandon = (): void => {
     const read = this.pending!;
     this.sources.stream.abandon(read);
-    // Libraries ask again after their timeout, and each new try would add all its waves to the burst.
+    // Record a cancelled bulk read as seen. Client libraries retry after a timeout, and each retry would otherwise add
+    // all the padding lookups of a first-time call.
     if (this.profile.isListed && read.call.size.listed > MAX_ORDINARY) {
       this.done(this.remembered);
     }
   };
 
-  /** The accounts and codes that the request names. The EVM has the code of public contracts already. */
+  /**
+   * The accounts and code that the request's parameters mention, for prefetching. Omits public contracts' code, which
+   * the EVM already has.
+   */
   get named(): readonly Leaf[] {
     return this.profile.named.filter((leaf) => !isCode(leaf) || !this.warmUpOf(accountOf(leaf)));
   }
 
-  /** At how many blocks a request for the latest one may begin. */
+  /** The maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
   get maxAttempts(): number {
     return this.sources.stream.maxAttempts;
   }
 
-  /** What the same request read last time. */
+  /** The accounts, slots and code that the same request read last time. */
   get remembered(): readonly Leaf[] {
     return this.sources.remembered.of(this.profile);
   }
 
   /**
-   * Begins at a block, or begins anew at another.
+   * Starts reading state at a block, or restarts at another.
    *
-   * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
+   * @param followsLatest whether the request asked for "latest", and so moves along when the latest block changes
    */
-  async begin(block: Block, namesLatest: boolean): Promise<void> {
+  async begin(block: Block, followsLatest: boolean): Promise<void> {
     const { stream, contracts, remembered } = this.sources;
     await stream.prepare(block);
     if (this.signal?.aborted) {
@@ -72,31 +77,37 @@ export class Reading {
       return;
     }
     const { isListed, size } = this.profile;
-    const ofNew = contracts.isInForce && isListed ? 'burst' : 'burst with code';
-    const owed = remembered.isNew(this.profile) ? ofNew : 'nothing';
-    this.pending = stream.open(block, namesLatest, owed, contracts.isInForce ? size : { ...size, listed: 0 });
+    const burstIfNew = contracts.isLoaded && isListed ? 'without code' : 'with code';
+    const requiredBurst = remembered.isNew(this.profile) ? burstIfNew : 'none';
+    this.pending = stream.open(block, followsLatest, requiredBurst, contracts.isLoaded ? size : { ...size, listed: 0 });
     this.signal?.addEventListener('abort', this.abandon);
   }
 
-  /** Returns the accounts and slots that a public contract's warm-up has read. They may serve only calls into that contract. */
+  /**
+   * Returns the accounts and slots preloaded for a public contract. For privacy, only calls into that contract may use
+   * them.
+   */
   warmUpOf(contract: Hex): ReadonlyMap<Leaf, Value> | undefined {
     return this.sources.cache.publicLeaves(this.pending!.block)?.warmUpOf(contract)?.values;
   }
 
   /**
-   * Waits for the needed leaves, and returns them with those guesses that are known by then. The guesses get the places
-   * that are free in waves, until the next call.
+   * Waits for the values in `needs`, and returns them with those `guesses` that are cached by then. Until the next
+   * read, the guesses are prefetched with the spare capacity of PIR batches.
    */
   read(needs: readonly Leaf[], guesses: readonly Leaf[] = []): Promise<Map<Leaf, Value>> {
     return this.await(needs, guesses, false) as Promise<Map<Leaf, Value>>;
   }
 
-  /** Waits for accounts and slots with their proofs. */
+  /** Waits for the given accounts and slots, and returns them with their Merkle proofs. */
   prove(needs: readonly Leaf[]): Promise<Map<Leaf, Proof>> {
     return this.await(needs, [], true) as Promise<Map<Leaf, Proof>>;
   }
 
-  /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
+  /**
+   * Records that the request has finished, successfully or not, and which state it read. A repeat is no longer padded
+   * as a first-time call.
+   */
   done(read: readonly Leaf[]): void {
     this.sources.suspects.note(this.profile, this.remembered, read);
     this.sources.remembered.add(this.profile, read);
@@ -119,7 +130,8 @@ export class Reading {
     if (failure === undefined) {
       return read.found;
     }
-    // Such a failure depends on what was read, so the wallet's retry must not cause another burst.
+    // This failure depends on what was read. Record the call as seen, so that a retry causes no traffic that would
+    // reveal the failure.
     if (failure.origin === 'leaf') {
       this.done(this.remembered);
     }

@@ -2,48 +2,51 @@ import type { Block } from '../../read/account.js';
 import { type CallSize, MAX_ORDINARY } from './call-size.js';
 
 /**
- * The burst that a call still has to cause, even if all that it reads is at hand.
- * - `burst`: it is new, and calls public contracts alone.
- * - `burst with code`: it is new, or has lacked code.
+ * The burst of PIR lookups that a call must still cause even if all its state is cached, so that traffic does not
+ * reveal cache hits. A first-time call of public contracts alone needs one `without code`. Other first-time calls, and
+ * calls that miss the code cache, need one `with code`.
  */
-export type Owed = 'nothing' | 'burst' | 'burst with code';
+export type RequiredBurst = 'none' | 'without code' | 'with code';
 
-/** What the schedule knows of a wallet's call. */
+/** The scheduler's view of one RPC call. */
 export class ScheduledCall {
-  /** Whether it is a portfolio, or has come with so many others that together they are one. */
-  isOfPortfolio: boolean;
+  /** Whether the call is a portfolio (bulk read), by its own size or together with the calls queued beside it. */
+  isInPortfolio: boolean;
   isOpen = true;
-  waits = false;
+  isWaiting = false;
   needsCode = false;
-  /** For how many leaves of public contracts it waits. */
+  /** The number of values that the call is waiting for in contracts on the list of public contracts. */
   listedNeeds = 0;
 
-  /** @param since since when it wants a burst */
+  /** @param since the time at which the call began to need PIR lookups, in milliseconds */
   constructor(
     public block: Block,
-    readonly namesLatest: boolean,
-    public owed: Owed,
+    readonly followsLatest: boolean,
+    public requiredBurst: RequiredBurst,
     readonly size: CallSize,
     public since: number,
   ) {
-    this.isOfPortfolio = size.targets > MAX_ORDINARY;
+    this.isInPortfolio = size.targets > MAX_ORDINARY;
   }
 
   get wantsBurst(): boolean {
-    return this.waits || this.owed !== 'nothing';
+    return this.isWaiting || this.requiredBurst !== 'none';
   }
 
-  /** Whether it is in the EVM, and so may lack more soon. */
-  get runs(): boolean {
-    return this.isOpen && !this.waits;
+  /** Whether the call is executing in the EVM, and so may soon need more state. */
+  get isExecuting(): boolean {
+    return this.isOpen && !this.isWaiting;
   }
 
-  /** Says whether it waits for a lookup, whether for one of code, and for how many leaves of public contracts. */
+  /**
+   * Records whether the call is waiting for a PIR lookup, whether it needs bytecode, and how many values of public
+   * contracts it needs.
+   */
   setWaiting(forLookup: boolean, forCode: boolean, forListed: number, now: number): void {
     if (!this.wantsBurst) {
       this.since = now;
     }
-    this.waits = forLookup;
+    this.isWaiting = forLookup;
     this.needsCode = forLookup && forCode;
     this.listedNeeds = forLookup ? forListed : 0;
   }

@@ -3,23 +3,28 @@ import type { ProvenWave, Wave } from '../../read/wave.js';
 import type { Leaf } from '../evm/leaves.js';
 import { UNKNOWN_ROOT } from './block-writes.js';
 import { isCode } from './leaf.js';
-import { provenBy, type StateCache, type Value } from './state-cache.js';
+import { provenBy, type StateCache } from './state-cache.js';
+import type { Value } from './value.js';
 import type { WaveFiller } from './wave-filler.js';
 
 /**
- * Proves leaves anew that change lists have carried, in the places of waves that would hold dummies. What they prove is
- * compared and not kept: else a later burst would show how many places were spare. Secret.
+ * Audits change lists (the PIR servers' unproven state diffs) by fetching Merkle proofs of cached values in place of
+ * dummy lookups. The results are compared but not cached: otherwise later traffic would reveal how many lookups were
+ * spare. Holds private data.
  */
 export class SpotChecks {
-  /** Those that have had their turn, until all have. */
+  /** The accounts and slots already audited in this round-robin pass. Cleared once all have been. */
   private checked = new Set<Leaf>();
 
   constructor(private readonly cache: StateCache) {}
 
-  /** Gives a wave's spare places to those of these leaves whose turn it is, and returns what it has added. */
+  /**
+   * Fills the spare capacity of a wave of PIR lookups with the cached values that are next to be audited, and returns
+   * those added.
+   */
   fill(filler: WaveFiller, block: Block, leaves: readonly Leaf[]): Set<Leaf> {
     const { cache } = this;
-    if (!cache.restsOnChangeList(block)) {
+    if (!cache.dependsOnChangeList(block)) {
       return new Set();
     }
     const carried = leaves.filter((leaf) => !isCode(leaf) && !cache.proof(block, leaf) && cache.find(block, leaf));
@@ -35,11 +40,14 @@ export class SpotChecks {
     return new Set(added);
   }
 
-  /** Returns whether a wave proves that a value which a change list has carried is wrong. */
-  findsFault(asked: Wave, wave: ProvenWave): boolean {
+  /**
+   * Returns whether a fetched Merkle proof contradicts a cached value that relies on a change list (the PIR servers'
+   * state diff).
+   */
+  contradictsCache(asked: Wave, wave: ProvenWave): boolean {
     const { cache } = this;
     return (
-      cache.restsOnChangeList(wave.block) &&
+      cache.dependsOnChangeList(wave.block) &&
       provenBy(asked, wave).some(({ leaf, value }) => differ(cache.find(wave.block, leaf) ?? value, value))
     );
   }

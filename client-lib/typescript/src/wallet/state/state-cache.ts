@@ -11,25 +11,28 @@ import type { BlockWrites } from './block-writes.js';
 import type { CodeStore } from './code-store.js';
 import { accountOf, isCode } from './leaf.js';
 import type { PublicLeaves } from './public-leaves.js';
+import type { Value } from './value.js';
 
-/** An account, a slot's word, or code. */
-export type Value = AccountLeaf | Hex;
+export type { Value };
 export type Proof = Account | Slot;
 
-/** The parties' usual window, and some blocks that reorgs have replaced. */
+/** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */
 const MAX_BLOCKS = 136;
 const MAX_VALUES_OF_A_BLOCK = 16_384;
 const MAX_ENTRIES = 1 << 18;
 const MAX_PROOFS = 4096;
 
-interface Known {
+interface CachedBlock {
   readonly block: Block;
   readonly values: Recent<Leaf, Value>;
-  /** Its parent, and what has changed since. */
-  link?: { readonly parent: Known; readonly writes: BlockWrites } | undefined;
-  /** Whether a change list has carried some of its values to it. */
-  restsOnChangeList?: boolean;
-  /** They lie apart from the values, so that no private use evicts them or adds to them. */
+  /** A block's parent, and the state diff from the parent to the block. */
+  link?: { readonly parent: CachedBlock; readonly writes: BlockWrites } | undefined;
+  /** Whether values at this block may derive from a change list (a state diff that no header commits to). */
+  dependsOnChangeList?: boolean;
+  /**
+   * The public contracts' preloaded state. Stored apart from `values`, so that private reads neither evict nor add to
+   * it.
+   */
   publicLeaves?: PublicLeaves | undefined;
 }
 
@@ -39,7 +42,10 @@ interface Proven {
   readonly value: Value;
 }
 
-/** Returns an account and its slots, with their proofs and their values. */
+/**
+ * Splits a proven account into one entry for the account and one per storage slot, each with its Merkle proof and
+ * value.
+ */
 export function leavesOf(address: Hex, account: Account): Proven[] {
   const { nonce, balance, storageHash, codeHash, storageProof } = account;
   const value = { nonce: quantity(nonce), balance: quantity(balance), storageHash, codeHash };
@@ -49,7 +55,10 @@ export function leavesOf(address: Hex, account: Account): Proven[] {
   ];
 }
 
-/** Returns the accounts and slots of a wave; not the accounts that it was given. */
+/**
+ * Returns the accounts and slots that a wave of PIR lookups has proven. Omits accounts that were passed in from the
+ * cache.
+ */
 export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven[] {
   const given = new Set<Leaf>(known.map(({ address }) => address));
   return [...accounts]
@@ -57,73 +66,83 @@ export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven
     .filter(({ leaf }) => !given.has(leaf));
 }
 
-const placeOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
+const cacheKeyOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
 
-/** Values that were proven at some block, and the lists of the blocks after it, which carry each value on. Secret. */
+/**
+ * Caches state by block: values proven at one block, and the state diffs from which their values at later blocks
+ * follow. Holds private data.
+ */
 export class StateCache {
-  private readonly blocks = new Map<Hex, Known>();
+  private readonly blocks = new Map<Hex, CachedBlock>();
   private readonly proofs = new Recent<string, Proof>(MAX_PROOFS);
-  /** Asking again at that block would tell a party that lies that its guess was right. */
+  /**
+   * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious server that the wallet
+   * reads the value it corrupted.
+   */
   private readonly failures = new Recent<string, MorphogenError>(MAX_PROOFS);
 
   /**
-   * @param weighsValues false under cover traffic, whose ticks bound the values. A party can see which blocks were
-   * forgotten, by the lists that are fetched when it rolls its view back
+   * @param countsValues whether cached values count towards the size limit that evicts blocks. False under cover
+   *   traffic, whose fixed rate already bounds them: a server could detect evictions, and thus activity, by rolling its
+   *   head back and watching which state diffs are fetched again
    */
   constructor(
     readonly codes: CodeStore,
     readonly publicCodes: CodeStore,
     private readonly listed: ReadonlySet<Hex>,
-    private readonly weighsValues: boolean,
+    private readonly countsValues: boolean,
   ) {}
 
-  /** Returns whether a block was read at or followed. */
+  /** Returns whether the cache has an entry for the block with this hash. */
   has(hash: Hex): boolean {
     return this.blocks.has(hash);
   }
 
-  /** Adds a block at which nothing is known, unless it is there. */
-  addBlock(block: Block): Known {
+  /** Adds an empty cache entry for a block, unless it has one. */
+  addBlock(block: Block): CachedBlock {
     const known = this.known(block);
     if (known !== undefined) {
       return known;
     }
     const entries = () =>
       [...this.blocks.values()].reduce(
-        (sum, one) => sum + (this.weighsValues ? one.values.size : 0) + (one.link?.writes.weight ?? 0),
+        (sum, one) => sum + (this.countsValues ? one.values.size : 0) + (one.link?.writes.weight ?? 0),
         0,
       );
     for (const oldest of this.blocks.values()) {
       if (this.blocks.size < MAX_BLOCKS && (this.blocks.size === 1 || entries() <= MAX_ENTRIES)) {
         break;
       }
-      this.forget(oldest);
+      this.evict(oldest);
     }
     const added = { block, values: new Recent<Leaf, Value>(MAX_VALUES_OF_A_BLOCK) };
     this.blocks.set(block.hash, added);
     return added;
   }
 
-  /** Adds a block with what its list says, which the caller has checked. */
+  /** Adds a block and links it to its parent by its state diff, which the caller must have verified. */
   follow(header: BlockHeader, writes: BlockWrites): void {
     const known = this.addBlock(header);
     const parent = this.blocks.get(header.parentHash);
     known.link = parent && { parent, writes };
-    known.restsOnChangeList = writes.isChangeList || parent?.restsOnChangeList === true;
+    known.dependsOnChangeList = writes.isChangeList || parent?.dependsOnChangeList === true;
     known.publicLeaves ??= parent?.publicLeaves?.with(writes.after);
   }
 
-  /** Returns whether a list has carried values to a block. */
-  isCarriedTo(block: Block): boolean {
+  /** Returns whether a state diff links the block to a cached parent, whose values it thus inherits. */
+  isLinkedToParent(block: Block): boolean {
     return this.known(block)?.link !== undefined;
   }
 
-  /** Returns what the warm-ups of the public contracts have read, if that is known at a block. */
+  /** Returns the public contracts' preloaded accounts and slots at a block, if they are cached. */
   publicLeaves(block: Block): PublicLeaves | undefined {
     return this.known(block)?.publicLeaves;
   }
 
-  /** Keeps what the warm-ups have read at a block, and carries it to those that were followed meanwhile. */
+  /**
+   * Caches the public contracts' preloaded state at a block, and propagates it to descendant blocks added in the
+   * meantime.
+   */
   setPublicLeaves(block: Block, leaves: PublicLeaves): void {
     const known = this.addBlock(block);
     known.publicLeaves = leaves;
@@ -134,23 +153,28 @@ export class StateCache {
     }
   }
 
-  /** Returns whether what is known at a block may rest on the parties' change lists. */
-  restsOnChangeList({ hash }: Block): boolean {
-    return this.blocks.get(hash)?.restsOnChangeList === true;
+  /**
+   * Returns whether cached values at a block may derive from a change list (a state diff that no header commits to).
+   */
+  dependsOnChangeList({ hash }: Block): boolean {
+    return this.blocks.get(hash)?.dependsOnChangeList === true;
   }
 
-  /** Forgets all values, but for those with proofs. */
+  /** Drops all cached blocks and their values. Cached Merkle proofs remain. */
   clear(): void {
     this.blocks.clear();
   }
 
-  /** Keeps what a wave has proved, but for the leaves that were only spot-checked. */
+  /**
+   * Caches the values, proofs and failures from a wave of PIR lookups, except those fetched only as spot checks
+   * (audits).
+   */
   add(asked: Wave, proven: ProvenWave, spotChecked: ReadonlySet<Leaf>): void {
     const { block, codes, failures } = proven;
     const { values } = this.addBlock(block);
     codes.forEach((code) => this.codes.add(code));
     for (const { leaf, proof, value } of provenBy(asked, proven).filter((one) => !spotChecked.has(one.leaf))) {
-      this.proofs.set(placeOf(block, leaf), proof);
+      this.proofs.set(cacheKeyOf(block, leaf), proof);
       values.set(leaf, value);
     }
     for (const { address, slots = [] } of asked.leaves.filter((one) => failures.has(one.address))) {
@@ -159,26 +183,27 @@ export class StateCache {
       );
       const lacksCode = asked.codes?.includes(address) && this.find(block, CODE_OF + address) === undefined;
       for (const leaf of lacksCode ? [...leaves, CODE_OF + address] : leaves) {
-        this.failures.set(placeOf(block, leaf), failures.get(address)!);
+        this.failures.set(cacheKeyOf(block, leaf), failures.get(address)!);
       }
     }
   }
 
-  /** Returns a leaf with its proof, if it was looked up at this very block. */
+  /** Returns an account or slot with its Merkle proof, if it was fetched at exactly this block. */
   proof(block: Block, leaf: Leaf): Proof | undefined {
-    return this.proofs.get(placeOf(block, leaf));
+    return this.proofs.get(cacheKeyOf(block, leaf));
   }
 
-  /** Returns why a leaf cannot be proved at a block, if that was tried. */
+  /** Returns the error of an earlier failed attempt to prove this account, slot or code at this block, if any. */
   failure(block: Block, leaf: Leaf): MorphogenError | undefined {
-    return this.failures.get(placeOf(block, leaf));
+    return this.failures.get(cacheKeyOf(block, leaf));
   }
 
-  /** Returns what a leaf holds after a block, if that is known. */
+  /** Returns the value of an account, slot or code in a block's post-state, if it is cached. */
   find(block: Block, leaf: Leaf): Value | undefined {
     if (isCode(leaf)) {
       const account = this.find(block, accountOf(leaf)) as AccountLeaf | undefined;
-      // Other code that a warm-up has read spares no lookup: a listed contract could test guessed addresses by it.
+      // Use preloaded code only for the public contracts themselves. Otherwise a malicious one could have a guessed
+      // address's code preloaded, and a skipped lookup would confirm the guess.
       const listed = account && this.listed.has(accountOf(leaf)) ? this.publicCodes.find(account.codeHash) : undefined;
       return listed ?? (account && this.codes.find(account.codeHash));
     }
@@ -186,26 +211,29 @@ export class StateCache {
     return this.listedAccount(block, leaf) ?? (known && this.findIn(known, leaf));
   }
 
-  /** Returns a leaf if it is a public contract's own account. All else that warm-ups have read serves only calls into them. */
+  /**
+   * Returns the preloaded account if `leaf` is a public contract's own account. Other preloaded state is not returned,
+   * since only calls into that contract may use it.
+   */
   listedAccount(block: Block, leaf: Leaf): AccountLeaf | undefined {
     return this.publicLeaves(block)
       ?.warmUpOf(leaf as Hex)
       ?.values.get(leaf) as AccountLeaf | undefined;
   }
 
-  private known(block: Block): Known | undefined {
+  private known(block: Block): CachedBlock | undefined {
     const known = this.blocks.get(block.hash);
     return known && isSame(known.block, block) ? known : undefined;
   }
 
-  private findIn({ values, link }: Known, leaf: Leaf): Value | undefined {
+  private findIn({ values, link }: CachedBlock, leaf: Leaf): Value | undefined {
     const own = values.get(leaf);
     const before = own === undefined && link ? this.findIn(link.parent, leaf) : undefined;
     return own ?? (before && link!.writes.after(leaf, before));
   }
 
-  /** Hands a block's values on to its children. */
-  private forget(old: Known): void {
+  /** Moves an evicted block's cached values to its child blocks, applying each child's state diff. */
+  private evict(old: CachedBlock): void {
     this.blocks.delete(old.block.hash);
     for (const child of this.blocks.values()) {
       if (child.link?.parent === old) {

@@ -5,13 +5,15 @@ import { MAX_ORDINARY } from './call-size.js';
 import { type Demand, demandOf } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
 
-/** Calls that come within this time wait together. */
-const GATHERING = 20;
+/** Delay before the first PIR lookups, in milliseconds, so that calls which arrive close together are batched. */
+const BATCH_WINDOW_MILLIS = 20;
 
 /**
- * Portfolios have a track of their own, so that no other call waits for one. Its bursts are shorter, since its waves take
- * long and the latest block stands still meanwhile. A burst waits for calls that run ahead in gaps of so many round
- * pauses, and for so many gaps at most.
+ * Limits of the two call queues. Portfolios (bulk reads) have their own, so that they never block ordinary calls. Their
+ * bursts have fewer waves of lookups, since each wave is slow and "latest" is pinned until the burst ends.
+ *
+ * While calls execute speculatively, a burst's start is postponed by `headStartGap` times `roundPause`, up to
+ * `maxHeadStartGaps` times.
  */
 const KINDS = {
   ordinary: { maxLength: 64, headStartGap: 2, maxHeadStartGaps: 16 },
@@ -22,18 +24,27 @@ export type TrackKind = keyof typeof KINDS;
 
 export const TRACKS: readonly TrackKind[] = ['ordinary', 'portfolios'];
 
-/** The burst whose next wave leaves now, or else until when there is nothing to do unless a call or the other track changes. */
+/**
+ * The scheduler's instruction: a burst whose next wave of PIR lookups to send now, or the time until which to wait
+ * unless a call or the other queue changes.
+ */
 export type Step = Burst | number;
 
-/** With its code at hand, a call names all its slots in its first run. A wave that left before would be empty. */
-const needsHeadStart = ({ runs, owed, isOfPortfolio }: ScheduledCall): boolean =>
-  runs && (owed === 'burst' || (isOfPortfolio && owed === 'nothing'));
+/**
+ * Whether to delay the first PIR lookups for this call. With its code cached, its first speculative execution finds all
+ * its slots; a batch sent earlier would hold only dummies.
+ */
+const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio }: ScheduledCall): boolean =>
+  isExecuting && (requiredBurst === 'without code' || (isInPortfolio && requiredBurst === 'none'));
 
-/** Some of the calls, and their bursts, one at a time. Times are in milliseconds. */
+/**
+ * A queue of RPC calls, served by one burst (sequence of padded batches of PIR lookups) at a time. Times are in
+ * milliseconds.
+ */
 export class Track {
   burst: Burst | undefined;
-  /** Calls that are in no burst, oldest first. */
-  private outside = new Set<ScheduledCall>();
+  /** Calls not assigned to the running burst of PIR lookups, oldest first. */
+  private queue = new Set<ScheduledCall>();
   private headStartGaps = 0;
   private headStartUntil = -Infinity;
 
@@ -43,73 +54,90 @@ export class Track {
   ) {}
 
   get size(): number {
-    return this.outside.size + (this.burst?.calls.size ?? 0);
+    return this.queue.size + (this.burst?.calls.size ?? 0);
   }
 
-  /** Adds a call, or tells that it has changed its block or begun to wait. */
+  /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
   update(call: ScheduledCall): void {
     if (this.burst?.calls.has(call)) {
-      if (this.burst.serves(call)) {
+      if (this.burst.canServe(call)) {
         return;
       }
       this.burst.calls.delete(call);
     }
-    // A known call that lacks code gets the burst of a new one, or its length would tell how deep the code lay.
+    // Pad a repeated call that misses the code cache like a first-time call. Otherwise the number of lookups would
+    // reveal how deep in the execution the code was needed.
     if (call.needsCode) {
-      call.owed = 'burst with code';
+      call.requiredBurst = 'with code';
     }
-    this.outside.add(call);
+    this.queue.add(call);
   }
 
-  /** Ends a call. A new one gets its burst all the same. */
+  /**
+   * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache hits.
+   */
   close(call: ScheduledCall): void {
     call.setWaiting(false, false, 0, call.since);
     call.isOpen = false;
     this.burst?.calls.delete(call);
-    if (call.owed === 'nothing') {
-      this.outside.delete(call);
+    if (call.requiredBurst === 'none') {
+      this.queue.delete(call);
     }
   }
 
   moveLatest(latest: Block): void {
-    [...this.outside].filter(({ namesLatest }) => namesLatest).forEach((call) => (call.block = latest));
+    [...this.queue].filter(({ followsLatest }) => followsLatest).forEach((call) => (call.block = latest));
   }
 
-  /** Gives up the calls that are in no burst, if together they are a portfolio. A nonce or a balance among them stays. */
-  takePortfolio(): ScheduledCall[] {
+  /**
+   * Removes and returns the queued calls if there are enough to form a portfolio (bulk read). Nonce and balance reads
+   * stay queued.
+   */
+  drainPortfolio(): ScheduledCall[] {
     const open =
-      this.outside.size > MAX_ORDINARY ? [...this.outside].filter((call) => call.isOpen && call.size.targets > 0) : [];
+      this.queue.size > MAX_ORDINARY ? [...this.queue].filter((call) => call.isOpen && call.size.targets > 0) : [];
     const calls = open.length > MAX_ORDINARY ? open : [];
-    calls.forEach((call) => this.outside.delete(call));
+    calls.forEach((call) => this.queue.delete(call));
     return calls;
   }
 
-  /** Returns the running burst's next step; nothing if it is over. */
-  goOn(now: number): Step | undefined {
+  /**
+   * Advances the running burst of PIR lookups, and returns whether to send or wait; undefined if the burst has ended.
+   */
+  advance(now: number): Step | undefined {
     const burst = this.burst!;
-    if (now < burst.due || burst.givesHeadStart()) {
+    if (now < burst.due) {
       return burst.due;
     }
-    this.admit(burst);
-    if (burst.goesOn()) {
-      return burst;
+    burst.advanceHeadStart();
+    if (burst.phase !== 'head start') {
+      this.admitQueued(burst);
+      burst.advance();
     }
-    return burst.lingers() ? burst.due : undefined;
+    switch (burst.phase) {
+      case 'head start':
+      case 'lingering':
+        return burst.due;
+      case 'sending':
+        return burst;
+      case 'ended':
+        return undefined;
+    }
   }
 
-  /** Begins a burst if one is due. */
-  begin(now: number, notBefore: number): Step {
-    const [first] = this.wanting().sort((one, other) => one.since - other.since);
+  /** Starts a burst of PIR lookups for the queued calls if one is due; otherwise returns until when to wait. */
+  tryStart(now: number, notBefore: number): Step {
+    const [first] = this.pending().sort((one, other) => one.since - other.since);
     if (first === undefined) {
       this.headStartGaps = 0;
       return Infinity;
     }
-    const start = Math.max(first.since + GATHERING, notBefore, this.headStartUntil);
+    const start = Math.max(first.since + BATCH_WINDOW_MILLIS, notBefore, this.headStartUntil);
     if (now < start) {
       return start;
     }
     const { maxLength, headStartGap, maxHeadStartGaps } = KINDS[this.kind];
-    const calls = this.at(first.block);
+    const calls = this.queuedAt(first.block);
     if (this.headStartGaps < maxHeadStartGaps && calls.some(needsHeadStart)) {
       this.headStartGaps++;
       this.headStartUntil = now + headStartGap * this.roundPause;
@@ -118,45 +146,48 @@ export class Track {
     this.headStartGaps = 0;
     const demand = demandOf(calls);
     this.burst = new Burst(first.block, demand.shape, maxLength, this.roundPause);
-    this.take(this.burst, calls, demand);
+    this.assign(this.burst, calls, demand);
     return this.burst;
   }
 
-  /** Ends the running burst, and returns it. Its open calls wait for the next. */
-  end(): Burst {
+  /** Ends the running burst of lookups and returns it. Its unfinished calls go back to the front of the queue. */
+  finish(): Burst {
     const ended = this.burst!;
     this.burst = undefined;
-    this.outside = new Set([...ended.calls, ...this.outside]);
+    this.queue = new Set([...ended.calls, ...this.queue]);
     ended.calls.forEach((call) => this.update(call));
     return ended;
   }
 
-  /** Later calls join a burst if all fit its shape. Else they wait for the next, and none overtakes them. */
-  private admit(burst: Burst): void {
-    const [calls, wanting] = [this.at(burst.block), this.wanting()];
-    const areAllHere = wanting.length > 0 && wanting.every(({ block }) => isSame(block, burst.block));
+  /**
+   * Moves the queued calls into the running burst of lookups if all fit its block and size. Otherwise all wait for the
+   * next burst, so that none overtakes another.
+   */
+  private admitQueued(burst: Burst): void {
+    const [calls, pending] = [this.queuedAt(burst.block), this.pending()];
+    const areAllAtBlock = pending.length > 0 && pending.every(({ block }) => isSame(block, burst.block));
     const demand = demandOf(calls);
-    if (areAllHere && burst.hasRoom(demand)) {
-      this.take(burst, calls, demand);
+    if (areAllAtBlock && burst.hasRoom(demand)) {
+      this.assign(burst, calls, demand);
     }
   }
 
-  private take(into: Burst, calls: readonly ScheduledCall[], demand: Demand): void {
+  private assign(into: Burst, calls: readonly ScheduledCall[], demand: Demand): void {
     into.add(
       calls.filter(({ isOpen }) => isOpen),
       demand,
     );
     for (const call of calls) {
-      call.owed = 'nothing';
-      this.outside.delete(call);
+      call.requiredBurst = 'none';
+      this.queue.delete(call);
     }
   }
 
-  private wanting(): ScheduledCall[] {
-    return [...this.outside].filter(({ wantsBurst }) => wantsBurst);
+  private pending(): ScheduledCall[] {
+    return [...this.queue].filter(({ wantsBurst }) => wantsBurst);
   }
 
-  private at(block: Block): ScheduledCall[] {
-    return [...this.outside].filter((call) => isSame(call.block, block));
+  private queuedAt(block: Block): ScheduledCall[] {
+    return [...this.queue].filter((call) => isSame(call.block, block));
   }
 }

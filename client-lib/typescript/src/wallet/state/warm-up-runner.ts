@@ -1,14 +1,17 @@
 import type { Hex } from '../../hex.js';
 import type { Block } from '../../read/account.js';
 import type { Leaf } from '../evm/leaves.js';
-import type { Value } from './state-cache.js';
+import type { Value } from './value.js';
 
-/** Runs the warm-ups of public contracts. What it reads must depend on the contracts and the block alone. */
+/**
+ * Runs warm-ups: fixed calls that find the state which a public contract reads for every user, such as a proxy's
+ * implementation. The servers see these reads, so they must depend only on the contracts and the block.
+ */
 export interface WarmUpRunner {
   /**
-   * Returns the leaves that each contract's warm-up has read.
+   * Runs fixed calls against each contract, and returns the accounts, slots and code that they read.
    *
-   * @param read returns all of these leaves
+   * @param read fetches the values of the given state, without PIR
    */
   warmUp(
     contracts: readonly Hex[],

@@ -6,7 +6,10 @@ import { UNKNOWN_ROOT } from './block-writes.js';
 import { accountOf, isCode, slotOf } from './leaf.js';
 import type { StateCache } from './state-cache.js';
 
-/** Gives a wave's places to leaves in the order in which they are offered. Secret; used once. */
+/**
+ * Builds one wave (fixed-size batch of PIR lookups) from accounts, slots and code, in the order offered, until it is
+ * full. Holds private data.
+ */
 export class WaveFiller {
   private readonly slots = new Map<Hex, Set<Hex>>();
   private readonly known = new Map<Hex, Account>();
@@ -21,21 +24,21 @@ export class WaveFiller {
     private readonly excluded: ReadonlySet<Leaf>,
   ) {}
 
-  private get hasAccountPlace(): boolean {
+  private get hasRoomForAccount(): boolean {
     return this.slots.size - this.known.size < this.shape.accounts;
   }
 
-  /** Takes those of these leaves that are not known, as far as there is room. */
+  /** Adds lookups for those accounts, slots and code that are not cached, as far as the batch has room. */
   offer(leaves: readonly Leaf[], withProofs = false): void {
     const { shape, block, cache } = this;
     for (const wanted of leaves) {
-      // The account tells whether the code is at hand, or needs a burst with code.
+      // If this batch cannot fetch code, fetch the account instead: its code hash shows whether the code is cached.
       const leaf = isCode(wanted) && shape.codes === 0 ? accountOf(wanted) : wanted;
       const [account, slot] = [accountOf(leaf), slotOf(leaf)];
-      const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasAccountPlace);
-      const isLacking = () =>
+      const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasRoomForAccount);
+      const isMissing = () =>
         !(withProofs ? cache.proof(block, leaf) : cache.find(block, leaf)) && !cache.failure(block, leaf);
-      const slots = fits && !this.excluded.has(leaf) && isLacking() ? this.place(account, leaf === account) : undefined;
+      const slots = fits && !this.excluded.has(leaf) && isMissing() ? this.tryReserveAccount(account, leaf === account) : undefined;
       if (slots && isCode(leaf)) {
         this.codes.add(account);
       } else if (slots && slot && !slots.has(slot)) {
@@ -45,7 +48,7 @@ export class WaveFiller {
     }
   }
 
-  /** Returns the accounts and slots that have a place. */
+  /** Returns the accounts and slots added to this batch of lookups so far. */
   leaves(): Leaf[] {
     return [...this.slots].flatMap(([account, slots]) => [
       ...(this.known.has(account) ? [] : [account]),
@@ -67,13 +70,16 @@ export class WaveFiller {
     };
   }
 
-  /** A slot or a code needs no place for its account if the storage root at this block is at hand. */
-  private place(account: Hex, isWantedItself: boolean): Set<Hex> | undefined {
+  /**
+   * Reserves a lookup for the account, if the batch has room. A slot or code needs no such lookup if its account's
+   * storage root at this block is cached.
+   */
+  private tryReserveAccount(account: Hex, isWantedItself: boolean): Set<Hex> | undefined {
     if (!this.slots.has(account) || (isWantedItself && this.known.has(account))) {
-      const atHand = isWantedItself ? undefined : this.withRoot(account);
-      if (atHand !== undefined) {
-        this.known.set(account, atHand);
-      } else if (this.hasAccountPlace) {
+      const cached = isWantedItself ? undefined : this.cachedAccountWithRoot(account);
+      if (cached !== undefined) {
+        this.known.set(account, cached);
+      } else if (this.hasRoomForAccount) {
         this.known.delete(account);
       } else {
         return undefined;
@@ -83,8 +89,11 @@ export class WaveFiller {
     return this.slots.get(account);
   }
 
-  /** A public contract's account may have been carried, and so has no proof. A wave reads only its block and its root. */
-  private withRoot(address: Hex): Account | undefined {
+  /**
+   * Returns the cached account if its storage root at this block is known. A public contract's account may come without
+   * a Merkle proof, which slot lookups do not need: they use only its block and root.
+   */
+  private cachedAccountWithRoot(address: Hex): Account | undefined {
     const { block, cache } = this;
     const [proof, listed] = [cache.proof(block, address) as Account | undefined, cache.listedAccount(block, address)];
     if (proof !== undefined || listed === undefined || listed.storageHash === UNKNOWN_ROOT) {

@@ -5,21 +5,24 @@ import type { Leaf } from '../evm/leaves.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { CallSize } from './call-size.js';
 import { type Failure, PendingRead } from './pending-read.js';
-import { type Owed, ScheduledCall } from './scheduled-call.js';
+import { type RequiredBurst, ScheduledCall } from './scheduled-call.js';
 import type { StateCache } from './state-cache.js';
 
-/** Some batches of 1,000. */
+/** Maximum number of open requests: enough for a few JSON-RPC batches of 1,000. */
 export const MAX_CALLS = 4096;
 export const MAX_SILENCE = 60_000;
 export const MAX_WAIT = 600_000;
-export const NOT_IN_TIME = 'The parties have not answered in time.';
+export const TIMEOUT_MESSAGE = 'The parties have not answered in time.';
 
-/** Returns whether a failure says that the parties have left a block. Requests for the latest one begin anew then. */
+/**
+ * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. Requests for
+ * "latest" are then retried.
+ */
 export function hasLeftBlock(error: unknown): boolean {
   return /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/.test(asFailure(error).reason);
 }
 
-export function tooMany(): Error {
+export function tooManyReads(): Error {
   return failed('Too many reads wait already.');
 }
 
@@ -27,11 +30,14 @@ function closed(): Error {
   return new MorphogenError('UNAVAILABLE', 'The provider is closed.');
 }
 
-/** Holds the requests that wait for leaves, and wakes them. A subclass decides when waves leave. Secret. */
+/**
+ * Holds the requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send waves
+ * (batches of PIR lookups). Holds private data.
+ */
 export abstract class WaveStream {
-  /** At how many blocks a request for the latest one may begin. */
+  /** The maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
   abstract readonly maxAttempts: number;
-  /** Oldest first. */
+  /** The open requests, oldest first. */
   protected readonly reads = new Map<ScheduledCall, PendingRead>();
   protected isClosed = false;
   protected cancelTimer = (): void => {};
@@ -41,41 +47,41 @@ export abstract class WaveStream {
     protected readonly clock: Clock,
   ) {}
 
-  /** Whether a burst runs, or a wave of cover traffic is on its way. */
+  /** Whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
   abstract get isRunning(): boolean;
 
-  /** Fetches what must be at hand before a request begins at a block. */
+  /** Fetches the public data, such as state diffs, that must be cached before a request starts at a block. */
   abstract prepare(block: Block): Promise<void>;
 
-  /** Returns why a request may not wait any longer, if that is so. */
-  protected abstract obstacle(read: PendingRead, now: number): Error | undefined;
+  /** Returns the error with which a waiting request must now fail, such as a timeout, if there is one. */
+  protected abstract failureOf(read: PendingRead, now: number): Error | undefined;
 
-  /** Notes whether a request still waits. */
+  /** Tells the scheduler whether a request is still waiting for a PIR lookup. */
   protected abstract update(read: PendingRead, now: number): void;
 
-  /** Hears of a new call, and may refuse it. */
-  protected added(_call: ScheduledCall): void {}
+  /** Called before a call is registered. May throw to reject it. */
+  protected onAdded(_call: ScheduledCall): void {}
 
-  protected removed(_call: ScheduledCall): void {}
+  protected onRemoved(_call: ScheduledCall): void {}
 
-  /** Hears that a request has come, or has begun to wait. */
-  protected changed(): void {}
+  /** Called when a request is opened or starts waiting for state. */
+  protected onChanged(): void {}
 
-  open(block: Block, namesLatest: boolean, owed: Owed, size: CallSize): PendingRead {
+  open(block: Block, followsLatest: boolean, requiredBurst: RequiredBurst, size: CallSize): PendingRead {
     if (this.reads.size >= MAX_CALLS) {
-      throw tooMany();
+      throw tooManyReads();
     }
-    if (this.isClosed && owed !== 'nothing') {
+    if (this.isClosed && requiredBurst !== 'none') {
       throw closed();
     }
-    const read = new PendingRead(new ScheduledCall(block, namesLatest, owed, size, this.clock.now()));
-    this.added(read.call);
+    const read = new PendingRead(new ScheduledCall(block, followsLatest, requiredBurst, size, this.clock.now()));
+    this.onAdded(read.call);
     this.reads.set(read.call, read);
-    this.changed();
+    this.onChanged();
     return read;
   }
 
-  /** Lets a request begin anew at another block. */
+  /** Restarts a request at another block, clearing its failure and its speculative reads. */
   restart(read: PendingRead, block: Block): void {
     read.block = block;
     read.call.block = block;
@@ -85,17 +91,23 @@ export abstract class WaveStream {
 
   close(read: PendingRead): void {
     this.reads.delete(read.call);
-    this.removed(read.call);
+    this.onRemoved(read.call);
   }
 
-  /** Takes a request's places away, because its client has left. Its burst keeps the length that it has reached. */
+  /**
+   * Cancels a request whose client has disconnected. Lookups already scheduled are still sent as padding, so the
+   * servers do not see the cancellation.
+   */
   abandon(read: PendingRead): void {
     read.isAbandoned = true;
     this.close(read);
     read.wake();
   }
 
-  /** Waits until the needed leaves are found, with those guesses that are known by then; else returns why not. */
+  /**
+   * Waits until `read.found` holds all values in `needs`, plus those `guesses` (speculative reads) that are cached by
+   * then. Returns the failure, if any.
+   */
   async await(
     read: PendingRead,
     needs: readonly Leaf[],
@@ -106,7 +118,7 @@ export abstract class WaveStream {
       await new Promise<void>((wake) => {
         Object.assign(read, { needs, guesses, withProofs, found: new Map(), waitingSince: this.clock.now(), wake });
         this.serve(read);
-        this.changed();
+        this.onChanged();
       });
     }
     if (read.isAbandoned) {
@@ -131,20 +143,20 @@ export abstract class WaveStream {
     this.serveAll();
   }
 
-  /** Gives the waiting requests what is known, and fails those that have waited too long. */
+  /** Gives all waiting requests the cached values that they need, and fails those that have timed out. */
   serveAll(): void {
-    [...this.reads.values()].filter(({ call }) => call.waits).forEach((read) => this.serve(read));
+    [...this.reads.values()].filter(({ call }) => call.isWaiting).forEach((read) => this.serve(read));
   }
 
-  /** Gives a request what is known of its needs, and wakes it unless it still waits. */
+  /** Gives a request the cached values that it needs, and wakes it if it is complete or has failed. */
   private serve(read: PendingRead): void {
     const now = this.clock.now();
-    read.takeFrom(this.cache, now);
-    if (read.waits) {
-      read.fail('wave', this.isClosed ? closed() : this.obstacle(read, now));
+    read.resolveFrom(this.cache, now);
+    if (read.isWaiting) {
+      read.fail('wave', this.isClosed ? closed() : this.failureOf(read, now));
     }
     this.update(read, now);
-    if (!read.waits) {
+    if (!read.isWaiting) {
       read.wake();
     }
   }

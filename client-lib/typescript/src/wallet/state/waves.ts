@@ -4,43 +4,48 @@ import { contradicted } from '../../view/headers.js';
 import type { Leaf } from '../evm/leaves.js';
 import { isSame } from '../head/head.js';
 import type { Parties } from '../head/parties.js';
-import type { ListFollower } from './list-follower.js';
+import type { StateDiffFollower } from './state-diff-follower.js';
 import type { PendingRead } from './pending-read.js';
-import type { RememberedReads } from './remembered-reads.js';
+import type { ReadHistory } from './read-history.js';
 import { SpotChecks } from './spot-checks.js';
 import type { StateCache } from './state-cache.js';
 import { WaveFiller } from './wave-filler.js';
 
 const MAX_PREFETCHED = 512;
 
-export interface Filled {
+export interface FilledWave {
   readonly block: Block;
   readonly wave: Wave;
-  /** The accounts and slots that have a place, the spot-checked ones included. */
+  /** All accounts and slots that this batch looks up, including spot checks (audits of cached values). */
   readonly leaves: readonly Leaf[];
   readonly spotChecked: ReadonlySet<Leaf>;
 }
 
-/** Fills a wave, sends it, and keeps what it has proved. Secret. */
+/** Assembles and sends waves (fixed-size batches of PIR lookups), and caches the proven results. Holds private data. */
 export class Waves {
   private readonly spotChecks: SpotChecks;
 
   constructor(
     private readonly parties: Parties,
-    private readonly lists: ListFollower,
+    private readonly stateDiffs: StateDiffFollower,
     private readonly cache: StateCache,
-    private readonly remembered: RememberedReads,
+    private readonly remembered: ReadHistory,
   ) {
     this.spotChecks = new SpotChecks(cache);
   }
 
-  /** Returns an empty wave, in which these leaves will get no place. */
+  /** Returns a builder for a new wave of PIR lookups, which skips the state in `excluded`. */
   filler(shape: WaveShape, block: Block, excluded: ReadonlySet<Leaf> = new Set()): WaveFiller {
     return new WaveFiller(shape, block, this.cache, excluded);
   }
 
-  /** @param prefetches whether spare places take what the last requests read */
-  fill(filler: WaveFiller, reads: readonly PendingRead[], prefetches: boolean, replica: number): Filled {
+  /**
+   * Fills a wave of PIR lookups by priority: values that requests wait for (smallest request first), speculative reads,
+   * prefetches, then audits of cached values.
+   *
+   * @param prefetches whether to use spare capacity for the state that recent requests read
+   */
+  fill(filler: WaveFiller, reads: readonly PendingRead[], prefetches: boolean, replica: number): FilledWave {
     const served = reads.filter(({ failure }) => !failure).sort((one, other) => one.needs.length - other.needs.length);
     served.forEach(({ needs, withProofs }) => filler.offer(needs, withProofs));
     served.forEach(({ guesses }) => filler.offer(guesses));
@@ -52,20 +57,23 @@ export class Waves {
     return { block: filler.block, wave: filler.wave(replica), leaves: filler.leaves(), spotChecked };
   }
 
-  /** Fails if an answer is missing. */
+  /** Sends a wave of PIR lookups to both servers. Throws if an answer is missing. */
   async send(block: Block, wave: Wave): Promise<ProvenWave> {
     const proven = await this.parties.wave(block, wave);
-    // The parties name a block by its hash, and could state another root for it than was vouched for.
+    // The block is requested by hash, so the servers could answer under a state root other than the verified one.
     if (!isSame(proven.block, block)) {
       throw contradicted(block.number);
     }
     return proven;
   }
 
-  /** Keeps what a wave with right seals has proved. */
-  keep({ wave, spotChecked }: Filled, proven: ProvenWave): void {
-    if (this.spotChecks.findsFault(wave, proven)) {
-      this.lists.distrust();
+  /**
+   * Audits the cache against the results of a wave of PIR lookups, then caches them. The wave's seals (row checksums)
+   * must be correct.
+   */
+  cacheResults({ wave, spotChecked }: FilledWave, proven: ProvenWave): void {
+    if (this.spotChecks.contradictsCache(wave, proven)) {
+      this.stateDiffs.distrust();
     }
     this.cache.add(wave, proven, spotChecked);
   }

@@ -1,9 +1,13 @@
-// What the user is told of a party's wrong answers.
+// Errors that tell the user about invalid answers from a PIR server.
 import { MorphogenError } from '../../failure.js';
 
 const ADVICE = 'If it lasts, inform both operators, without saying what you read.';
 
-/** @param leftMillis of the back-off */
+/**
+ * Returns the error message for a PIR answer with a wrong seal (row checksum).
+ *
+ * @param leftMillis the remaining back-off; 0 to leave it out of the message
+ */
 export function wrongSeal(leftMillis = 0): MorphogenError {
   const backOff = `Lookups go on in ${Math.ceil(leftMillis / 1000)} s, at other replicas, or when the user says so. `;
   return new MorphogenError(

@@ -1,31 +1,36 @@
 package org.morphogen.gateway.state;
 
 /**
- * The time after a wrong seal in which no burst begins. It doubles with each one, which bounds how often a liar can try a guess.
- * Times are in milliseconds.
+ * Exponential back-off after a PIR answer with a wrong seal (row checksum). No burst of lookups starts during it, which
+ * limits how often a malicious server can corrupt a row to test whether the wallet reads it. Times are in milliseconds.
  *
- * @param millis how long the last one was; 0 if there was none
+ * @param millis duration of the most recent back-off; 0 if there was none
  */
 record BackOff(long millis, long until) {
     static final BackOff NONE = new BackOff(0, Long.MIN_VALUE / 2);
 
-    private static final long FIRST = 1000;
-    private static final long LONGEST = 3_600_000;
-    private static final long CLEAN_DAY = 86_400_000;
+    private static final long INITIAL_MILLIS = 1000;
+    private static final long MAX_MILLIS = 3_600_000;
+    private static final long RESET_AFTER_MILLIS = 86_400_000;
 
-    /** Returns the one that follows on a damaged burst. */
+    /**
+     * Returns the back-off after another corrupt answer: twice as long, up to an hour, or 1 s after a day without one.
+     */
     BackOff next(long now) {
-        boolean isFirst = millis == 0 || now - until > CLEAN_DAY;
-        long longer = isFirst ? FIRST : Math.min(2 * millis, LONGEST);
+        boolean isFirst = millis == 0 || now - until > RESET_AFTER_MILLIS;
+        long longer = isFirst ? INITIAL_MILLIS : Math.min(2 * millis, MAX_MILLIS);
         return new BackOff(longer, now + longer);
     }
 
-    /** Returns the same on another clock, given what both show now. A clock that was set back does not prolong it. */
-    BackOff onClock(long ownNow, long otherNow) {
+    /**
+     * Converts the deadline to another clock (monotonic or wall time), given the current time on both. Setting a clock
+     * back cannot make the remaining time exceed the back-off's duration.
+     */
+    BackOff toClock(long ownNow, long otherNow) {
         if (millis <= 0) {
             return NONE;
         }
-        long length = Math.min(millis, LONGEST);
-        return new BackOff(length, otherNow + Math.clamp(until - ownNow, -2 * CLEAN_DAY, length));
+        long length = Math.min(millis, MAX_MILLIS);
+        return new BackOff(length, otherNow + Math.clamp(until - ownNow, -2 * RESET_AFTER_MILLIS, length));
     }
 }

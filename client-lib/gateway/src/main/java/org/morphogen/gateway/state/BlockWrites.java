@@ -14,18 +14,21 @@ import org.morphogen.trie.AccountWrites;
 import org.morphogen.trie.ChangeList;
 import org.morphogen.trie.TrieKind;
 
-/** What a block has changed, as one of its lists tells it. A list never makes a leaf known that was not looked up. */
+/**
+ * A block's state diff, decoded from its access list (EIP-7928) or from the PIR servers' change list. It only updates
+ * values that are already cached, and never replaces the first lookup of an account or slot.
+ */
 sealed interface BlockWrites {
-    /** In place of a storage root that a block has changed: an access list has none. */
+    /** Placeholder for a storage root that a block has changed. Block access lists do not contain the new root. */
     Bytes32 UNKNOWN_ROOT = Keccak256.of(new byte[1]);
 
-    /** Returns what an account or a slot holds after the block. */
+    /** Returns the value of an account or storage slot after the block, given its value before. */
     Value after(Leaf leaf, Value before);
 
-    /** Returns roughly how many values take as much memory. */
+    /** Returns the approximate memory use of this state diff, in cache entries. */
     int weight();
 
-    /** Reads a block access list (EIP-7928); fails with RlpException. */
+    /** Decodes a block access list (EIP-7928). Throws RlpException if it is malformed. */
     static BlockWrites ofAccessList(byte[] rlp, CodeStore codes) {
         Map<Address, AccountWrites> writes = new HashMap<>();
         AccountWrites.forEach(rlp, (address, fields) -> writes.put(Address.of(address), AccountWrites.read(fields)));
@@ -42,7 +45,9 @@ sealed interface BlockWrites {
         return new OfAccessList(writes, codes, weight);
     }
 
-    /** Reads a change list; fails with RlpException, also if it is another block's. */
+    /**
+     * Decodes a change list (the PIR servers' state diff). Throws RlpException if it is malformed or for another block.
+     */
     static BlockWrites ofChangeList(byte[] rlp, BlockInfo block, Keys keys) {
         ChangeList list = ChangeList.decode(rlp);
         if (!list.blockHash().equals(block.hash())) {
@@ -54,7 +59,10 @@ sealed interface BlockWrites {
         return new OfChangeList(list, keys, weight);
     }
 
-    /** The keys of leaves in change lists. A leaf is looked for in the list of each block, and hashed once. Secret. */
+    /**
+     * Caches the hashed keys under which change lists (per-block state diffs) index accounts and slots, so that a key
+     * is not hashed again for every block. Holds private data.
+     */
     final class Keys {
         private static final int MAX_KEYS = 1 << 15;
 
@@ -70,7 +78,7 @@ sealed interface BlockWrites {
         }
     }
 
-    /** The block's header commits to these. */
+    /** A state diff from a block access list (EIP-7928), to which the block header commits. */
     record OfAccessList(Map<Address, AccountWrites> accounts, CodeStore codes, int weight) implements BlockWrites {
         @Override
         public Value after(Leaf leaf, Value before) {
@@ -90,7 +98,10 @@ sealed interface BlockWrites {
         }
     }
 
-    /** These are the word of both parties. */
+    /**
+     * A state diff from a change list. No header commits to it: it is trusted because both PIR servers report its
+     * digest.
+     */
     record OfChangeList(ChangeList list, Keys keys, int weight) implements BlockWrites {
         @Override
         public Value after(Leaf leaf, Value before) {

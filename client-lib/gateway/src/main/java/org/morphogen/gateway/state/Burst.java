@@ -10,10 +10,13 @@ import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
-/** A run of waves of one shape at one block. Nothing makes it end before the length that it has reached. Not thread-safe. */
+/**
+ * A sequence of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves can grow
+ * but never shrinks, so the servers cannot tell when the calls were answered. Not thread-safe.
+ */
 final class Burst {
     private static final int MAX_REFUSALS = 3;
-    private static final long AFTER_REFUSAL = 250;
+    private static final long RETRY_DELAY_MILLIS = 250;
     private static final int MAX_MOVES = 2;
     private static final int MAX_IDLE_GAPS = 8;
     private static final int MAX_HEAD_START_GAPS = 80;
@@ -22,7 +25,10 @@ final class Burst {
     private final int maxLength;
     private final long gap;
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
-    /** What has gone wrong so far. After any fault the burst does not grow: that would tell a liar whether a call still waits. */
+    /**
+     * The failures so far. After any failure the burst gets no extra waves of lookups: they would tell a malicious
+     * server that a call is still waiting.
+     */
     private final Set<Outcome> faults = EnumSet.noneOf(Outcome.class);
 
     private BlockInfo block;
@@ -31,15 +37,28 @@ final class Burst {
     private int sent;
     private long due;
     private int idleGaps;
-    private int refusalsInARow;
+    private int consecutiveRefusals;
     private int moves;
-    private boolean lacksList;
+    private boolean needsStorageRoots;
     private int headStartGaps;
+    private Phase phase = Phase.SENDING;
 
-    /** What came of a wave. */
+    /** The stage of a burst of PIR lookups in its life cycle. */
+    enum Phase {
+        /** The next wave of PIR lookups is postponed while calls execute in the EVM to find the slots they need. */
+        HEAD_START,
+        /** Waves of PIR lookups are sent at a fixed interval. */
+        SENDING,
+        /** All planned PIR lookups are sent, but a call that is still executing may need more. */
+        LINGERING,
+        /** The burst sends no more PIR lookups. */
+        ENDED
+    }
+
+    /** The result of sending one wave (batch of PIR lookups). */
     enum Outcome {
         ANSWERED,
-        /** A proof has failed under right seals. */
+        /** A Merkle proof was invalid although all seals (row checksums) were correct. */
         UNPROVEN,
         WRONG_SEAL,
         REFUSED;
@@ -58,7 +77,7 @@ final class Burst {
         this.block = block;
         this.shape = shape;
         this.maxLength = Math.min(maxLength, shape.lengths().last());
-        this.lacksList = shape == Shape.PORTFOLIO;
+        this.needsStorageRoots = shape == Shape.PORTFOLIO;
         this.gap = shape.gap * roundPause;
     }
 
@@ -66,26 +85,33 @@ final class Burst {
         return block;
     }
 
+    Phase phase() {
+        return phase;
+    }
+
     Shape shape() {
         return shape;
     }
 
-    /** Returns its open calls, oldest first. */
+    /** Returns the unfinished RPC calls that this burst of lookups serves, oldest first. */
     SequencedSet<ScheduledCall> calls() {
         return calls;
     }
 
-    /** Returns when the next wave leaves. */
+    /** Returns the time at which the next wave of PIR lookups is due, in milliseconds. */
     long due() {
         return due;
     }
 
-    boolean isDamaged() {
+    boolean hasWrongSeal() {
         return faults.contains(Outcome.WRONG_SEAL);
     }
 
-    /** Whether the parties have refused a wave so often that its calls fail. The remaining waves are tried once each. */
-    boolean hasGivenUp() {
+    /**
+     * Whether a wave of PIR lookups has used up its retries, which fails the burst's calls. The remaining waves are
+     * still sent, without retries.
+     */
+    boolean hasExhaustedRetries() {
         return faults.contains(Outcome.REFUSED);
     }
 
@@ -93,9 +119,13 @@ final class Burst {
         return sent;
     }
 
-    /** A portfolio that also lacks code stays for its slots. */
-    boolean serves(ScheduledCall call) {
-        return !call.waits
+    /**
+     * Returns whether a call can stay in this burst: it needs no lookup, or needs one at this block that the burst can
+     * make. Portfolio bursts (bulk slot reads) fetch no code, but keep a call that needs code in order to fetch its
+     * slots.
+     */
+    boolean canServe(ScheduledCall call) {
+        return !call.isWaiting
                 || (call.block.equals(block) && (shape.hasCode() || shape == Shape.PORTFOLIO || !call.needsCode));
     }
 
@@ -105,8 +135,8 @@ final class Burst {
     }
 
     /**
-     * Takes calls in. Each time adds the waves that they would get alone, so the length does not show how early the calls before
-     * them were answered.
+     * Adds calls to the burst, and reserves as many more waves of lookups as they would get on their own. The burst's
+     * length therefore does not reveal how soon earlier calls were answered.
      */
     void add(List<ScheduledCall> more, Demand demand) {
         calls.addAll(more);
@@ -118,74 +148,105 @@ final class Burst {
         calls.remove(call);
     }
 
-    /** Returns whether another wave follows; grows if something waits. */
-    boolean goesOn() {
-        if (sent == length && canGrow() && isWanted()) {
+    /**
+     * Decides whether the burst sends another wave of lookups, lingers or ends, and sets the phase accordingly. If all
+     * planned waves are sent and calls still wait, the burst first grows to the next allowed length.
+     */
+    void advance() {
+        if (sent == length && canGrow() && hasMatchingDemand()) {
             length = Objects.requireNonNull(shape.lengths().higher(length));
             reserved = length;
         }
-        return sent < length;
+        if (sent < length) {
+            phase = Phase.SENDING;
+        } else {
+            lingerOrEnd();
+        }
     }
 
-    /** Returns whether calls wait for what this shape reads best. */
-    private boolean isWanted() {
+    /** Returns whether calls are waiting for lookups that suit this burst's batch size, and so justify extending it. */
+    private boolean hasMatchingDemand() {
         boolean needPortfolioWave = Demand.needPortfolioWave(calls);
         if (shape == Shape.PORTFOLIO) {
             return needPortfolioWave;
         }
-        return calls.stream().anyMatch(call -> needPortfolioWave ? call.needsCode : call.waits);
+        return calls.stream().anyMatch(call -> needPortfolioWave ? call.needsCode : call.isWaiting);
     }
 
-    /** Returns whether the public contracts' storage roots at its block must be made sure of before the next wave. */
-    boolean lacksList() {
-        return lacksList;
+    /**
+     * Returns whether the public contracts' storage roots at this block must be loaded before the next wave of PIR
+     * lookups.
+     */
+    boolean needsStorageRoots() {
+        return needsStorageRoots;
     }
 
-    /** @param wasRead whether anything had to be read, with which its calls now run again */
-    void gotList(boolean wasRead, long now) {
-        lacksList = false;
-        if (wasRead) {
+    /**
+     * Records that the public contracts' storage roots were loaded.
+     *
+     * @param wasFetched whether that took a fetch. If so, the next wave of lookups is delayed while calls re-execute
+     *     with the new data
+     */
+    void recordStorageRoots(boolean wasFetched, long now) {
+        needsStorageRoots = false;
+        if (wasFetched) {
+            phase = Phase.HEAD_START;
             headStartGaps = MAX_HEAD_START_GAPS;
             due = now + gap;
         }
     }
 
-    /** After the list was read, waits for a further gap if a call still runs. */
-    boolean givesHeadStart() {
-        headStartGaps = calls.stream().anyMatch(ScheduledCall::runs) ? headStartGaps : 0;
-        if (headStartGaps == 0) {
-            return false;
+    /**
+     * In the head start phase, postpones the next wave of lookups by one interval if a call is still executing in the
+     * EVM. Ends that phase once none is, or at the time limit.
+     */
+    void advanceHeadStart() {
+        if (phase != Phase.HEAD_START) {
+            return;
         }
-        headStartGaps--;
-        due += gap;
-        return true;
+        if (headStartGaps > 0 && hasExecutingCall()) {
+            headStartGaps--;
+            due += gap;
+        } else {
+            phase = Phase.SENDING;
+        }
     }
 
-    /** At its end, waits for a further gap if a call still runs and may lack more. */
-    boolean lingers() {
+    /**
+     * After the last wave of lookups, waits one more interval if an executing call may need more state; else ends the
+     * burst.
+     */
+    private void lingerOrEnd() {
         due += gap;
         idleGaps++;
-        return canGrow() && calls.stream().anyMatch(ScheduledCall::runs) && idleGaps <= MAX_IDLE_GAPS;
+        phase = canGrow() && hasExecutingCall() && idleGaps <= MAX_IDLE_GAPS ? Phase.LINGERING : Phase.ENDED;
+    }
+
+    private boolean hasExecutingCall() {
+        return calls.stream().anyMatch(ScheduledCall::isExecuting);
     }
 
     private boolean canGrow() {
         return faults.isEmpty() && length < maxLength;
     }
 
-    /** Notes what came of a wave. One that was refused is repeated, whatever it had in it. */
-    void returned(Outcome outcome, long now) {
+    /**
+     * Records the result of a wave of PIR lookups and schedules the next. A refused wave is retried even if it held
+     * only dummy lookups, so retries reveal nothing.
+     */
+    void recordOutcome(Outcome outcome, long now) {
         idleGaps = 0;
-        if (outcome == Outcome.REFUSED && !hasGivenUp()) {
-            refusalsInARow++;
-            if (refusalsInARow < MAX_REFUSALS) {
-                due = now + AFTER_REFUSAL;
+        if (outcome == Outcome.REFUSED && !hasExhaustedRetries()) {
+            consecutiveRefusals++;
+            if (consecutiveRefusals < MAX_REFUSALS) {
+                due = now + RETRY_DELAY_MILLIS;
                 return;
             }
         }
         if (outcome != Outcome.ANSWERED) {
             faults.add(outcome);
         }
-        refusalsInARow = 0;
+        consecutiveRefusals = 0;
         sent++;
         due = now + gap;
     }
@@ -194,13 +255,16 @@ final class Burst {
         return !other.equals(block) && moves < MAX_MOVES;
     }
 
-    /** Begins anew at another block, with the length that it has reached, because the parties have left its own. */
+    /**
+     * Restarts the burst at another block, with the same planned length, because the PIR servers no longer serve its
+     * block.
+     */
     void moveTo(BlockInfo other, long now) {
         moves++;
         block = other;
-        lacksList = shape == Shape.PORTFOLIO;
+        needsStorageRoots = shape == Shape.PORTFOLIO;
         sent = 0;
-        due = now + AFTER_REFUSAL;
-        calls.stream().filter(call -> call.namesLatest).forEach(call -> call.block = other);
+        due = now + RETRY_DELAY_MILLIS;
+        calls.stream().filter(call -> call.followsLatest).forEach(call -> call.block = other);
     }
 }

@@ -16,32 +16,35 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.ScheduledCall.Owed;
-import org.morphogen.gateway.state.Waves.Filled;
+import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
+import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Sends the bursts that the schedule calls for. Secret; thread-safe. */
+/**
+ * Sends PIR lookups on demand, in bursts of padded batches (waves) whose timing and size {@code Schedule} decides.
+ * Holds private data. Thread-safe.
+ */
 public final class BurstStream extends WaveStream {
     private static final int MAX_ATTEMPTS = 3;
-    /** Calls wait through a back-off up to this length. */
+    /** Longest remaining back-off that calls wait out, in milliseconds. During a longer one they fail immediately. */
     private static final long MAX_AWAITED_BACK_OFF = 8_000;
 
     private final Waves waves;
     private final ChainHead head;
-    private final ListFollower lists;
+    private final StateDiffFollower stateDiffs;
     private final PublicContracts contracts;
     private final Schedule schedule;
     private final WrongAnswers wrongAnswers = new WrongAnswers();
     private final Condition changed = lock.newCondition();
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
-    /** The tracks whose threads must look at the schedule again. */
-    private final Set<Track.Kind> unseen = EnumSet.noneOf(Track.Kind.class);
+    /** The tracks (call queues) whose sender threads must poll the schedule again because it has changed. */
+    private final Set<Track.Kind> tracksToPoll = EnumSet.noneOf(Track.Kind.class);
 
     BurstStream(
             Waves waves,
             ChainHead head,
-            ListFollower lists,
+            StateDiffFollower stateDiffs,
             PublicContracts contracts,
             StateCache cache,
             Duration roundPause,
@@ -49,25 +52,26 @@ public final class BurstStream extends WaveStream {
         super(cache, clock);
         this.waves = waves;
         this.head = head;
-        this.lists = lists;
+        this.stateDiffs = stateDiffs;
         this.contracts = contracts;
         this.schedule = new Schedule(Math.max(1, roundPause.toMillis()), new Schedule.Listener() {
             @Override
-            public void busy() {
+            public void onBusy() {
                 head.hold();
             }
 
             @Override
-            public void idle() {
+            public void onIdle() {
                 head.release();
             }
 
             @Override
-            public void ended(Burst burst) {
-                // The other track may have waited for that.
+            public void onBurstEnded(Burst burst) {
+                // Wake the other call queue's sender thread, which may be waiting for this burst to end.
                 change(() -> {});
-                if (burst.isDamaged()) {
-                    // Only now: within a burst, a change would tell a liar after each wave whether its guess was right.
+                if (burst.hasWrongSeal()) {
+                    // Switch replicas only after the burst. Switching earlier would tell a malicious server, batch by
+                    // batch, whether the wallet had read a row that it corrupted.
                     replica++;
                     serveAll();
                 }
@@ -77,7 +81,7 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void prepare(BlockInfo block) throws InterruptedException {
-        lists.follow(block);
+        stateDiffs.follow(block);
         contracts.update();
     }
 
@@ -87,70 +91,82 @@ public final class BurstStream extends WaveStream {
     }
 
     @Override
-    void changed() {
-        unseen.addAll(EnumSet.allOf(Track.Kind.class));
+    void onChanged() {
+        tracksToPoll.addAll(EnumSet.allOf(Track.Kind.class));
         changed.signalAll();
     }
 
     @Override
-    void added(ScheduledCall call) {
-        // The schedule also has the closed calls that still get their burst.
+    void onAdded(ScheduledCall call) {
+        // The schedule needs its own limit: it also holds closed calls whose padding lookups have yet to be sent.
         if (schedule.size() >= MAX_CALLS) {
-            throw tooMany();
+            throw tooManyReads();
         }
-        Optional<RuntimeException> backOff = longBackOff();
-        if (call.owed != Owed.NOTHING && backOff.isPresent()) {
+        Optional<RuntimeException> backOff = backOffError();
+        if (call.requiredBurst != RequiredBurst.NONE && backOff.isPresent()) {
             throw backOff.get();
         }
         schedule.update(call);
     }
 
     @Override
-    void removed(ScheduledCall call) {
+    void onRemoved(ScheduledCall call) {
         schedule.close(call);
     }
 
     @Override
-    Optional<RuntimeException> obstacle(PendingRead read, long now) {
+    Optional<RuntimeException> failureOf(PendingRead read, long now) {
         boolean isSilent = now > Math.max(read.waitingSince, answeredAt) + MAX_SILENCE;
         return isSilent || now > read.waitingSince + MAX_WAIT
-                ? Optional.of(RpcError.failed(NOT_IN_TIME))
-                : longBackOff();
+                ? Optional.of(RpcError.failed(TIMEOUT_MESSAGE))
+                : backOffError();
     }
 
     @Override
     void update(PendingRead read, long now) {
-        read.call.setWaiting(read.waits(), read.waits() && read.needsCode(cache), listedNeeds(read), now);
+        read.call.setWaiting(read.isWaiting(), read.isWaiting() && read.needsCode(cache), listedNeeds(read), now);
         schedule.update(read.call);
     }
 
-    /** An account whose proof is wanted takes a place for accounts, of which no shape has many. */
+    /**
+     * Counts the values of public contracts that a request is waiting for. If it wants Merkle proofs, only slots count:
+     * even the largest batch of lookups has room for few accounts.
+     */
     private int listedNeeds(PendingRead read) {
         return (int) read.needs.stream()
-                .filter(leaf -> contracts.isInForce() && contracts.has(leaf.account()))
+                .filter(leaf -> contracts.isLoaded() && contracts.has(leaf.account()))
                 .filter(leaf -> !read.withProofs || leaf.kind() == Leaf.Kind.SLOT)
                 .count();
     }
 
-    /** Returns the back-off as a failure, if calls do not wait through it. */
-    private Optional<RuntimeException> longBackOff() {
+    /** Returns the error for calls to fail with, if the remaining back-off is too long to wait out. */
+    private Optional<RuntimeException> backOffError() {
         long left = schedule.backOff().until() - clock.getAsLong();
         return left > MAX_AWAITED_BACK_OFF
                 ? Optional.of(RpcError.failed(WrongAnswers.wrongSeal(left)))
                 : Optional.empty();
     }
 
-    /** Sends a wave if one is due, or else waits until one may be. One thread calls this, again and again. */
+    /**
+     * Sends a wave of PIR lookups for ordinary calls if one is due, or else blocks until one may be. One thread calls
+     * this in a loop.
+     */
     public void sendNextWave() throws InterruptedException {
         sendNextWave(Track.Kind.ORDINARY);
     }
 
-    /** Does the same for portfolios, on another thread. */
+    /**
+     * Like {@link #sendNextWave()}, but for portfolios (bulk reads, such as many token balances). Runs on its own
+     * thread.
+     */
     public void sendNextPortfolioWave() throws InterruptedException {
         sendNextWave(Track.Kind.PORTFOLIOS);
     }
 
-    /** Sends the waves that are due. Returns when the next may be, in milliseconds since the start; empty if none is wanted. */
+    /**
+     * Sends the waves of PIR lookups that are due. Returns when to call again, in milliseconds since startup; empty if
+     * nothing is scheduled.
+     */
     public OptionalLong sendDueWaves() throws InterruptedException {
         OptionalLong ordinary = sendDueWave(Track.Kind.ORDINARY);
         OptionalLong portfolios = sendDueWave(Track.Kind.PORTFOLIOS);
@@ -166,7 +182,7 @@ public final class BurstStream extends WaveStream {
                 .orElse(MAX_SILENCE);
         lock.lock();
         try {
-            for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !unseen.contains(track); ) {
+            for (long nanos = TimeUnit.MILLISECONDS.toNanos(wait); nanos > 0 && !tracksToPoll.contains(track); ) {
                 nanos = changed.awaitNanos(nanos);
             }
         } finally {
@@ -174,18 +190,21 @@ public final class BurstStream extends WaveStream {
         }
     }
 
-    /** Sends a wave if one is due. Returns when the next one may be; empty if no call wants one. */
+    /**
+     * Sends a call queue's next wave of PIR lookups if it is due. Returns when to poll again; empty if nothing is
+     * scheduled.
+     */
     private OptionalLong sendDueWave(Track.Kind track) throws InterruptedException {
         Schedule.Step step = locked(() -> {
-            unseen.remove(track);
-            return schedule.next(track, clock.getAsLong());
+            tracksToPoll.remove(track);
+            return schedule.poll(track, clock.getAsLong());
         });
         return switch (step) {
             case Schedule.Step.Wait(long until) ->
                 until == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(until);
             case Schedule.Step.Send(Burst burst) -> {
-                if (locked(burst::lacksList)) {
-                    readList(burst);
+                if (locked(burst::needsStorageRoots)) {
+                    loadStorageRoots(burst);
                 } else {
                     send(burst);
                 }
@@ -194,17 +213,18 @@ public final class BurstStream extends WaveStream {
         };
     }
 
-    private void readList(Burst burst) throws InterruptedException {
-        boolean wasRead = contracts.readRoots(burst.block());
-        change(() -> burst.gotList(wasRead, clock.getAsLong()));
+    private void loadStorageRoots(Burst burst) throws InterruptedException {
+        boolean wasFetched = contracts.loadStorageRoots(burst.block());
+        change(() -> burst.recordStorageRoots(wasFetched, clock.getAsLong()));
         serveAll();
     }
 
-    private Filled fill(Burst burst) {
+    private FilledWave fill(Burst burst) {
         return waves.fill(
-                waves.filler(burst.shape().places, burst.block(), Set.of()),
+                waves.filler(burst.shape().capacity, burst.block(), Set.of()),
                 readsOf(burst).filter(read -> read.block.equals(burst.block())),
-                // Behind a new call, how many leaves are prefetched would tell how much that call has read.
+                // No prefetching in bursts that fetch code: the amount prefetched would reveal how much state a
+                // first-time call has read.
                 !burst.shape().hasCode(),
                 replica);
     }
@@ -215,45 +235,48 @@ public final class BurstStream extends WaveStream {
 
     private void send(Burst burst) throws InterruptedException {
         try {
-            Filled filled = locked(() -> fill(burst));
+            FilledWave filled = locked(() -> fill(burst));
             ProvenWave proven = waves.send(burst.block(), filled.wave());
             long now = clock.getAsLong();
-            change(() -> answered(burst, filled, proven, now));
+            change(() -> onAnswered(burst, filled, proven, now));
         } catch (MorphogenException e) {
-            if (!PrivateState.hasLeftBlock(e) || !move(burst, e)) {
-                change(() -> refused(burst, e));
+            if (!PrivateState.hasLeftBlock(e) || !tryMoveToLatest(burst, e)) {
+                change(() -> onRefused(burst, e));
             }
         } catch (RuntimeException e) {
             MorphogenException why = Waves.internal(e);
-            change(() -> refused(burst, why));
+            change(() -> onRefused(burst, why));
         }
         serveAll();
     }
 
-    private void answered(Burst burst, Filled filled, ProvenWave proven, long now) {
+    private void onAnswered(Burst burst, FilledWave filled, ProvenWave proven, long now) {
         answeredAt = now;
         Burst.Outcome outcome = Burst.Outcome.of(proven);
-        burst.returned(outcome, now);
+        burst.recordOutcome(outcome, now);
         if (outcome == Burst.Outcome.WRONG_SEAL) {
             fail(burst, FailureReason.PARTY_MISBEHAVES.because(WrongAnswers.wrongSeal(0)));
         }
-        if (!burst.isDamaged()) {
+        if (!burst.hasWrongSeal()) {
             wrongAnswers.forgetWrongSeal();
-            waves.keep(filled, proven);
+            waves.cacheResults(filled, proven);
         }
         wrongAnswers.note(outcome, now);
     }
 
-    /** Repeats a burst at the latest block, because its own is gone. Returns false if it may not. */
-    private boolean move(Burst burst, MorphogenException why) throws InterruptedException {
+    /**
+     * Restarts a burst of lookups at the latest block, after its own was reorged out or became too old. Returns false
+     * if the headers do not confirm that, or the restart limit is reached.
+     */
+    private boolean tryMoveToLatest(Burst burst, MorphogenException why) throws InterruptedException {
         Optional<Head> target = head.replacementOf(burst.block()).filter(next -> burst.mayMoveTo(next.latest()));
         if (target.isEmpty()) {
             return false;
         }
         BlockInfo latest = target.get().latest();
-        // First: a party that delayed a list while the burst went on would see by its growth whether a call was still
-        // open.
-        lists.follow(latest);
+        // Fetch the state diffs before the burst resumes. Otherwise a server could delay one, and learn from the
+        // burst's growth whether a call was still open.
+        stateDiffs.follow(latest);
         change(() -> {
             head.hold(target.get());
             burst.moveTo(latest, clock.getAsLong());
@@ -265,16 +288,16 @@ public final class BurstStream extends WaveStream {
         return true;
     }
 
-    private void refused(Burst burst, MorphogenException why) {
-        burst.returned(Burst.Outcome.REFUSED, clock.getAsLong());
-        if (burst.hasGivenUp()) {
-            // A reason that is retried in silence would show a party whether a call still waited.
+    private void onRefused(Burst burst, MorphogenException why) {
+        burst.recordOutcome(Burst.Outcome.REFUSED, clock.getAsLong());
+        if (burst.hasExhaustedRetries()) {
+            // Report a non-retryable error: an automatic retry would show the server that a call was still waiting.
             boolean isRetried = PrivateState.hasLeftBlock(why);
             fail(burst, isRetried ? FailureReason.UNAVAILABLE.because(String.valueOf(why.getMessage())) : why);
         }
     }
 
-    /** Fails all calls of a burst alike, as soon as they need a lookup. */
+    /** Marks all calls of a burst with the same error, which each throws as soon as it needs a PIR lookup. */
     private void fail(Burst burst, MorphogenException why) {
         readsOf(burst).forEach(read -> read.fail(PendingRead.Origin.WAVE, why));
     }

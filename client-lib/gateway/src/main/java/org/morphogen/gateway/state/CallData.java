@@ -11,7 +11,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.gateway.rpc.Hex;
 
-/** What a call's data tells without running it. Secret. */
+/**
+ * Extracts the selector, Multicall3 subcalls and likely addresses from calldata, without executing it. Holds private
+ * data.
+ */
 final class CallData {
     private static final int SELECTOR_DIGITS = 8;
     private static final int WORD_DIGITS = 64;
@@ -20,7 +23,10 @@ final class CallData {
     private static final int MAX_ADDRESSES = 8192;
 
     private static final Pattern SMALL_NUMBER = Pattern.compile("0{58}[0-9a-f]{6}");
-    /** Multicall3's functions: which argument lists the calls, and which field of a call has its data. */
+    /**
+     * ABI layout by Multicall3 selector: the index of the argument with the array of calls, and of the calldata field
+     * in each call.
+     */
     private static final Map<String, Layout> MULTICALLS = Map.of(
             "252dba42", new Layout(0, 1),
             "c3077fa9", new Layout(0, 1),
@@ -31,7 +37,7 @@ final class CallData {
 
     private final String digits;
 
-    /** A contract and a selector, as digits. */
+    /** A contract address and a function selector, in hex without 0x. */
     record Target(String contract, String selector) {
         @Override
         public String toString() {
@@ -41,7 +47,7 @@ final class CallData {
 
     private record Layout(int argument, int field) {}
 
-    /** @param digits in lower case and without 0x, but not checked */
+    /** @param digits the calldata in lower-case hex without 0x; it need not be valid */
     CallData(String digits) {
         this.digits = digits;
     }
@@ -81,8 +87,9 @@ final class CallData {
     }
 
     /**
-     * Returns what looks like an address, at any offset, since arguments may follow creation code: 20 bytes with fewer than half
-     * their digits zero, right after 12 or more zero bytes. Of those that begin with zero bytes, only listed ones are found.
+     * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more
+     * zero bytes. Scans every byte offset, since arguments may follow creation code. An address that starts with a zero
+     * byte is found only if it is on the list of public contracts.
      */
     SequencedSet<String> addresses(Predicate<String> listed) {
         SequencedSet<String> found = new LinkedHashSet<>();
@@ -98,7 +105,10 @@ final class CallData {
         return found;
     }
 
-    /** Returns the address that begins at a digit, or a listed one that begins up to so many digits before. */
+    /**
+     * Returns the likely address that starts at hex digit {@code at}, or a public contract's address that starts up to
+     * {@code maxBefore} digits earlier (because it has leading zeros).
+     */
     private Optional<String> addressAround(int at, int maxBefore, Predicate<String> listed) {
         for (int begin = at - maxBefore; begin <= at && begin + Hex.ADDRESS_DIGITS <= digits.length(); begin += 2) {
             String address = digits.substring(begin, begin + Hex.ADDRESS_DIGITS);
@@ -109,12 +119,12 @@ final class CallData {
         return Optional.empty();
     }
 
-    /** Reads a word that is an offset in bytes, as one in digits. */
+    /** Reads an ABI word that holds a byte offset, and converts it to an offset in hex digits. */
     private Optional<Integer> offset(int at) {
         return number(at).map(bytes -> 2 * bytes);
     }
 
-    /** Reads a word; empty if it is not there, or too large for an offset or a length. */
+    /** Reads an ABI word as a number; empty if it is out of bounds, or too large for an offset or a length. */
     private Optional<Integer> number(int at) {
         return Optional.of(at + WORD_DIGITS)
                 .filter(end -> end <= digits.length())

@@ -19,19 +19,22 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
 /**
- * What a wallet asks, as far as it decides about traffic. Secret.
+ * The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data.
  *
- * @param key equal for requests that probably read the same leaves
- * @param targets the contracts and selectors that it calls. It is new until all were asked before
- * @param called those contracts, the outermost first
- * @param named the accounts and codes that a call names. They are guesses for its first wave, which may leave before it has run
- * @param isListed whether each contract that it calls is on the list, or has its code in the request
+ * @param key a hash that is equal for requests that probably read the same state
+ * @param targets the (contract, selector) pairs called. The request is a first-time call unless all were called before
+ * @param called the addresses of the called contracts, outermost first
+ * @param named the accounts and code that the parameters mention, to prefetch before the EVM has run the call
+ * @param isListed whether every called contract is on the list of public contracts, or has its code in the request
  */
 record CallProfile(
         Bytes32 key, List<Bytes32> targets, List<Address> called, List<Leaf> named, CallSize size, boolean isListed) {
     private static final Pattern ADDRESS = Pattern.compile("[0-9a-f]{40}");
 
-    /** Returns a read of leaves. One of code is new for each new address. */
+    /**
+     * Describes a direct state read, such as eth_getBalance, for scheduling. A code read counts as a first-time call
+     * once per address.
+     */
     static CallProfile of(List<Leaf> leaves, Predicate<Address> listed) {
         List<Leaf> codes =
                 leaves.stream().filter(leaf -> leaf.kind() == Leaf.Kind.CODE).toList();
@@ -47,7 +50,10 @@ record CallProfile(
                 codes.stream().map(Leaf::account).allMatch(listed));
     }
 
-    /** Returns a request to the EVM, whatever its parameters hold: the EVM checks them. */
+    /**
+     * Describes an EVM request, such as eth_call, for scheduling. Tolerates malformed parameters, which the EVM rejects
+     * later.
+     */
     static CallProfile ofCalls(String method, JsonNode parameters, Predicate<Address> listed) {
         Calls calls = new Calls(digits -> address(digits).anyMatch(listed));
         if (method.equals("eth_simulateV1")) {
@@ -62,7 +68,7 @@ record CallProfile(
         return calls.profile();
     }
 
-    /** Gathers the calls of one request. Addresses are digits. */
+    /** Collects the senders, targets and calldata of one request's calls. Addresses are hex without 0x. */
     private static final class Calls {
         private final Predicate<String> listed;
         private final Set<String> withOwnCode = new HashSet<>(Set.of(""));

@@ -1,21 +1,24 @@
 package org.morphogen.gateway.state;
 
 /**
- * How much a request asks for, by its text alone.
+ * The size of an RPC request, estimated from its parameters without executing it.
  *
- * @param targets its calls, those inside a Multicall3 in place of that one, or the addresses in its data if they are more; or the
- *     slots and codes that it reads
- * @param listed likewise, counting only public contracts
+ * @param targets the number of calls (a Multicall3 counts as its subcalls) or of addresses in the calldata, whichever
+ *     is greater; for a direct state read, the number of slots and codes
+ * @param listed like {@code targets}, but counting only those on the list of public contracts
  */
 record CallSize(int dataBytes, int targets, int listed) {
-    /** More calls, addresses or leaves than this are a portfolio. */
+    /**
+     * Maximum number of calls, addresses or slots in an ordinary request. A larger one is scheduled as a portfolio
+     * (bulk read).
+     */
     static final int MAX_ORDINARY = 64;
 
     boolean isPortfolio() {
         return targets > MAX_ORDINARY;
     }
 
-    CallSize withoutList() {
+    CallSize withoutPublicContracts() {
         return new CallSize(dataBytes, targets, 0);
     }
 }

@@ -14,16 +14,22 @@ import org.morphogen.trie.AccountLeaf;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps contracts' code in a folder, in files named by its hash, for good: a hash never stands for other code. Thread-safe. */
+/**
+ * Caches contract bytecode by code hash, in memory and on disk. Files never expire, since they are content-addressed.
+ * Thread-safe.
+ */
 final class CodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(CodeStore.class);
 
     private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
-    /** Without a folder, the code of the longest list must fit. */
+    /** Memory limit without a disk cache. It must fit the bytecode of the longest allowed list of public contracts. */
     private static final int MAX_BYTES_WITHOUT_FOLDER = 64 << 20;
 
     private final Optional<Path> folder;
-    /** The oldest goes first, whatever is read: else the wallet's calls would decide which public code is fetched again. */
+    /**
+     * Evicted in FIFO order, not LRU: otherwise the user's private calls would influence which code is visibly fetched
+     * again.
+     */
     private final SequencedMap<Bytes32, byte[]> inMemory = new LinkedHashMap<>();
 
     private int bytesInMemory;
@@ -32,7 +38,7 @@ final class CodeStore {
     CodeStore(Optional<Path> folder) {
         this.folder = folder;
         try {
-            // Earlier releases left it open.
+            // Restrict the folder to its owner: earlier releases left it readable by other users.
             if (folder.isPresent() && Files.exists(folder.get())) {
                 PrivateFolder.create(folder.get());
             }
@@ -44,7 +50,7 @@ final class CodeStore {
         }
     }
 
-    /** Returns the code with this hash, if it is at hand. */
+    /** Returns the bytecode with this hash, if it is cached. */
     Optional<byte[]> find(Bytes32 hash) {
         if (hash.equals(AccountLeaf.NO_CODE)) {
             return Optional.of(new byte[0]);
@@ -76,7 +82,7 @@ final class CodeStore {
         }
     }
 
-    /** Keeps code, and returns its hash. If the disk fails, it is looked up again after a restart. */
+    /** Caches bytecode and returns its hash. If the disk write fails, the code is fetched again after a restart. */
     Bytes32 add(byte[] code) {
         Bytes32 hash = Keccak256.of(code);
         if (find(hash).isEmpty()) {
@@ -101,7 +107,7 @@ final class CodeStore {
         return folder.resolve(hash.hex() + ".code");
     }
 
-    /** Returns whether a file has a name that this class gives. The folder may be one with the user's own files. */
+    /** Returns whether a file is named like this cache's files. The folder may also hold the user's own files. */
     static boolean isCodeFile(Path file) {
         return String.valueOf(file.getFileName()).matches("([0-9a-f]{64}|new[0-9]+)\\.code");
     }

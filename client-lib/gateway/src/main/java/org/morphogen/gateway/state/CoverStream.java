@@ -20,49 +20,56 @@ import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Head;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.Waves.Filled;
+import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Cover traffic: one wave of one shape at each tick. Its time, block and replica follow from the clock and the parties' views.
- * Neither a request nor an answer changes them, so a liar learns nothing from a wrong seal, and there is no back-off. Times are
- * in milliseconds. Secret; thread-safe.
+ * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per clock tick, whether or not the
+ * wallet needs anything. A wave's time, block and replica depend only on the clock and on what the servers announce,
+ * never on requests or answers. A malicious server thus learns nothing by corrupting an answer, and no back-off is
+ * needed. Times are in milliseconds. Holds private data. Thread-safe.
  */
 public final class CoverStream extends WaveStream {
     private static final WaveShape SHAPE = new WaveShape(8, 16, 2);
-    /** A wave is filled so long before it leaves, since filling takes longer for a busy wallet. */
-    private static final long LEAD = 200;
-    /** More would only make a slow line slower. */
+    /**
+     * Milliseconds between assembling a wave of PIR lookups and sending it. Hides that assembly takes longer in a busy
+     * wallet.
+     */
+    private static final long FILL_LEAD_MILLIS = 200;
+    /** Maximum number of waves of PIR lookups in flight. More would only congest a slow connection. */
     private static final int MAX_IN_FLIGHT = 4;
 
     private static final int MAX_SILENT_TICKS = 16;
     private static final int MAX_TICKS_OF_A_CALL = 128;
-    /** The user is told of a fault for so many ticks. */
+    /** How long a failure stays visible to the user, in ticks (intervals of cover traffic). */
     private static final int SHOWN_TICKS = 16;
 
     private static final long FIRST_BLOCK_POLL = 50;
 
     private final Waves waves;
     private final ChainHead head;
-    private final ListFollower lists;
+    private final StateDiffFollower stateDiffs;
     private final PublicContracts contracts;
     private final long tick;
     private final Semaphore flights = new Semaphore(MAX_IN_FLIGHT);
-    /** The newest head whose lists and blocks have been asked for. */
+    /** The newest chain head up to which state diffs and blocks have been requested. */
     private volatile Optional<Head> followed = Optional.empty();
 
     private volatile Optional<Fault> fault = Optional.empty();
-    /** Only the thread of {@link #readPublicContracts} uses it. */
+    /**
+     * The block at which the public contracts' storage roots were last loaded. Confined to the thread of
+     * {@link #readPublicContracts}.
+     */
     private Optional<BlockInfo> rootsReadAt = Optional.empty();
 
-    // Guarded by the lock.
-    private final Set<Filled> unanswered = Collections.newSetFromMap(new IdentityHashMap<>());
-    private Optional<Head> held = Optional.empty();
-    private int heldTicks;
+    // The following fields are guarded by the lock.
+    private final Set<FilledWave> unanswered = Collections.newSetFromMap(new IdentityHashMap<>());
+    private Optional<Head> pinned = Optional.empty();
+    private int pinnedTicks;
     private long answeredAt = Long.MIN_VALUE;
 
-    // Only the thread of step() uses these.
-    private Optional<Filled> next = Optional.empty();
+    // The following fields are confined to the thread that calls step().
+    private Optional<FilledWave> next = Optional.empty();
     private long nextTick;
     private int replica = new SecureRandom().nextInt();
 
@@ -71,7 +78,7 @@ public final class CoverStream extends WaveStream {
     CoverStream(
             Waves waves,
             ChainHead head,
-            ListFollower lists,
+            StateDiffFollower stateDiffs,
             PublicContracts contracts,
             StateCache cache,
             Duration tick,
@@ -79,46 +86,56 @@ public final class CoverStream extends WaveStream {
         super(cache, clock);
         this.waves = waves;
         this.head = head;
-        this.lists = lists;
+        this.stateDiffs = stateDiffs;
         this.contracts = contracts;
         this.tick = tick.toMillis();
     }
 
-    /** Carries what is known to a new head, which waves may name from then on. So no tick waits for a list. */
+    /**
+     * Applies state diffs to the cache up to a new head, and only then lets lookups use that head. Cover traffic thus
+     * never waits for a download.
+     */
     public void follow(Head newest) throws InterruptedException {
-        lists.follow(newest.latest());
+        stateDiffs.follow(newest.latest());
         followed = Optional.of(newest);
     }
 
-    /** Reads what is due of the public contracts, and their storage roots at each block that waves name. One thread calls this. */
+    /**
+     * Refreshes the public contracts (read without PIR), and loads their storage roots once for each block that cover
+     * traffic queries. Called by one thread only.
+     */
     public void readPublicContracts() throws InterruptedException {
         contracts.update();
         Optional<BlockInfo> latest = head.last();
-        // Where no list has carried them, all their warm-ups would run again.
-        if (latest.flatMap(cache::publicLeaves).isPresent() && !latest.equals(rootsReadAt) && contracts.isInForce()) {
+        // Skip blocks at which the public contracts' state is not cached: loading the roots would fetch all of it
+        // again.
+        if (latest.flatMap(cache::publicLeaves).isPresent() && !latest.equals(rootsReadAt) && contracts.isLoaded()) {
             rootsReadAt = latest;
-            var _ = contracts.readRoots(latest.get());
+            var _ = contracts.loadStorageRoots(latest.get());
         }
     }
 
-    /** Fills the next wave or hands it to a sender, if that is due. Returns the time until the next step. One thread calls this. */
+    /**
+     * Assembles the next wave of PIR lookups, or hands it to {@code sender}, whichever is due. Returns the delay until
+     * the next step. Called by one thread only.
+     */
     public Duration step(Executor sender) {
         long now = clock.getAsLong();
         if (followed.isEmpty()) {
-            nextTick = now + FIRST_BLOCK_POLL + LEAD;
-        } else if (next.isEmpty() && now >= nextTick - LEAD) {
+            nextTick = now + FIRST_BLOCK_POLL + FILL_LEAD_MILLIS;
+        } else if (next.isEmpty() && now >= nextTick - FILL_LEAD_MILLIS) {
             next = Optional.of(locked(this::fill));
         } else if (next.isPresent() && now >= nextTick) {
             long late = now - nextTick;
-            leave(next.get(), System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(late), sender);
+            dispatch(next.get(), System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(late), sender);
             next = Optional.empty();
-            // Ticks that this process has slept through are not made up for.
+            // Skip the ticks that were missed while the process was suspended.
             nextTick += tick * (1 + late / tick);
         }
-        return Duration.ofMillis(Math.max(0, nextTick - (next.isEmpty() ? LEAD : 0) - clock.getAsLong()));
+        return Duration.ofMillis(Math.max(0, nextTick - (next.isEmpty() ? FILL_LEAD_MILLIS : 0) - clock.getAsLong()));
     }
 
-    private Filled fill() {
+    private FilledWave fill() {
         BlockInfo block = blockOfThisTick();
         cache.add(block);
         Set<Leaf> asked = unanswered.stream()
@@ -126,12 +143,12 @@ public final class CoverStream extends WaveStream {
                 .flatMap(wave -> wave.leaves().stream()
                         .filter(leaf -> !wave.spotChecked().contains(leaf)))
                 .collect(Collectors.toSet());
-        // A call that is about to begin anew at this block will mostly need the same leaves.
-        Filled filled = waves.fill(
+        // Include calls for "latest" that are about to restart at this block: they will mostly need the same state.
+        FilledWave filled = waves.fill(
                 waves.filler(SHAPE, block, asked),
-                reads().filter(read -> read.call.namesLatest || read.block.equals(block)),
+                reads().filter(read -> read.call.followsLatest || read.block.equals(block)),
                 true,
-                // In turn, so that a damaged replica is left without any reaction to its answers.
+                // Round-robin, so that the wallet moves off a faulty replica without visibly reacting to its answers.
                 replica++);
         unanswered.add(filled);
         serveAll();
@@ -140,53 +157,57 @@ public final class CoverStream extends WaveStream {
 
     private BlockInfo blockOfThisTick() {
         Head newest = followed.orElseThrow();
-        if (held.isEmpty() || heldTicks == HeadSettings.COVER_TICKS || !head.mayStay(held.get(), newest)) {
-            held = Optional.of(newest);
-            heldTicks = 0;
+        if (pinned.isEmpty() || pinnedTicks == HeadSettings.COVER_TICKS || !head.mayStay(pinned.get(), newest)) {
+            pinned = Optional.of(newest);
+            pinnedTicks = 0;
             head.hold(newest);
         }
-        heldTicks++;
-        return held.get().latest();
+        pinnedTicks++;
+        return pinned.get().latest();
     }
 
-    /** Takes no lock, which a busy wallet may hold. */
-    private void leave(Filled filled, long begin, Executor sender) {
+    /**
+     * Sends a wave of PIR lookups, or drops it if too many are in flight. Takes no lock, since contention would let the
+     * send time reveal that the wallet is busy.
+     */
+    private void dispatch(FilledWave filled, long begin, Executor sender) {
         if (flights.tryAcquire()) {
             sender.execute(() -> send(filled, begin));
         } else {
-            note("A tick has passed without a wave, since " + MAX_IN_FLIGHT
+            reportFault("A tick has passed without a wave, since " + MAX_IN_FLIGHT
                     + " were on their way: a party does not answer, or the line is too slow for --cover.");
-            sender.execute(() -> end(filled));
+            sender.execute(() -> finish(filled));
         }
     }
 
-    private void send(Filled filled, long begin) {
+    private void send(FilledWave filled, long begin) {
         try {
-            ProvenWave proven = fly(filled, begin);
+            ProvenWave proven = exchange(filled, begin);
             switch (Burst.Outcome.of(proven)) {
-                case WRONG_SEAL -> note(WrongAnswers.wrongSeal(0));
-                case UNPROVEN -> note(WrongAnswers.UNPROVEN);
+                case WRONG_SEAL -> reportFault(WrongAnswers.wrongSeal(0));
+                case UNPROVEN -> reportFault(WrongAnswers.UNPROVEN);
                 default -> {}
             }
             if (proven.intact()) {
                 change(() -> {
                     answeredAt = clock.getAsLong();
-                    // If only a right seal brought a forgotten block back, later requests for lists would show that.
+                    // Do not re-add an evicted block: later requests for state diffs would reveal that this answer
+                    // passed its checksums.
                     if (cache.has(filled.block().hash())) {
-                        waves.keep(filled, proven);
+                        waves.cacheResults(filled, proven);
                     }
                 });
             }
         } catch (MorphogenException e) {
-            note("A wave has got no answer. " + e.explain());
+            reportFault("A wave has got no answer. " + e.explain());
         } catch (RuntimeException e) {
-            note(Waves.internal(e).explain());
+            reportFault(Waves.internal(e).explain());
         } finally {
-            end(filled);
+            finish(filled);
         }
     }
 
-    private ProvenWave fly(Filled filled, long begin) {
+    private ProvenWave exchange(FilledWave filled, long begin) {
         Wave wave = filled.wave();
         try {
             return waves.send(
@@ -197,31 +218,31 @@ public final class CoverStream extends WaveStream {
         }
     }
 
-    /** Lets later waves take the leaves that this one has not proved. */
-    private void end(Filled filled) {
+    /** Marks a wave of PIR lookups as finished, so that later waves can retry whatever it failed to fetch. */
+    private void finish(FilledWave filled) {
         change(() -> unanswered.remove(filled));
         serveAll();
     }
 
-    private void note(String text) {
+    private void reportFault(String text) {
         fault = Optional.of(new Fault(text, clock.getAsLong()));
     }
 
-    /** Requests fetch nothing. */
+    /** Does nothing: under cover traffic, a request must never trigger a fetch. */
     @Override
     void prepare(BlockInfo block) {}
 
-    /** The time limit of a call ends its attempts. */
+    /** Unlimited: under cover traffic, a call is retried at each new block until it times out. */
     @Override
     int maxAttempts() {
         return Integer.MAX_VALUE;
     }
 
     @Override
-    Optional<RuntimeException> obstacle(PendingRead read, long now) {
+    Optional<RuntimeException> failureOf(PendingRead read, long now) {
         if (now > Math.max(read.openedAt, answeredAt) + Math.max(MAX_SILENCE, MAX_SILENT_TICKS * tick)) {
             return Optional.of(
-                    RpcError.failed((NOT_IN_TIME + " " + fault.map(Fault::text).orElse("")).strip()));
+                    RpcError.failed((TIMEOUT_MESSAGE + " " + fault.map(Fault::text).orElse("")).strip()));
         }
         long limit = Math.max(MAX_WAIT, MAX_TICKS_OF_A_CALL * tick);
         if (now > read.openedAt + limit) {
@@ -231,23 +252,23 @@ public final class CoverStream extends WaveStream {
                             + " slots: ask for less at a time. With a source of"
                             + " headers, --trust-change-lists keeps what was read when the latest block moves."));
         }
-        BlockInfo latest = held.orElseThrow().latest();
+        BlockInfo latest = pinned.orElseThrow().latest();
         if (read.block.equals(latest)) {
             return Optional.empty();
         }
-        if (read.call.namesLatest) {
+        if (read.call.followsLatest) {
             return Optional.of(FailureReason.EPOCH_REPLACED.because("The latest block has moved."));
         }
         return unanswered.stream().anyMatch(wave -> wave.block().equals(read.block))
                 ? Optional.empty()
                 : Optional.of(RpcError.failed("With --cover, state is looked up only at the latest block, "
                         + latest.number() + ". What this call needs of block " + read.block.number()
-                        + " is not at hand: ask for \"latest\"."));
+                        + " is not cached: ask for \"latest\"."));
     }
 
     @Override
     void update(PendingRead read, long now) {
-        read.call.setWaiting(read.waits(), false, 0, now);
+        read.call.setWaiting(read.isWaiting(), false, 0, now);
     }
 
     @Override

@@ -7,14 +7,14 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 
 /**
- * What a call reads: an account, one of its slots, or its code. Secret.
+ * Identifies one item of state: an account, one of its storage slots, or its code. Holds private data.
  *
- * @param slot zeros unless it is a slot
+ * @param slot the storage key; zero for the other kinds
  */
 public record Leaf(Kind kind, Address account, Bytes32 slot) {
     private static final Pattern NAME = Pattern.compile("(code )?(0x[0-9a-f]{40})(0x[0-9a-f]{64})?");
 
-    /** What it is of the account. */
+    /** Which part of an account's state is meant. */
     public enum Kind {
         ACCOUNT,
         SLOT,
@@ -33,7 +33,7 @@ public record Leaf(Kind kind, Address account, Bytes32 slot) {
         return new Leaf(Kind.CODE, account, Bytes32.ZERO);
     }
 
-    /** Reads a {@link #name}; fails with IllegalArgumentException. */
+    /** Parses the format of {@link #name}. Throws IllegalArgumentException if the text is malformed. */
     public static Leaf parse(String name) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
@@ -46,7 +46,7 @@ public record Leaf(Kind kind, Address account, Bytes32 slot) {
         return parts.group(1) == null ? account(account) : code(account);
     }
 
-    /** Returns what the EVM calls it. */
+    /** Returns the string that identifies this account, slot or code in messages to and from the EVM. */
     public String name() {
         String address = Hex.of(account);
         return switch (kind) {

@@ -3,10 +3,13 @@ package org.morphogen.gateway.state;
 import java.util.Optional;
 import org.morphogen.hash.Bytes32;
 
-/** What came of a block's list. It depends on the parties and the chain alone, so pages and metrics may show it. */
+/**
+ * The result of fetching a block's state diff. It depends only on the servers and the chain, so status pages and
+ * metrics may show it.
+ */
 public enum ListOutcome {
     FOLLOWED(""),
-    /** Both parties run an earlier release, for example. */
+    /** Neither PIR server announces a state diff for the block, for example because both run an older release. */
     UNSTATED("Neither party states a change list"),
     UNSTATED_BY_PARTY_0("Party 0 states no change list"),
     UNSTATED_BY_PARTY_1("Party 1 states no change list"),
@@ -20,7 +23,10 @@ public enum ListOutcome {
         this.cause = cause;
     }
 
-    /** Returns why the digests that the two parties state for a change list are of no use, if that is so. */
+    /**
+     * Compares the digests that the two PIR servers announce for a block's state diff. Returns the problem if one is
+     * missing or they differ.
+     */
     static Optional<ListOutcome> ofDigests(Optional<Bytes32> zero, Optional<Bytes32> one) {
         if (zero.isEmpty()) {
             return Optional.of(one.isEmpty() ? UNSTATED : UNSTATED_BY_PARTY_0);
@@ -30,7 +36,7 @@ public enum ListOutcome {
                 : Optional.of(DIGESTS_DIFFER).filter(_ -> !zero.equals(one));
     }
 
-    /** Returns what the user is told of a block whose list was not followed. */
+    /** Returns the warning for the user about a block whose state diff could not be applied. */
     String sentence(long block) {
         return cause + " of block " + block
                 + ", so values are looked up anew, which costs time and traffic. If that lasts,"

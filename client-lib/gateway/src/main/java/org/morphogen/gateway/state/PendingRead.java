@@ -8,13 +8,19 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import org.morphogen.snapshot.BlockInfo;
 
-/** What a request still lacks of the state, and what it has found. Secret; guarded by the {@link WaveStream}. */
+/**
+ * The accounts, slots and code that one request is still waiting for, and the values found so far. Holds private data.
+ * Guarded by the lock of the {@link WaveStream}.
+ */
 final class PendingRead {
     final ScheduledCall call;
     final Condition served;
     final long openedAt;
 
-    /** The block that it reads. That of its call changes first when a burst moves, so that no value of the new one gets here. */
+    /**
+     * The block whose state is read. After a reorg, {@code call.block} changes first and this field only when the
+     * request restarts, so values of two blocks never mix.
+     */
     volatile BlockInfo block;
 
     List<Leaf> needs = List.of();
@@ -25,11 +31,16 @@ final class PendingRead {
     Optional<Failure> failure = Optional.empty();
     boolean isAbandoned;
 
-    /** Where a failure arose. Its reason cannot tell that, since a party chooses the reason of a refusal. */
+    /**
+     * Whether a failure concerns one value or a whole batch of lookups. The error code cannot tell, since an untrusted
+     * server chooses it.
+     */
     enum Origin {
-        /** A leaf could not be proved under right seals, so the failure depends on what was read. */
+        /**
+         * One value's proof failed although all row checksums were correct, so the failure depends on what was read.
+         */
         LEAF,
-        /** A wave was refused, damaged or late, whatever was in it. */
+        /** A whole wave of PIR lookups was refused, corrupt or late, regardless of what it asked for. */
         WAVE
     }
 
@@ -42,34 +53,37 @@ final class PendingRead {
         this.openedAt = call.since;
     }
 
-    /** Fails it as soon as it needs a lookup. The first failure counts. */
+    /** Records an error that the request throws as soon as it needs a PIR lookup. Only the first error is kept. */
     void fail(Origin origin, RuntimeException error) {
         if (failure.isEmpty()) {
             failure = Optional.of(new Failure(origin, error));
         }
     }
 
-    /** Takes what is known of its needs. Its wait begins anew with each leaf that it gets. */
-    void takeFrom(StateCache cache, long now) {
-        List<Leaf> lacking = new ArrayList<>();
+    /** Resolves as many needed values as possible from the cache. Any progress resets the request's timeout. */
+    void resolveFrom(StateCache cache, long now) {
+        List<Leaf> missing = new ArrayList<>();
         for (Leaf leaf : needs) {
             Optional<Value> value = withProofs ? cache.proof(block, leaf) : cache.find(block, leaf);
             if (value.isPresent()) {
                 found.put(leaf, value.get());
             } else {
-                lacking.add(leaf);
+                missing.add(leaf);
                 cache.failure(block, leaf).ifPresent(why -> fail(Origin.LEAF, why));
             }
         }
-        waitingSince = lacking.size() < needs.size() ? now : waitingSince;
-        needs = lacking;
+        waitingSince = missing.size() < needs.size() ? now : waitingSince;
+        needs = missing;
     }
 
-    boolean waits() {
+    boolean isWaiting() {
         return !needs.isEmpty() && failure.isEmpty();
     }
 
-    /** Returns whether it lacks the code of an account that is known, which only a wave with code can bring. */
+    /**
+     * Returns whether the request is waiting for the bytecode of a cached account. Only some batches of lookups can
+     * fetch code.
+     */
     boolean needsCode(StateCache cache) {
         return needs.stream()
                 .anyMatch(leaf -> leaf.kind() == Leaf.Kind.CODE

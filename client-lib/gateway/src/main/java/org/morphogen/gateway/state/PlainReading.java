@@ -15,8 +15,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads leaves of warm-ups in the clear, at one block. It sees nothing that was read privately, so what it asks for cannot depend
- * on that. One thread uses it.
+ * Reads public contracts' state at one block without PIR, so the servers see the keys. It has no access to privately
+ * read state, which therefore cannot influence its requests. Not thread-safe.
  */
 final class PlainReading {
     private final PlainReader reader;
@@ -24,7 +24,7 @@ final class PlainReading {
     private final CodeStore publicCodes;
     private final Map<Leaf, Value> values;
 
-    /** @param carried the public accounts and slots that lists have carried to the block */
+    /** @param carried the public accounts and slots already cached at this block, which need no fetch */
     PlainReading(PlainReader reader, BlockInfo block, CodeStore publicCodes, Map<Leaf, Value> carried) {
         this.reader = reader;
         this.block = block;
@@ -32,7 +32,10 @@ final class PlainReading {
         this.values = new HashMap<>(carried);
     }
 
-    /** Returns all of these leaves; fails with a MorphogenException if neither party supplies one. */
+    /**
+     * Returns the values of all given accounts, slots and code. Throws MorphogenException if neither server supplies
+     * one.
+     */
     Map<Leaf, Value> read(List<Leaf> leaves) {
         fetchAccounts(leaves);
         Map<Bytes32, byte[]> codes = codes(leaves.stream()
@@ -67,12 +70,12 @@ final class PlainReading {
                 .toList();
         List<ProvenAccount> proven = wanted.isEmpty() ? List.of() : reader.accounts(wanted);
         for (int i = 0; i < wanted.size(); i++) {
-            keep(wanted.get(i).account(), proven.get(i));
+            put(wanted.get(i).account(), proven.get(i));
         }
     }
 
-    private void keep(Address address, ProvenAccount account) {
-        // The parties name a block by its hash, and could state another root for it than was vouched for.
+    private void put(Address address, ProvenAccount account) {
+        // The block is requested by hash, so the servers could answer under a state root other than the verified one.
         if (!account.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     "Both parties state another state root for block " + block.number() + " than before.");
@@ -84,12 +87,12 @@ final class PlainReading {
     private Map<Bytes32, byte[]> codes(List<Bytes32> hashes) {
         Map<Bytes32, byte[]> codes = new HashMap<>();
         hashes.forEach(hash -> publicCodes.find(hash).ifPresent(code -> codes.put(hash, code)));
-        List<Bytes32> lacking = hashes.stream()
+        List<Bytes32> missing = hashes.stream()
                 .distinct()
                 .filter(hash -> !codes.containsKey(hash))
                 .toList();
-        Map<Bytes32, byte[]> fetched = lacking.isEmpty() ? Map.of() : reader.codes(lacking);
-        lacking.forEach(hash -> publicCodes.add(Objects.requireNonNull(fetched.get(hash))));
+        Map<Bytes32, byte[]> fetched = missing.isEmpty() ? Map.of() : reader.codes(missing);
+        missing.forEach(hash -> publicCodes.add(Objects.requireNonNull(fetched.get(hash))));
         codes.putAll(fetched);
         return codes;
     }

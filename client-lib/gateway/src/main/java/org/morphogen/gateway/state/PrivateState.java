@@ -19,24 +19,27 @@ import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
-/** The chain's state as wallets ask for it. The parties see bursts or cover traffic, and that lists are followed. Thread-safe. */
+/**
+ * Entry point for reading Ethereum state privately. The PIR servers see padded batches of lookups and downloads of
+ * public data, but not which accounts or slots the user reads. Thread-safe.
+ */
 public final class PrivateState implements AutoCloseable {
     private static final Set<FailureReason> LEFT_BLOCK =
             Set.of(FailureReason.EPOCH_REPLACED, FailureReason.EPOCH_OUTSIDE_WINDOW, FailureReason.PARTIES_DISAGREE);
 
-    private final RememberedReads remembered;
-    private final ListFollower lists;
+    private final ReadHistory remembered;
+    private final StateDiffFollower stateDiffs;
     private final PublicContracts contracts;
     private final WaveStream stream;
     private final Reading.Sources sources;
-    private final Kept keptBackOff;
+    private final PersistedJson backOffStore;
     private final LongSupplier clock;
     private final InstantSource wallClock;
     private BackOff savedBackOff;
 
     /**
-     * @param roundPause the client's
-     * @param cover the time between two waves of cover traffic; empty for bursts
+     * @param roundPause the PIR client's pause after each round trip, which is the scheduler's unit of time
+     * @param cover the interval of constant-rate cover traffic; empty to send lookups on demand, in bursts
      */
     public PrivateState(
             Parties parties,
@@ -59,27 +62,28 @@ public final class PrivateState implements AutoCloseable {
         CodeStore codes = new CodeStore(files.code());
         StateCache cache =
                 new StateCache(codes, new CodeStore(files.publicCode()), Set.copyOf(list.contracts()), cover.isEmpty());
-        this.remembered = new RememberedReads(files.reads());
-        this.lists = new ListFollower(parties, chain, cache, codes, usage, trustsChangeLists);
-        this.contracts = new PublicContracts(list, parties, head, lists, cache, usage);
-        Waves waves = new Waves(parties, lists, cache, remembered);
+        this.remembered = new ReadHistory(files.reads());
+        this.stateDiffs = new StateDiffFollower(parties, chain, cache, codes, usage, trustsChangeLists);
+        this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
+        Waves waves = new Waves(parties, stateDiffs, cache, remembered);
         this.stream = cover.isPresent()
-                ? new CoverStream(waves, head, lists, contracts, cache, cover.get(), clock)
-                : new BurstStream(waves, head, lists, contracts, cache, roundPause, clock);
+                ? new CoverStream(waves, head, stateDiffs, contracts, cache, cover.get(), clock)
+                : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
-        // People restart a program that shows errors, which must not give a liar its next guess.
-        this.keptBackOff = files.backOff();
-        keptBackOff.load(this::loadBackOff);
+        // Persist the back-off: users restart a program that shows errors, which must not let a malicious server probe
+        // again sooner.
+        this.backOffStore = files.backOff();
+        backOffStore.load(this::loadBackOff);
         this.savedBackOff = backOff();
     }
 
     private void loadBackOff(JsonNode json) {
         BackOff stored = new BackOff(
                 json.required("millis").asLong(), json.required("until").asLong());
-        setBackOff(stored.onClock(wallClock.millis(), clock.getAsLong()));
+        setBackOff(stored.toClock(wallClock.millis(), clock.getAsLong()));
     }
 
-    /** Cover traffic has none, and leaves a stored one as it is. */
+    /** Returns the current back-off. Cover traffic never backs off, and leaves a persisted back-off untouched. */
     private BackOff backOff() {
         return bursts().map(BurstStream::backOff).orElse(BackOff.NONE);
     }
@@ -88,17 +92,20 @@ public final class PrivateState implements AutoCloseable {
         bursts().ifPresent(running -> running.setBackOff(backOff));
     }
 
-    /** Returns whether a failure says that the parties have left a block. Requests for the latest one begin anew then. */
+    /**
+     * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. Requests for
+     * "latest" are then retried.
+     */
     public static boolean hasLeftBlock(MorphogenException failure) {
         return LEFT_BLOCK.contains(failure.reason());
     }
 
-    /** Opens a request for these leaves. */
+    /** Opens a state reader for a request that reads these accounts, slots or code directly, such as eth_getBalance. */
     public Reading open(List<Leaf> leaves, Cancellation cancellation) {
         return new Reading(sources, CallProfile.of(leaves, contracts::has), cancellation);
     }
 
-    /** Opens a request that the EVM runs. */
+    /** Opens a state reader for a request that executes in the EVM, such as eth_call. */
     public Reading openCalls(String method, Parameters parameters) {
         return new Reading(
                 sources, CallProfile.ofCalls(method, parameters.values(), contracts::has), parameters.cancellation());
@@ -108,21 +115,21 @@ public final class PrivateState implements AutoCloseable {
         return contracts;
     }
 
-    public ListFollower lists() {
-        return lists;
+    public StateDiffFollower lists() {
+        return stateDiffs;
     }
 
-    /** Returns what sends the waves, unless there is cover traffic. */
+    /** Returns the on-demand sender of PIR lookups; empty if cover traffic is enabled. */
     public Optional<BurstStream> bursts() {
         return stream instanceof BurstStream bursts ? Optional.of(bursts) : Optional.empty();
     }
 
-    /** Returns what sends the waves, if there is cover traffic. */
+    /** Returns the constant-rate sender of PIR lookups; empty unless cover traffic is enabled. */
     public Optional<CoverStream> cover() {
         return stream instanceof CoverStream cover ? Optional.of(cover) : Optional.empty();
     }
 
-    /** Fails the requests that have waited too long, and writes to the disk what has changed. Call it on a clock. */
+    /** Fails requests that have timed out, and persists any changes. Call it periodically. */
     public void tick() {
         stream.serveAll();
         remembered.save();
@@ -132,46 +139,49 @@ public final class PrivateState implements AutoCloseable {
     private synchronized void saveBackOff() {
         if (!backOff().equals(savedBackOff)) {
             savedBackOff = backOff();
-            keptBackOff.markChanged();
+            backOffStore.markChanged();
         }
-        BackOff stored = savedBackOff.onClock(clock.getAsLong(), wallClock.millis());
-        keptBackOff.save(() -> JsonNodeFactory.instance
+        BackOff stored = savedBackOff.toClock(clock.getAsLong(), wallClock.millis());
+        backOffStore.save(() -> JsonNodeFactory.instance
                 .objectNode()
                 .put("millis", stored.millis())
                 .put("until", Math.max(0, stored.until())));
     }
 
-    /** Returns whether a burst runs, or a wave of cover traffic is on its way. */
+    /** Returns whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
     public boolean isAsking() {
         return stream.isRunning();
     }
 
-    /** Returns whether a request waits for a wave. */
+    /** Returns whether any request is waiting for a PIR lookup. */
     public boolean hasWaitingCalls() {
         return stream.hasWaitingCalls();
     }
 
-    /** Returns what the user should know of wrong answers. */
+    /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
     public Optional<String> problem() {
-        return lists.problem().or(stream::problem);
+        return stateDiffs.problem().or(stream::problem);
     }
 
-    /** Returns a sentence on each contract that could signal to a party. It must reach no log. */
+    /**
+     * Returns a warning for each contract that could leak data to a PIR server by triggering lookups. Never log these:
+     * they name contracts that the user calls.
+     */
     public List<String> suspectContracts() {
         return cover().isPresent() ? List.of() : sources.suspects().warnings();
     }
 
-    /** Returns whether no burst may begin, because a seal was wrong. */
+    /** Returns whether PIR lookups are suspended because an answer had a wrong seal (row checksum). */
     public boolean isBackingOff() {
         return clock.getAsLong() < backOff().until();
     }
 
-    /** Ends the back-off, because the user says so. */
+    /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */
     public void resume() {
         setBackOff(BackOff.NONE);
     }
 
-    /** Fails the requests that wait, and saves. */
+    /** Fails all waiting requests and persists any changes. */
     @Override
     public void close() {
         stream.close();

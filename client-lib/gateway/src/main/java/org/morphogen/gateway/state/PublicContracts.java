@@ -20,21 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the list of public contracts in the clear, and keeps it current. What it reads depends on the list, the chain, whether the
- * wallet is in use and the blocks of its portfolios' bursts; never on what a call names or finds. Thread-safe.
+ * Preloads the code and shared state of the public contracts (a configured set, such as popular tokens) without PIR,
+ * and keeps them current. The servers see these reads, so they depend only on that set, the chain, whether the wallet
+ * is in use and the blocks of its bulk reads; never on a call's arguments or results. Thread-safe.
  */
 public final class PublicContracts {
     private static final Logger LOG = LoggerFactory.getLogger(PublicContracts.class);
-    /** The code of so many contracts is in memory at once, as text for the EVM. */
-    private static final int AT_ONCE = 512;
-    /** After failures, or a gap in the lists, the list is read again within so many blocks. */
+    /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
+    private static final int BATCH_SIZE = 512;
+    /**
+     * Maximum number of blocks to wait before reloading the public contracts, after failures or a missed state diff.
+     */
     private static final int MAX_RETRY_BLOCKS = 64;
 
     private final Setup setup;
     private final Set<Address> listed;
     private final Parties parties;
     private final ChainHead head;
-    private final ListFollower lists;
+    private final StateDiffFollower stateDiffs;
     private final StateCache cache;
     private final Usage usage;
     private final ReentrantLock updating = new ReentrantLock();
@@ -42,22 +45,28 @@ public final class PublicContracts {
     private volatile Optional<Attempt> last = Optional.empty();
     private volatile String status = "is read when a wallet first asks for something.";
 
-    /** The contracts of the list, and who runs their warm-ups. */
+    /**
+     * The public contracts' addresses, and the runner of their warm-ups (fixed calls that find the state to preload).
+     */
     public record Setup(List<Address> contracts, WarmUpRunner runner) {}
 
-    /** @param failures in a row; 0 if it succeeded */
+    /**
+     * An attempt to load the public contracts.
+     *
+     * @param failures the number of consecutive failures; 0 if this attempt succeeded
+     */
     private record Attempt(long periodOfUse, BlockInfo block, int failures) {}
 
     private interface Read {
         PublicLeaves leaves() throws InterruptedException;
     }
 
-    PublicContracts(Setup setup, Parties parties, ChainHead head, ListFollower lists, StateCache cache, Usage usage) {
+    PublicContracts(Setup setup, Parties parties, ChainHead head, StateDiffFollower stateDiffs, StateCache cache, Usage usage) {
         this.setup = setup;
         this.listed = Set.copyOf(setup.contracts());
         this.parties = parties;
         this.head = head;
-        this.lists = lists;
+        this.stateDiffs = stateDiffs;
         this.cache = cache;
         this.usage = usage;
     }
@@ -66,41 +75,46 @@ public final class PublicContracts {
         return listed.contains(address);
     }
 
-    /** Returns whether calls are scheduled by the list: the last attempt to read it has succeeded. */
-    boolean isInForce() {
+    /**
+     * Returns whether the last attempt to preload the public contracts succeeded. If not, calls treat them like any
+     * other contract.
+     */
+    boolean isLoaded() {
         return last.filter(attempt -> attempt.failures() == 0).isPresent();
     }
 
-    /** Returns a sentence on how far the list is read; empty without a list. */
+    /** Returns a status message on the loading of the public contracts; empty if none are configured. */
     public Optional<String> status() {
         return Optional.of("The list of public contracts (" + listed.size() + ") " + status)
                 .filter(_ -> !listed.isEmpty());
     }
 
     /**
-     * Reads what is due at the latest block, or waits for who does. Calls do this first: if they raced the list, their bursts
-     * would show how far it had got.
+     * Refreshes the public contracts at the latest block if needed, or waits for a refresh in progress. Calls do this
+     * first: if they raced the refresh, their PIR traffic would reveal whether it had reached their contracts.
      */
     public void update() throws InterruptedException {
-        if (due().isEmpty()) {
+        if (catchUpAndFindDueBlock().isEmpty()) {
             return;
         }
         updating.lockInterruptibly();
         try {
-            Optional<BlockInfo> latest = due();
+            Optional<BlockInfo> latest = catchUpAndFindDueBlock();
             if (latest.isPresent()) {
-                attempt(latest.get(), () -> current(latest.get()));
+                attempt(latest.get(), () -> refresh(latest.get()));
             }
         } finally {
             updating.unlock();
         }
     }
 
-    /** Returns the latest block, if something is to be read at it. */
-    private Optional<BlockInfo> due() throws InterruptedException {
+    /**
+     * Applies state diffs up to the latest block, and returns that block if the public contracts need a refresh at it.
+     */
+    private Optional<BlockInfo> catchUpAndFindDueBlock() throws InterruptedException {
         Optional<BlockInfo> latest = head.last().filter(_ -> !listed.isEmpty() && usage.isInUse());
         if (latest.isPresent()) {
-            lists.follow(latest.get());
+            stateDiffs.follow(latest.get());
         }
         return latest.filter(this::isDue);
     }
@@ -113,24 +127,25 @@ public final class PublicContracts {
             long wait = Math.min(MAX_RETRY_BLOCKS, (1L << Math.min(before.get().failures() - 1, Integer.SIZE)) - 1);
             return !latest.equals(before.get().block()) && blocks >= wait;
         }
-        // Where no list carries it, reading it at each block would cost more than it saves.
+        // Without state diffs to keep the public contracts current, reloading them at every block would cost more than
+        // it saves.
         return cache.publicLeaves(latest)
-                .map(leaves -> !leaves.outdated().isEmpty() || !isInForce())
-                .orElseGet(() -> before.isEmpty() || (blocks >= MAX_RETRY_BLOCKS && cache.isCarriedTo(latest)));
+                .map(leaves -> !leaves.outdated().isEmpty() || !isLoaded())
+                .orElseGet(() -> before.isEmpty() || (blocks >= MAX_RETRY_BLOCKS && cache.isLinkedToParent(latest)));
     }
 
     /**
-     * Makes sure of the storage roots at a block, so that a portfolio's slots need no places for their accounts. Returns whether
-     * anything had to be read.
+     * Loads the public contracts' missing storage roots at a block, so that their slots can be proven without PIR
+     * lookups of their accounts. Returns whether a fetch was needed.
      */
-    boolean readRoots(BlockInfo block) throws InterruptedException {
+    boolean loadStorageRoots(BlockInfo block) throws InterruptedException {
         updating.lockInterruptibly();
         try {
             Optional<PublicLeaves> known = cache.publicLeaves(block);
             if (known.filter(leaves -> leaves.withoutRoot().isEmpty()).isPresent()) {
                 return false;
             }
-            attempt(block, () -> known.isEmpty() ? current(block) : withRoots(known.get(), block));
+            attempt(block, () -> known.isEmpty() ? refresh(block) : withRoots(known.get(), block));
             return true;
         } finally {
             updating.unlock();
@@ -160,17 +175,20 @@ public final class PublicContracts {
         }
     }
 
-    /** Runs the warm-ups that lists have not carried to a block, or have outdated. */
-    private PublicLeaves current(BlockInfo block) throws InterruptedException {
+    /**
+     * Returns the public contracts' preloaded state at a block, re-running the warm-up calls whose results are missing
+     * or outdated.
+     */
+    private PublicLeaves refresh(BlockInfo block) throws InterruptedException {
         Optional<PublicLeaves> known = cache.publicLeaves(block);
         PlainReading reading = reading(block, known.map(PublicLeaves::all).orElse(Map.of()));
         List<WarmUp> warmUps = new ArrayList<>();
-        for (List<Address> some :
-                Lists.partition(known.map(PublicLeaves::outdated).orElse(setup.contracts()), AT_ONCE)) {
+        for (List<Address> batch :
+                Lists.partition(known.map(PublicLeaves::outdated).orElse(setup.contracts()), BATCH_SIZE)) {
             if (known.isEmpty()) {
                 tell("is being read: " + warmUps.size() + " so far. Calls wait for that.");
             }
-            warmUps.addAll(warmUps(some, block, reading));
+            warmUps.addAll(warmUps(batch, block, reading));
         }
         if (known.isEmpty()) {
             tell("has been read.");
@@ -178,7 +196,9 @@ public final class PublicContracts {
         return known.map(leaves -> leaves.replacing(warmUps)).orElseGet(() -> PublicLeaves.of(warmUps));
     }
 
-    /** The log has only the first reading: its later ones would be a diary of when the wallet is used. */
+    /**
+     * Updates the status message. Only the first load is logged: later entries would record when the wallet is used.
+     */
     private void tell(String progress) {
         status = progress;
         if (last.isEmpty()) {

@@ -12,22 +12,30 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.morphogen.client.lookup.Address;
 
-/** What the warm-ups of all public contracts have read, at one block. Blocks share what they have not changed. Immutable. */
+/**
+ * The preloaded accounts and slots of all public contracts at one block. Immutable; unchanged entries are shared
+ * between blocks.
+ */
 final class PublicLeaves {
-    private final Map<Address, Integer> places;
+    private final Map<Address, Integer> indexes;
     private final List<WarmUp> warmUps;
 
     /**
-     * The accounts and slots that one contract's warm-up has read, its own account among them.
+     * The accounts and slots read by a public contract's warm-up (fixed calls that find the state which every user
+     * needs, such as a proxy's implementation). Includes the contract's own account.
      *
-     * @param isOutdated whether one of its slots or codes has changed since it ran, so that it may read others now
+     * @param isOutdated whether one of these slots or code hashes has changed, so that the calls may now read other
+     *     state
      */
     record WarmUp(Address contract, Map<Leaf, Value> values, boolean isOutdated) {
         Value account() {
             return Objects.requireNonNull(values.get(Leaf.account(contract)));
         }
 
-        /** Returns itself if nothing changes. */
+        /**
+         * Applies {@code change} to each preloaded value of one contract. Returns the same instance if no value
+         * changes.
+         */
         private WarmUp with(BiFunction<Leaf, Value, Value> change) {
             Map<Leaf, Value> changed = new HashMap<>();
             values.forEach((leaf, before) -> Optional.of(change.apply(leaf, before))
@@ -49,35 +57,38 @@ final class PublicLeaves {
         }
     }
 
-    private PublicLeaves(Map<Address, Integer> places, List<WarmUp> warmUps) {
-        this.places = places;
+    private PublicLeaves(Map<Address, Integer> indexes, List<WarmUp> warmUps) {
+        this.indexes = indexes;
         this.warmUps = warmUps;
     }
 
     static PublicLeaves of(List<WarmUp> warmUps) {
-        Map<Address, Integer> places = new HashMap<>();
+        Map<Address, Integer> indexes = new HashMap<>();
         IntStream.range(0, warmUps.size())
-                .forEach(i -> places.put(warmUps.get(i).contract(), i));
-        return new PublicLeaves(places, List.copyOf(warmUps));
+                .forEach(i -> indexes.put(warmUps.get(i).contract(), i));
+        return new PublicLeaves(indexes, List.copyOf(warmUps));
     }
 
     Optional<WarmUp> warmUpOf(Address contract) {
-        return Optional.ofNullable(places.get(contract)).map(warmUps::get);
+        return Optional.ofNullable(indexes.get(contract)).map(warmUps::get);
     }
 
-    /** Returns the accounts and slots of all warm-ups. */
+    /** Returns the preloaded accounts and slots of all public contracts. */
     Map<Leaf, Value> all() {
         Map<Leaf, Value> all = new LinkedHashMap<>();
         warmUps.forEach(one -> all.putAll(one.values()));
         return all;
     }
 
-    /** Returns the contracts whose warm-up must run again. */
+    /** Returns the contracts that must be preloaded again, because a slot or code that they depend on has changed. */
     List<Address> outdated() {
         return contracts(WarmUp::isOutdated);
     }
 
-    /** Returns the contracts whose storage an access list has changed. */
+    /**
+     * Returns the contracts whose storage root is unknown: a block access list changed their storage, and gives no new
+     * root.
+     */
     List<Address> withoutRoot() {
         return contracts(one -> !one.account().hasRoot());
     }
@@ -86,16 +97,16 @@ final class PublicLeaves {
         return warmUps.stream().filter(which).map(WarmUp::contract).toList();
     }
 
-    /** Returns the same leaves with what a function makes of each value. */
+    /** Returns a copy with {@code change} applied to the value of each account and slot. */
     PublicLeaves with(BiFunction<Leaf, Value, Value> change) {
         return new PublicLeaves(
-                places, warmUps.stream().map(one -> one.with(change)).toList());
+                indexes, warmUps.stream().map(one -> one.with(change)).toList());
     }
 
-    /** Returns these in place of the same contracts' warm-ups. */
+    /** Returns a copy in which {@code newer} replaces the preloaded state of the same contracts. */
     PublicLeaves replacing(List<WarmUp> newer) {
         List<WarmUp> all = new ArrayList<>(warmUps);
-        newer.forEach(one -> all.set(Objects.requireNonNull(places.get(one.contract())), one));
-        return new PublicLeaves(places, all);
+        newer.forEach(one -> all.set(Objects.requireNonNull(indexes.get(one.contract())), one));
+        return new PublicLeaves(indexes, all);
     }
 }

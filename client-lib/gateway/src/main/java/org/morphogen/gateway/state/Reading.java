@@ -6,10 +6,12 @@ import java.util.Optional;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.ScheduledCall.Owed;
+import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
-/** One request's reads. One thread uses it, and closes it. Secret. */
+/**
+ * Reads state for one RPC request, from the cache or by PIR. A single thread uses and closes it. Holds private data.
+ */
 public final class Reading implements AutoCloseable {
     private final Sources sources;
     private final CallProfile profile;
@@ -17,12 +19,12 @@ public final class Reading implements AutoCloseable {
     private final Runnable abandon = this::abandon;
     private volatile Optional<PendingRead> pending = Optional.empty();
 
-    /** What all requests share. */
+    /** The lookup sender, caches and read history that all requests share. */
     record Sources(
             WaveStream stream,
             PublicContracts contracts,
             StateCache cache,
-            RememberedReads remembered,
+            ReadHistory remembered,
             SuspectContracts suspects) {}
 
     Reading(Sources sources, CallProfile profile, Cancellation cancellation) {
@@ -32,11 +34,11 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Begins at a block, or begins anew at another.
+     * Starts reading state at a block, or restarts at another.
      *
-     * @param namesLatest whether the caller has asked for the latest block, and so goes along when that moves
+     * @param followsLatest whether the request asked for "latest", and so moves along when the latest block changes
      */
-    public void begin(BlockInfo block, boolean namesLatest) throws InterruptedException {
+    public void begin(BlockInfo block, boolean followsLatest) throws InterruptedException {
         sources.stream().prepare(block);
         if (cancellation.isCancelled()) {
             throw RpcError.failed("The client has left.");
@@ -45,24 +47,25 @@ public final class Reading implements AutoCloseable {
             sources.stream().restart(pending.get(), block);
             return;
         }
-        boolean hasList = sources.contracts().isInForce();
-        Owed ofNew = hasList && profile.isListed() ? Owed.BURST : Owed.BURST_WITH_CODE;
-        Owed owed = sources.remembered().isNew(profile) ? ofNew : Owed.NOTHING;
-        CallSize size = hasList ? profile.size() : profile.size().withoutList();
-        pending = Optional.of(sources.stream().open(block, namesLatest, owed, size));
+        boolean arePublicLoaded = sources.contracts().isLoaded();
+        RequiredBurst burstIfNew = arePublicLoaded && profile.isListed() ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE;
+        RequiredBurst requiredBurst = sources.remembered().isNew(profile) ? burstIfNew : RequiredBurst.NONE;
+        CallSize size = arePublicLoaded ? profile.size() : profile.size().withoutPublicContracts();
+        pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size));
         cancellation.listen(abandon);
     }
 
     private void abandon() {
         PendingRead read = pending.orElseThrow();
-        // Libraries ask again after their timeout, and each new try would add all its waves to the burst.
+        // Record a cancelled bulk read as seen. Client libraries retry after a timeout, and each retry would otherwise
+        // add all the padding lookups of a first-time call.
         if (profile.isListed() && read.call.size.listed() > CallSize.MAX_ORDINARY) {
             done(remembered());
         }
         sources.stream().abandon(read);
     }
 
-    /** Returns at how many blocks a request for the latest one may begin. */
+    /** Returns the maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
     public int maxAttempts() {
         return sources.stream().maxAttempts();
     }
@@ -71,7 +74,10 @@ public final class Reading implements AutoCloseable {
         return cancellation;
     }
 
-    /** Returns the accounts and codes that the request names. The EVM has the code of public contracts already. */
+    /**
+     * Returns the accounts and code that the request's parameters mention, for prefetching. Omits public contracts'
+     * code, which the EVM already has.
+     */
     public List<Leaf> named() {
         return profile.named().stream()
                 .filter(leaf -> leaf.kind() != Leaf.Kind.CODE
@@ -79,12 +85,15 @@ public final class Reading implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns what the same request read last time. */
+    /** Returns the accounts, slots and code that the same request read last time. */
     public List<Leaf> remembered() {
         return sources.remembered().of(profile);
     }
 
-    /** Returns the accounts and slots that a public contract's warm-up has read. They may serve only calls into that contract. */
+    /**
+     * Returns the accounts and slots preloaded for a public contract. For privacy, only calls into that contract may
+     * use them.
+     */
     public Optional<Map<Leaf, Value>> warmUpOf(Address contract) {
         return sources.cache()
                 .publicLeaves(pending.orElseThrow().block)
@@ -93,14 +102,14 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Waits for the needed leaves, and returns them with those guesses that are known by then. The guesses get the places that
-     * are free in waves, until the next call.
+     * Waits for the values in {@code needs}, and returns them with those {@code guesses} that are cached by then. Until
+     * the next read, the guesses are prefetched with the spare capacity of PIR batches.
      */
     public Map<Leaf, Value> read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
         return await(needs, guesses, false);
     }
 
-    /** Waits for accounts and slots with their proofs. */
+    /** Waits for the given accounts and slots, and returns them with their Merkle proofs. */
     public Map<Leaf, Value> prove(List<Leaf> needs) throws InterruptedException {
         return await(needs, List.of(), true);
     }
@@ -112,14 +121,18 @@ public final class Reading implements AutoCloseable {
         if (failure.isEmpty()) {
             return read.found;
         }
-        // Such a failure depends on what was read, so the wallet's retry must not cause another burst.
+        // This failure depends on what was read. Record the call as seen, so that a retry causes no traffic that would
+        // reveal the failure.
         if (failure.get().origin() == PendingRead.Origin.LEAF) {
             done(remembered());
         }
         throw failure.get().error();
     }
 
-    /** Notes that the request has come to its end, whatever that was, and what it read. It is not new any more. */
+    /**
+     * Records that the request has finished, successfully or not, and which state it read. A repeat is no longer padded
+     * as a first-time call.
+     */
     public void done(List<Leaf> read) {
         sources.suspects().note(profile, remembered(), read);
         sources.remembered().add(profile, read);

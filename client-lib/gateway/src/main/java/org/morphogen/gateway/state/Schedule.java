@@ -4,46 +4,52 @@ import java.util.Optional;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Decides when waves leave, and in which shape: all that the parties see. It knows of calls only what the user has asked, and
- * what kind of leaves they still wait for. The provider has the same; proto/src/test/resources has traces for both. Times are in
- * milliseconds. Not thread-safe.
+ * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. Its
+ * only inputs about a call are the request and the kind of state that it is waiting for. The TypeScript provider has
+ * the same scheduler; both are tested against burst-traces.json. Times are in milliseconds. Not thread-safe.
  */
 final class Schedule {
-    /** A portfolio's next wave waits for so many waves of a small burst. */
+    /** Maximum number of small waves (batches of PIR lookups) that may go ahead of a bulk read's next wave. */
     private static final int MAX_WAVES_AHEAD = 8;
 
     private final Listener listener;
     private final Track ordinary;
     private final Track portfolios;
     private BackOff backOff = BackOff.NONE;
-    /** Whether a portfolio's burst has ended since no burst last ran. */
+    /**
+     * Whether a bulk read's burst of lookups has ended during an ordinary burst. The next bulk read waits until that
+     * one ends too.
+     */
     private boolean hasPortfolioEnded;
-    /** The small burst for which the portfolio's next wave has waited. */
-    private Optional<Burst> ahead = Optional.empty();
+    /** The small burst of PIR lookups to which a bulk read is currently yielding the connection. */
+    private Optional<Burst> yieldingTo = Optional.empty();
 
-    /** What to do next. */
+    /** The scheduler's instruction to the sender: wait, or send a wave of PIR lookups. */
     sealed interface Step {
-        /** Nothing until this time, or until a call or the other track changes. */
+        /** Send nothing until this time, or until a call or the other call queue changes. */
         record Wait(long until) implements Step {
-            static final Wait FOR_A_CHANGE = new Wait(Long.MAX_VALUE);
+            static final Wait UNTIL_CHANGE = new Wait(Long.MAX_VALUE);
         }
 
-        /** Send this burst's next wave, and report what came of it. */
+        /** Send this burst's next wave of PIR lookups, then report the result to {@link Burst#recordOutcome}. */
         record Send(Burst burst) implements Step {}
     }
 
-    /** Hears of bursts, from within {@link #next}. */
+    /** Notified when bursts of PIR lookups start and end. Called synchronously from {@code Schedule.poll}. */
     interface Listener {
-        /** A burst has begun while none ran. */
-        default void busy() {}
+        /** Called when a burst of PIR lookups starts while no other is running. */
+        default void onBusy() {}
 
-        /** The last running burst has ended. */
-        default void idle() {}
+        /** Called when the last running burst of PIR lookups has ended. */
+        default void onIdle() {}
 
-        default void ended(Burst burst) {}
+        default void onBurstEnded(Burst burst) {}
     }
 
-    /** @param roundPause the client's; the time between two waves is a multiple of it */
+    /**
+     * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches are spaced by multiples
+     *     of it
+     */
     Schedule(long roundPause, Listener listener) {
         this.listener = listener;
         this.ordinary = new Track(Track.Kind.ORDINARY, roundPause);
@@ -51,24 +57,30 @@ final class Schedule {
     }
 
     private Track trackOf(ScheduledCall call) {
-        return call.isOfPortfolio ? portfolios : ordinary;
+        return call.isInPortfolio ? portfolios : ordinary;
     }
 
-    /** Adds a call, or tells that it has changed its block or begun to wait. */
+    /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
     void update(ScheduledCall call) {
         trackOf(call).update(call);
-        for (ScheduledCall one : ordinary.takePortfolio()) {
-            one.isOfPortfolio = true;
+        for (ScheduledCall one : ordinary.drainPortfolio()) {
+            one.isInPortfolio = true;
             portfolios.update(one);
         }
     }
 
-    /** Ends a call. A new one gets its burst all the same. */
+    /**
+     * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache
+     * hits.
+     */
     void close(ScheduledCall call) {
         trackOf(call).close(call);
     }
 
-    /** Moves the calls for the latest block that wait for a later burst, so that its block does not tell when they came. */
+    /**
+     * Moves queued calls for "latest" to the new latest block, so that the block they query does not reveal when they
+     * arrived.
+     */
     void moveLatest(BlockInfo latest) {
         ordinary.moveLatest(latest);
         portfolios.moveLatest(latest);
@@ -82,53 +94,59 @@ final class Schedule {
         return ordinary.burst().isPresent() || portfolios.burst().isPresent();
     }
 
-    /** Returns the next step of a track. Do not ask while a wave of that track is on its way. */
-    Step next(Track.Kind kind, long now) {
+    /**
+     * Advances a track (call queue), and returns whether to send lookups or wait. Must not be called while that track
+     * has lookups in flight.
+     */
+    Step poll(Track.Kind kind, long now) {
         Track track = kind == Track.Kind.ORDINARY ? ordinary : portfolios;
         if (track.burst().isPresent()) {
-            Optional<Step> step = track.goOn(now);
+            Optional<Step> step = track.advance(now);
             if (step.isPresent()) {
-                return kind == Track.Kind.ORDINARY ? step.get() : behindSmallBurst(step.get());
+                return kind == Track.Kind.ORDINARY ? step.get() : yieldToSmallBurst(step.get());
             }
-            end(kind, track.end(), now);
+            finish(kind, track.finish(), now);
         }
-        return begin(kind, track, now);
+        return tryStart(kind, track, now);
     }
 
-    /** Lets one small burst have the line between two waves of a portfolio. */
-    private Step behindSmallBurst(Step step) {
+    /**
+     * Delays a bulk read's next wave of PIR lookups so that a small burst gets the bandwidth first. Yields to one burst
+     * per wave.
+     */
+    private Step yieldToSmallBurst(Step step) {
         if (step instanceof Step.Send) {
-            ahead = ordinary.burst()
+            yieldingTo = ordinary.burst()
                     .filter(small -> small.shape().isSmall() && small.sent() < MAX_WAVES_AHEAD)
-                    .filter(small -> ahead.map(small::equals).orElse(true));
+                    .filter(small -> yieldingTo.map(small::equals).orElse(true));
         }
-        return ahead.isPresent() && step instanceof Step.Send ? Step.Wait.FOR_A_CHANGE : step;
+        return yieldingTo.isPresent() && step instanceof Step.Send ? Step.Wait.UNTIL_CHANGE : step;
     }
 
-    private Step begin(Track.Kind kind, Track track, long now) {
+    private Step tryStart(Track.Kind kind, Track track, long now) {
         Optional<Burst> other = ordinary.burst().or(portfolios::burst);
-        // Bursts that overlapped without end would hold the latest block for ever, or give a liar guesses without a
-        // back-off.
+        // Let the other queue's burst of lookups end first. Endlessly overlapping bursts would pin "latest" forever, or
+        // let a malicious server keep corrupting answers without a back-off.
         if ((kind == Track.Kind.PORTFOLIOS && hasPortfolioEnded)
-                || other.filter(Burst::isDamaged).isPresent()) {
-            return Step.Wait.FOR_A_CHANGE;
+                || other.filter(Burst::hasWrongSeal).isPresent()) {
+            return Step.Wait.UNTIL_CHANGE;
         }
-        Step step = track.begin(now, backOff.until());
+        Step step = track.tryStart(now, backOff.until());
         if (step instanceof Step.Send && other.isEmpty()) {
-            listener.busy();
+            listener.onBusy();
         }
         return step;
     }
 
-    private void end(Track.Kind kind, Burst ended, long now) {
-        if (ended.isDamaged()) {
+    private void finish(Track.Kind kind, Burst ended, long now) {
+        if (ended.hasWrongSeal()) {
             backOff = backOff.next(now);
         }
         hasPortfolioEnded = kind == Track.Kind.PORTFOLIOS && isRunning();
         if (!isRunning()) {
-            listener.idle();
+            listener.onIdle();
         }
-        listener.ended(ended);
+        listener.onBurstEnded(ended);
     }
 
     BackOff backOff() {

@@ -2,57 +2,63 @@ package org.morphogen.gateway.state;
 
 import org.morphogen.snapshot.BlockInfo;
 
-/** What the schedule knows of a wallet's call. Guarded by the schedule's owner. */
+/** The scheduler's view of one RPC call. Guarded by the lock of the {@link WaveStream}. */
 final class ScheduledCall {
-    final boolean namesLatest;
+    final boolean followsLatest;
     final CallSize size;
     BlockInfo block;
-    Owed owed;
-    /** Whether it is a portfolio, or has come with so many others that together they are one. */
-    boolean isOfPortfolio;
+    RequiredBurst requiredBurst;
+    /** Whether the call is a portfolio (bulk read), by its own size or together with the calls queued beside it. */
+    boolean isInPortfolio;
 
     boolean isOpen = true;
-    boolean waits;
+    boolean isWaiting;
     boolean needsCode;
-    /** For how many leaves of public contracts it waits. */
+    /** The number of values that the call is waiting for in contracts on the list of public contracts. */
     int listedNeeds;
-    /** Since when it wants a burst. */
+    /** The time at which the call began to need PIR lookups, in milliseconds. */
     long since;
 
-    /** The burst that a call still has to cause, even if all that it reads is at hand. */
-    enum Owed {
-        NOTHING,
-        /** It is new, and calls public contracts alone. */
-        BURST,
-        /** It is new, or has lacked code. */
-        BURST_WITH_CODE
+    /**
+     * The burst of PIR lookups that a call must still cause even if all its state is cached, so that traffic does not
+     * reveal cache hits.
+     */
+    enum RequiredBurst {
+        NONE,
+        /** For a first-time call whose contracts are all public, so that their code needs no PIR lookup. */
+        WITHOUT_CODE,
+        /** For a first-time call that may need PIR lookups of bytecode, or any call that has missed the code cache. */
+        WITH_CODE
     }
 
-    ScheduledCall(BlockInfo block, boolean namesLatest, Owed owed, CallSize size, long now) {
+    ScheduledCall(BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size, long now) {
         this.block = block;
-        this.namesLatest = namesLatest;
-        this.owed = owed;
+        this.followsLatest = followsLatest;
+        this.requiredBurst = requiredBurst;
         this.size = size;
-        this.isOfPortfolio = size.isPortfolio();
+        this.isInPortfolio = size.isPortfolio();
         this.since = now;
     }
 
-    /** Says whether it waits for a lookup, whether for one of code, and for how many leaves of public contracts. */
+    /**
+     * Records whether the call is waiting for a PIR lookup, whether it needs bytecode, and how many values of public
+     * contracts it needs.
+     */
     void setWaiting(boolean forLookup, boolean forCode, int forListed, long now) {
         if (!wantsBurst()) {
             since = now;
         }
-        waits = forLookup;
+        isWaiting = forLookup;
         needsCode = forLookup && forCode;
         listedNeeds = forLookup ? forListed : 0;
     }
 
     boolean wantsBurst() {
-        return waits || owed != Owed.NOTHING;
+        return isWaiting || requiredBurst != RequiredBurst.NONE;
     }
 
-    /** Returns whether it is in the EVM, and so may lack more soon. */
-    boolean runs() {
-        return isOpen && !waits;
+    /** Returns whether the call is executing in the EVM, and so may soon need more state. */
+    boolean isExecuting() {
+        return isOpen && !isWaiting;
     }
 }

@@ -9,21 +9,25 @@ import org.morphogen.client.proof.Wave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Proves leaves anew that change lists have carried, in the places of waves that would hold dummies. What they prove is compared
- * and not kept: else a later burst would show how many places were spare. Secret; guarded by the {@link WaveStream}.
+ * Audits change lists (the PIR servers' unproven state diffs) by fetching Merkle proofs of cached values in place of
+ * dummy lookups. The results are compared but not cached: otherwise later traffic would reveal how many lookups were
+ * spare. Holds private data. Guarded by the lock of the {@link WaveStream}.
  */
 final class SpotChecks {
     private final StateCache cache;
-    /** Those that have had their turn, until all have. */
+    /** The accounts and slots already audited in this round-robin pass. Cleared once all have been. */
     private final Set<Leaf> checked = new HashSet<>();
 
     SpotChecks(StateCache cache) {
         this.cache = cache;
     }
 
-    /** Gives a wave's spare places to those of these leaves whose turn it is, and returns what it has added. */
+    /**
+     * Fills the spare capacity of a wave of PIR lookups with the cached values that are next to be audited, and returns
+     * those added.
+     */
     Set<Leaf> fill(WaveFiller filler, BlockInfo block, List<Leaf> leaves) {
-        if (!cache.restsOnChangeList(block)) {
+        if (!cache.dependsOnChangeList(block)) {
             return Set.of();
         }
         List<Leaf> carried = leaves.stream()
@@ -42,10 +46,13 @@ final class SpotChecks {
         return added;
     }
 
-    /** Returns whether a wave proves that a value which a change list has carried is wrong. */
-    boolean findsFault(Wave asked, ProvenWave wave) {
+    /**
+     * Returns whether a fetched Merkle proof contradicts a cached value that relies on a change list (the PIR servers'
+     * state diff).
+     */
+    boolean contradictsCache(Wave asked, ProvenWave wave) {
         BlockInfo block = wave.asOf().block();
-        return cache.restsOnChangeList(block)
+        return cache.dependsOnChangeList(block)
                 && Value.provenBy(asked, wave).entrySet().stream()
                         .anyMatch(proof -> cache.find(block, proof.getKey())
                                 .filter(carried -> carried.isRefutedBy(proof.getValue()))

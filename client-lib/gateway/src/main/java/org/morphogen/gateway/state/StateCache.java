@@ -17,10 +17,11 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Values that were proven at some block, and the lists of the blocks after it, which carry each value on. Secret; thread-safe.
+ * Caches state by block: values proven at one block, and the state diffs from which their values at later blocks
+ * follow. Holds private data. Thread-safe.
  */
 final class StateCache {
-    /** The parties' usual window, and some blocks that reorgs have replaced. */
+    /** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */
     private static final int MAX_BLOCKS = 136;
 
     private static final int MAX_VALUES_OF_A_BLOCK = 16_384;
@@ -29,25 +30,31 @@ final class StateCache {
     private final CodeStore codes;
     private final CodeStore publicCodes;
     private final Set<Address> listed;
-    private final boolean weighsValues;
+    private final boolean countsValues;
     private final SequencedMap<Bytes32, Block> blocks = new LinkedHashMap<>();
-    private final Recent<Place, Value> proofs = new Recent<>(MAX_PROOFS);
-    /** Asking again at that block would tell a party that lies that its guess was right. */
-    private final Recent<Place, MorphogenException> failures = new Recent<>(MAX_PROOFS);
+    private final Recent<CacheKey, Value> proofs = new Recent<>(MAX_PROOFS);
+    /**
+     * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious server that the wallet
+     * reads the value it corrupted.
+     */
+    private final Recent<CacheKey, MorphogenException> failures = new Recent<>(MAX_PROOFS);
 
-    private record Place(BlockInfo block, Leaf leaf) {}
+    private record CacheKey(BlockInfo block, Leaf leaf) {}
 
-    /** A block's parent, and what has changed since. */
+    /** A block's parent, and the state diff from the parent to the block. */
     private record Link(Block parent, BlockWrites writes) {}
 
     private static final class Block {
         final BlockInfo info;
         final Recent<Leaf, Value> values = new Recent<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Link> link = Optional.empty();
-        /** They lie apart from the values, so that no private use evicts them or adds to them. */
+        /**
+         * The public contracts' preloaded state. Stored apart from {@code values}, so that private reads neither evict
+         * nor add to it.
+         */
         Optional<PublicLeaves> publicLeaves = Optional.empty();
-        /** Whether a change list has carried some of its values to it. */
-        boolean restsOnChangeList;
+        /** Whether values at this block may derive from a change list (a state diff that no header commits to). */
+        boolean dependsOnChangeList;
 
         Block(BlockInfo info) {
             this.info = info;
@@ -55,46 +62,50 @@ final class StateCache {
     }
 
     /**
-     * @param weighsValues false under cover traffic, whose ticks bound the values. A party can see which blocks were forgotten, by
-     *     the lists that are fetched when it rolls its view back
+     * @param countsValues whether cached values count towards the size limit that evicts blocks. False under cover
+     *     traffic, whose fixed rate already bounds them: a server could detect evictions, and thus activity, by rolling
+     *     its head back and watching which state diffs are fetched again
      */
-    StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed, boolean weighsValues) {
-        this.weighsValues = weighsValues;
+    StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed, boolean countsValues) {
+        this.countsValues = countsValues;
         this.listed = listed;
         this.publicCodes = publicCodes;
         this.codes = codes;
     }
 
-    /** Returns whether a block was read at or followed. */
+    /** Returns whether the cache has an entry for the block with this hash. */
     synchronized boolean has(Bytes32 block) {
         return blocks.containsKey(block);
     }
 
-    /** Adds a block at which nothing is known, unless it is there. */
+    /** Adds an empty cache entry for a block, unless it has one. */
     synchronized void add(BlockInfo info) {
         block(info);
     }
 
-    /** Adds a block with what its list says, which the caller has checked. */
+    /** Adds a block and links it to its parent by its state diff, which the caller must have verified. */
     synchronized void follow(BlockHeader header, BlockWrites writes) {
         Block block = block(header.block());
         block.link = Optional.ofNullable(blocks.get(header.parentHash())).map(parent -> new Link(parent, writes));
-        block.restsOnChangeList = writes instanceof BlockWrites.OfChangeList
-                || block.link.filter(link -> link.parent().restsOnChangeList).isPresent();
+        block.dependsOnChangeList = writes instanceof BlockWrites.OfChangeList
+                || block.link.filter(link -> link.parent().dependsOnChangeList).isPresent();
         carryPublicLeaves(block);
     }
 
-    /** Returns whether a list has carried values to a block. */
-    synchronized boolean isCarriedTo(BlockInfo info) {
+    /** Returns whether a state diff links the block to a cached parent, whose values it thus inherits. */
+    synchronized boolean isLinkedToParent(BlockInfo info) {
         return known(info).flatMap(block -> block.link).isPresent();
     }
 
-    /** Returns what the warm-ups of the public contracts have read, if that is known at a block. */
+    /** Returns the public contracts' preloaded accounts and slots at a block, if they are cached. */
     synchronized Optional<PublicLeaves> publicLeaves(BlockInfo info) {
         return known(info).flatMap(block -> block.publicLeaves);
     }
 
-    /** Keeps what the warm-ups have read at a block, and carries it to those that were followed meanwhile. */
+    /**
+     * Caches the public contracts' preloaded state at a block, and propagates it to descendant blocks added in the
+     * meantime.
+     */
     synchronized void setPublicLeaves(BlockInfo info, PublicLeaves leaves) {
         Block block = block(info);
         block.publicLeaves = Optional.of(leaves);
@@ -122,12 +133,14 @@ final class StateCache {
         return publicCodes;
     }
 
-    /** Returns whether what is known at a block may rest on the parties' change lists. */
-    synchronized boolean restsOnChangeList(BlockInfo info) {
-        return known(info).filter(block -> block.restsOnChangeList).isPresent();
+    /**
+     * Returns whether cached values at a block may derive from a change list (a state diff that no header commits to).
+     */
+    synchronized boolean dependsOnChangeList(BlockInfo info) {
+        return known(info).filter(block -> block.dependsOnChangeList).isPresent();
     }
 
-    /** Forgets all values, but for those with proofs. */
+    /** Drops all cached blocks and their values. Cached Merkle proofs remain. */
     synchronized void clear() {
         blocks.clear();
     }
@@ -142,7 +155,7 @@ final class StateCache {
             return known;
         }
         while (blocks.size() >= MAX_BLOCKS || (blocks.size() > 1 && entries() > MAX_ENTRIES)) {
-            forget(blocks.pollFirstEntry().getValue());
+            evict(blocks.pollFirstEntry().getValue());
         }
         Block added = new Block(info);
         blocks.put(info.hash(), added);
@@ -151,13 +164,13 @@ final class StateCache {
 
     private long entries() {
         return blocks.values().stream()
-                .mapToLong(block -> (weighsValues ? block.values.size() : 0)
+                .mapToLong(block -> (countsValues ? block.values.size() : 0)
                         + block.link.map(link -> link.writes().weight()).orElse(0))
                 .sum();
     }
 
-    /** Hands a block's values on to its children. */
-    private void forget(Block old) {
+    /** Moves an evicted block's cached values to its child blocks, applying each child's state diff. */
+    private void evict(Block old) {
         for (Block child : blocks.values()) {
             child.link.filter(link -> link.parent().equals(old)).ifPresent(link -> {
                 Map<Leaf, Value> own = child.values.entries();
@@ -171,14 +184,17 @@ final class StateCache {
         }
     }
 
-    /** Keeps what a wave has proved, but for the leaves that were only spot-checked. */
+    /**
+     * Caches the values, proofs and failures from a wave of PIR lookups, except those fetched only as spot checks
+     * (audits).
+     */
     synchronized void add(Wave asked, ProvenWave wave, Set<Leaf> spotChecked) {
         BlockInfo info = wave.asOf().block();
         Block block = block(info);
         wave.codes().values().forEach(codes::add);
         Value.provenBy(asked, wave).forEach((leaf, proof) -> {
             if (!spotChecked.contains(leaf)) {
-                proofs.add(new Place(info, leaf), proof);
+                proofs.add(new CacheKey(info, leaf), proof);
                 block.values.add(leaf, proof.withoutProof());
             }
         });
@@ -190,26 +206,26 @@ final class StateCache {
                                 one.slots().stream().map(slot -> Leaf.slot(one.account(), slot)))
                         .filter(leaf ->
                                 !spotChecked.contains(leaf) && proof(info, leaf).isEmpty())
-                        .forEach(leaf -> failures.add(new Place(info, leaf), failure));
+                        .forEach(leaf -> failures.add(new CacheKey(info, leaf), failure));
                 if (asked.codes().contains(one.account())
                         && find(info, Leaf.code(one.account())).isEmpty()) {
-                    failures.add(new Place(info, Leaf.code(one.account())), failure);
+                    failures.add(new CacheKey(info, Leaf.code(one.account())), failure);
                 }
             }
         }
     }
 
-    /** Returns a leaf with its proof, if it was looked up at this very block. */
+    /** Returns an account or slot with its Merkle proof, if it was fetched at exactly this block. */
     synchronized Optional<Value> proof(BlockInfo block, Leaf leaf) {
-        return proofs.find(new Place(block, leaf));
+        return proofs.find(new CacheKey(block, leaf));
     }
 
-    /** Returns why a leaf cannot be proved at a block, if that was tried. */
+    /** Returns the error of an earlier failed attempt to prove this account, slot or code at this block, if any. */
     synchronized Optional<MorphogenException> failure(BlockInfo block, Leaf leaf) {
-        return failures.find(new Place(block, leaf));
+        return failures.find(new CacheKey(block, leaf));
     }
 
-    /** Returns what a leaf holds after a block, if that is known. */
+    /** Returns the value of an account, slot or code in a block's post-state, if it is cached. */
     synchronized Optional<Value> find(BlockInfo info, Leaf leaf) {
         if (leaf.kind() == Leaf.Kind.CODE) {
             return find(info, Leaf.account(leaf.account()))
@@ -219,7 +235,10 @@ final class StateCache {
         return listedAccount(info, leaf).or(() -> known(info).flatMap(block -> find(block, leaf)));
     }
 
-    /** Returns a leaf if it is a public contract's own account. All else that warm-ups have read serves only calls into them. */
+    /**
+     * Returns the preloaded account if {@code leaf} is a public contract's own account. Other preloaded state is not
+     * returned, since only calls into that contract may use it.
+     */
     synchronized Optional<Value> listedAccount(BlockInfo info, Leaf leaf) {
         return publicLeaves(info)
                 .filter(_ -> leaf.kind() == Leaf.Kind.ACCOUNT)
@@ -234,7 +253,10 @@ final class StateCache {
                         find(link.parent(), leaf).map(before -> link.writes().after(leaf, before))));
     }
 
-    /** Other code that a warm-up has read spares no lookup: a listed contract could test guessed addresses by it. */
+    /**
+     * Use preloaded code only for the public contracts themselves. Otherwise a malicious one could have a guessed
+     * address's code preloaded, and a skipped lookup would confirm the guess.
+     */
     private Optional<byte[]> code(Address account, Bytes32 hash) {
         return (listed.contains(account) ? publicCodes.find(hash) : Optional.<byte[]>empty())
                 .or(() -> codes.find(hash));

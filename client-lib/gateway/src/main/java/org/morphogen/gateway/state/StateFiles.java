@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the private state is kept.
+ * The locations on disk of the code caches, the read history and the back-off.
  *
- * @param remembers whether code, and which leaves were read, outlast a restart
+ * @param remembers whether cached code and the read history persist across restarts
  */
 public record StateFiles(Path folder, long chainId, boolean remembers) {
     private static final Logger LOG = LoggerFactory.getLogger(StateFiles.class);
@@ -20,18 +20,24 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
         return Optional.of(codeFolder()).filter(_ -> remembers);
     }
 
-    /** It lies apart: if code that was read privately spared a read in the clear, that would show. */
+    /**
+     * Returns the folder for public contracts' code. It is a separate cache: skipping a visible fetch would reveal that
+     * the code had been read privately.
+     */
     Optional<Path> publicCode() {
         return Optional.of(publicCodeFolder()).filter(_ -> remembers);
     }
 
-    Kept reads() {
-        return new Kept(Optional.of(readsFile()).filter(_ -> remembers));
+    PersistedJson reads() {
+        return new PersistedJson(Optional.of(readsFile()).filter(_ -> remembers));
     }
 
-    /** It tells nothing of what was read, so it is always kept. */
-    Kept backOff() {
-        return new Kept(Optional.of(folder.resolve("private/back-off-" + chainId + ".json")));
+    /**
+     * Returns the store for the back-off. It is persisted even with --no-remember, since it does not reveal what was
+     * read.
+     */
+    PersistedJson backOff() {
+        return new PersistedJson(Optional.of(folder.resolve("private/back-off-" + chainId + ".json")));
     }
 
     private Path codeFolder() {
@@ -46,7 +52,7 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
         return folder.resolve("private/reads-" + chainId + ".json");
     }
 
-    /** Deletes what an earlier run has remembered. */
+    /** Deletes the read history and cached code that earlier runs have stored. */
     void forget() {
         try {
             Files.deleteIfExists(readsFile());

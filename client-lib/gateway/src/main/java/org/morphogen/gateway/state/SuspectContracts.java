@@ -8,13 +8,15 @@ import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * Finds the contracts whose repeated call keeps reading new leaves. Each time causes a burst, so such a contract can signal to a
- * party. Only the user is told: no traffic depends on it. Secret; thread-safe.
+ * Detects contracts that keep reading new state when the same call is repeated. Each cache miss causes visible PIR
+ * traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never affects
+ * traffic. Holds private data. Thread-safe.
  */
 final class SuspectContracts {
     /**
-     * A new leaf gives its contract two points, and an upgrade does that once. The outermost contract gets one at least, since a
-     * token could spread its signals over its neighbours in a multicall.
+     * The score at which a contract is reported as a possible covert channel. It scores two whenever a repeated call
+     * reads new state of it, as happens once after an upgrade. The outermost contract scores at least one, since a
+     * token could spread such reads over its neighbours in a multicall.
      */
     private static final int MAX_POINTS = 6;
 
@@ -22,10 +24,16 @@ final class SuspectContracts {
     private static final int MAX_LEAVES = 4096;
 
     private final Recent<Address, Integer> points = new Recent<>(MAX_CONTRACTS);
-    /** What calls have ceased to read. It is at hand, so going back to it causes no burst. */
+    /**
+     * State that repeated calls have stopped reading. It is still cached, so reading it again causes no traffic and is
+     * not suspicious.
+     */
     private final Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
 
-    /** Notes what a request has read the time before, which is nothing for its first, and what it has read now. */
+    /**
+     * Raises the suspicion score of contracts if a repeated request has read new state. {@code before} is what it read
+     * last time; empty on its first run.
+     */
     synchronized void note(CallProfile profile, List<Leaf> before, List<Leaf> now) {
         if (before.isEmpty() || profile.called().isEmpty()) {
             return;
@@ -35,23 +43,27 @@ final class SuspectContracts {
         Address outermost = profile.called().getFirst();
         List<Address> readers = now.stream()
                 .filter(leaf -> !unread.contains(leaf) && dropped.find(leaf).isEmpty())
-                // A contract could otherwise evade the count by reading another account each time.
+                // Blame the outermost contract for accounts not called directly, or it could evade detection by reading
+                // a different one each time.
                 .map(leaf -> called.contains(leaf.account()) ? leaf.account() : outermost)
                 .distinct()
                 .toList();
-        readers.forEach(contract -> give(contract, 2));
+        readers.forEach(contract -> addPoints(contract, 2));
         if (!readers.isEmpty() && !readers.contains(outermost)) {
-            give(outermost, 1);
+            addPoints(outermost, 1);
         }
         now.forEach(unread::remove);
         before.stream().filter(unread::contains).forEach(leaf -> dropped.add(leaf, leaf));
     }
 
-    private void give(Address contract, int more) {
+    private void addPoints(Address contract, int more) {
         points.add(contract, Math.min(MAX_POINTS, points.find(contract).orElse(0) + more));
     }
 
-    /** Returns a sentence for each such contract. It is for the user alone, and not for a log. */
+    /**
+     * Returns a warning for each contract that could leak data to a PIR server by triggering lookups. Never log these:
+     * they name contracts that the user calls.
+     */
     List<String> warnings() {
         return points.entries().entrySet().stream()
                 .filter(contract -> contract.getValue() == MAX_POINTS)

@@ -6,31 +6,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import org.morphogen.gateway.state.Schedule.Step;
-import org.morphogen.gateway.state.ScheduledCall.Owed;
+import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Some of the calls, and their bursts, one at a time. Times are in milliseconds. Not thread-safe. */
+/**
+ * A queue of RPC calls, served by one burst (sequence of padded batches of PIR lookups) at a time. Times are in
+ * milliseconds. Not thread-safe.
+ */
 final class Track {
-    /** Calls that come within this time wait together. */
-    private static final long GATHERING = 20;
+    /** Delay before the first PIR lookups, in milliseconds, so that calls which arrive close together are batched. */
+    private static final long BATCH_WINDOW_MILLIS = 20;
 
     private final Kind kind;
     private final long roundPause;
-    /** Calls that are in no burst, oldest first. */
-    private final SequencedSet<ScheduledCall> outside = new LinkedHashSet<>();
+    /** Calls not assigned to the running burst of PIR lookups, oldest first. */
+    private final SequencedSet<ScheduledCall> queue = new LinkedHashSet<>();
 
     private Optional<Burst> burst = Optional.empty();
     private int headStartGaps;
     private long headStartUntil = Long.MIN_VALUE;
 
-    /** Portfolios have a track of their own, so that no other call waits for one. */
+    /** The two call queues. Portfolios (bulk reads) have their own, so that they never block ordinary calls. */
     enum Kind {
         ORDINARY(64, 2, 16),
-        /** Its bursts are shorter, since its waves take long and the latest block stands still meanwhile. */
+        /**
+         * Bulk reads. Their bursts have fewer waves of lookups, since each wave is slow and "latest" is pinned until
+         * the burst ends.
+         */
         PORTFOLIOS(32, 6, 80);
 
         private final int maxLength;
-        /** A burst waits for calls that run ahead in gaps of so many round pauses, and for so many gaps at most. */
+        /**
+         * The step by which the first lookups are postponed while calls execute speculatively, in multiples of
+         * {@code roundPause}.
+         */
         private final int headStartGap;
 
         private final int maxHeadStartGaps;
@@ -52,76 +61,88 @@ final class Track {
     }
 
     int size() {
-        return outside.size() + burst.map(running -> running.calls().size()).orElse(0);
+        return queue.size() + burst.map(running -> running.calls().size()).orElse(0);
     }
 
-    /** Adds a call, or tells that it has changed its block or begun to wait. */
+    /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
     void update(ScheduledCall call) {
         if (burst.isPresent() && burst.get().calls().contains(call)) {
-            if (burst.get().serves(call)) {
+            if (burst.get().canServe(call)) {
                 return;
             }
             burst.get().remove(call);
         }
-        // A known call that lacks code gets the burst of a new one, or its length would tell how deep the code lay.
+        // Pad a repeated call that misses the code cache like a first-time call. Otherwise the number of lookups would
+        // reveal how deep in the execution the code was needed.
         if (call.needsCode) {
-            call.owed = Owed.BURST_WITH_CODE;
+            call.requiredBurst = RequiredBurst.WITH_CODE;
         }
-        outside.add(call);
+        queue.add(call);
     }
 
-    /** Ends a call. A new one gets its burst all the same. */
+    /**
+     * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache
+     * hits.
+     */
     void close(ScheduledCall call) {
         call.setWaiting(false, false, 0, call.since);
         call.isOpen = false;
         burst.ifPresent(running -> running.remove(call));
-        if (call.owed == Owed.NOTHING) {
-            outside.remove(call);
+        if (call.requiredBurst == RequiredBurst.NONE) {
+            queue.remove(call);
         }
     }
 
     void moveLatest(BlockInfo latest) {
-        outside.stream().filter(call -> call.namesLatest).forEach(call -> call.block = latest);
+        queue.stream().filter(call -> call.followsLatest).forEach(call -> call.block = latest);
     }
 
-    /** Gives up the calls that are in no burst, if together they are a portfolio. A nonce or a balance among them stays. */
-    List<ScheduledCall> takePortfolio() {
-        List<ScheduledCall> open = outside.size() > CallSize.MAX_ORDINARY
-                ? outside.stream()
+    /**
+     * Removes and returns the queued calls if there are enough to form a portfolio (bulk read). Nonce and balance reads
+     * stay queued.
+     */
+    List<ScheduledCall> drainPortfolio() {
+        List<ScheduledCall> open = queue.size() > CallSize.MAX_ORDINARY
+                ? queue.stream()
                         .filter(call -> call.isOpen && call.size.targets() > 0)
                         .toList()
                 : List.of();
         List<ScheduledCall> calls = open.size() > CallSize.MAX_ORDINARY ? open : List.of();
-        calls.forEach(outside::remove);
+        calls.forEach(queue::remove);
         return calls;
     }
 
-    /** Returns the running burst's next step; empty if it is over. */
-    Optional<Step> goOn(long now) {
+    /** Advances the running burst of PIR lookups, and returns whether to send or wait; empty if the burst has ended. */
+    Optional<Step> advance(long now) {
         Burst running = burst.orElseThrow();
-        if (now < running.due() || running.givesHeadStart()) {
+        if (now < running.due()) {
             return Optional.of(new Step.Wait(running.due()));
         }
-        admit(running);
-        if (running.goesOn()) {
-            return Optional.of(new Step.Send(running));
+        running.advanceHeadStart();
+        if (running.phase() != Burst.Phase.HEAD_START) {
+            admitQueued(running);
+            running.advance();
         }
-        return running.lingers() ? Optional.of(new Step.Wait(running.due())) : Optional.empty();
+        return switch (running.phase()) {
+            case HEAD_START, LINGERING -> Optional.of(new Step.Wait(running.due()));
+            case SENDING -> Optional.of(new Step.Send(running));
+            case ENDED -> Optional.empty();
+        };
     }
 
-    /** Begins a burst if one is due. */
-    Step begin(long now, long notBefore) {
+    /** Starts a burst of PIR lookups for the queued calls if one is due; otherwise returns until when to wait. */
+    Step tryStart(long now, long notBefore) {
         Optional<ScheduledCall> first =
-                outside.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
+                queue.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
         if (first.isEmpty()) {
             headStartGaps = 0;
-            return Step.Wait.FOR_A_CHANGE;
+            return Step.Wait.UNTIL_CHANGE;
         }
-        long start = Math.max(first.get().since + GATHERING, Math.max(notBefore, headStartUntil));
+        long start = Math.max(first.get().since + BATCH_WINDOW_MILLIS, Math.max(notBefore, headStartUntil));
         if (now < start) {
             return new Step.Wait(start);
         }
-        List<ScheduledCall> calls = at(first.get().block);
+        List<ScheduledCall> calls = queuedAt(first.get().block);
         if (headStartGaps < kind.maxHeadStartGaps && calls.stream().anyMatch(Track::needsHeadStart)) {
             headStartGaps++;
             headStartUntil = now + kind.headStartGap * roundPause;
@@ -129,47 +150,53 @@ final class Track {
         }
         headStartGaps = 0;
         Demand demand = Demand.of(calls);
-        Burst begun = new Burst(first.get().block, demand.shape(), kind.maxLength, roundPause);
-        take(begun, calls, demand);
-        burst = Optional.of(begun);
-        return new Step.Send(begun);
+        Burst started = new Burst(first.get().block, demand.shape(), kind.maxLength, roundPause);
+        assign(started, calls, demand);
+        burst = Optional.of(started);
+        return new Step.Send(started);
     }
 
-    /** With its code at hand, a call names all its slots in its first run. A wave that left before would be empty. */
+    /**
+     * Whether to delay the first PIR lookups for this call. With its code cached, its first speculative execution finds
+     * all its slots; a batch sent earlier would hold only dummies.
+     */
     private static boolean needsHeadStart(ScheduledCall call) {
-        return call.runs() && (call.owed == Owed.BURST || (call.isOfPortfolio && call.owed == Owed.NOTHING));
+        return call.isExecuting() && (call.requiredBurst == RequiredBurst.WITHOUT_CODE || (call.isInPortfolio && call.requiredBurst == RequiredBurst.NONE));
     }
 
-    /** Later calls join a burst if all fit its shape. Else they wait for the next, and none overtakes them. */
-    private void admit(Burst running) {
-        List<ScheduledCall> calls = at(running.block());
-        List<ScheduledCall> wanting =
-                outside.stream().filter(ScheduledCall::wantsBurst).toList();
-        boolean areAllHere =
-                !wanting.isEmpty() && wanting.stream().allMatch(call -> call.block.equals(running.block()));
+    /**
+     * Moves the queued calls into the running burst of lookups if all fit its block and size. Otherwise all wait for
+     * the next burst, so that none overtakes another.
+     */
+    private void admitQueued(Burst running) {
+        List<ScheduledCall> calls = queuedAt(running.block());
+        List<ScheduledCall> pending =
+                queue.stream().filter(ScheduledCall::wantsBurst).toList();
+        boolean areAllAtBlock =
+                !pending.isEmpty() && pending.stream().allMatch(call -> call.block.equals(running.block()));
         Demand demand = Demand.of(calls);
-        if (areAllHere && running.hasRoom(demand)) {
-            take(running, calls, demand);
+        if (areAllAtBlock && running.hasRoom(demand)) {
+            assign(running, calls, demand);
         }
     }
 
-    private void take(Burst into, List<ScheduledCall> calls, Demand demand) {
+    private void assign(Burst into, List<ScheduledCall> calls, Demand demand) {
         into.add(calls.stream().filter(call -> call.isOpen).toList(), demand);
         for (ScheduledCall call : calls) {
-            call.owed = Owed.NOTHING;
-            outside.remove(call);
+            call.requiredBurst = RequiredBurst.NONE;
+            queue.remove(call);
         }
     }
 
-    private List<ScheduledCall> at(BlockInfo block) {
-        return outside.stream().filter(call -> call.block.equals(block)).toList();
+    private List<ScheduledCall> queuedAt(BlockInfo block) {
+        return queue.stream().filter(call -> call.block.equals(block)).toList();
     }
 
-    /** Ends the running burst, and returns it. Its open calls wait for the next. */
-    Burst end() {
+    /** Ends the running burst of lookups and returns it. Its unfinished calls go back to the front of the queue. */
+    Burst finish() {
         Burst ended = burst.orElseThrow();
         burst = Optional.empty();
-        ended.calls().reversed().forEach(outside::addFirst);
+        ended.calls().reversed().forEach(queue::addFirst);
         ended.calls().forEach(this::update);
         return ended;
     }

@@ -11,7 +11,10 @@ import org.morphogen.client.proof.Wave;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 
-/** What a leaf holds. A class, so that no toString shows it. Its methods fail unless they fit the leaf's kind. */
+/**
+ * The value of an account, storage slot or code. Not a record, so that toString cannot leak it. An accessor for the
+ * wrong kind throws.
+ */
 public final class Value {
     /** Stands for an account that does not exist. */
     public static final AccountLeaf NO_ACCOUNT =
@@ -19,12 +22,18 @@ public final class Value {
 
     private final Object content;
 
-    /** @param content an AccountLeaf, a word or code; with a proof, a ProvenAccount or ProvenSlot */
+    /**
+     * @param content an AccountLeaf, a slot's Bytes32 or bytecode; or, with a Merkle proof, a ProvenAccount or
+     *     ProvenSlot
+     */
     Value(Object content) {
         this.content = content;
     }
 
-    /** Returns the accounts and slots of a wave, with their proofs; not the accounts that it was given. */
+    /**
+     * Returns the accounts and slots that a wave of PIR lookups has proven. Omits accounts that were passed in from the
+     * cache.
+     */
     static Map<Leaf, Value> provenBy(Wave asked, ProvenWave wave) {
         Map<Leaf, Value> proven = new LinkedHashMap<>();
         wave.accounts().forEach((address, account) -> {
@@ -39,12 +48,15 @@ public final class Value {
         return proven;
     }
 
-    /** Returns the account or word of a proof. */
+    /** Returns the account or slot value without its Merkle proof. */
     Value withoutProof() {
         return new Value(content instanceof ProvenSlot ? word() : account());
     }
 
-    /** Returns whether a proof shows that this account or word, which lists have carried, is wrong. */
+    /**
+     * Returns whether a Merkle proof contradicts this cached account or slot value. An unknown storage root is not
+     * compared.
+     */
     boolean isRefutedBy(Value proof) {
         if (content instanceof Bytes32 carried) {
             return !carried.equals(proof.word());
@@ -56,12 +68,15 @@ public final class Value {
         return !real.equals(new AccountLeaf(carried.nonce(), carried.balance(), root, carried.codeHash()));
     }
 
-    /** Returns whether two accounts or two words, without proofs, are equal. */
+    /** Returns whether two accounts or two slot values are equal. Neither may include a Merkle proof. */
     boolean isSameAs(Value other) {
         return content.equals(other.content);
     }
 
-    /** Returns whether an account's storage root is known. After an access list, it tells only that there may be storage. */
+    /**
+     * Returns whether this account's storage root is known. It is only a placeholder once a block access list has
+     * changed the storage.
+     */
     boolean hasRoot() {
         return !account().storageRoot().equals(BlockWrites.UNKNOWN_ROOT);
     }
@@ -74,7 +89,7 @@ public final class Value {
         return content instanceof ProvenSlot proven ? proven.value() : (Bytes32) content;
     }
 
-    /** Nobody may modify the array. */
+    /** Returns the bytecode. Callers must not modify the array. */
     public byte[] code() {
         return (byte[]) content;
     }

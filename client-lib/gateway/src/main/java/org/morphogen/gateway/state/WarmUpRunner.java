@@ -6,18 +6,21 @@ import java.util.function.Function;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Runs the warm-ups of public contracts. What it reads must depend on the contracts and the block alone. */
+/**
+ * Runs warm-ups: fixed calls that find the state which a public contract reads for every user, such as a proxy's
+ * implementation. The servers see these reads, so they must depend only on the contracts and the block.
+ */
 public interface WarmUpRunner {
-    /** Without an EVM, nothing could use more than each contract's account and code. */
+    /** Preloads only each contract's account and code, since nothing else is of use without an EVM. */
     WarmUpRunner WITHOUT_EVM = (contracts, _, read) -> {
         var _ = read.apply(contracts.stream().map(Leaf::code).toList());
         return Map.of();
     };
 
     /**
-     * Returns the leaves that each contract's warm-up has read.
+     * Runs fixed calls against each contract, and returns the accounts, slots and code that they read.
      *
-     * @param read returns all of these leaves
+     * @param read fetches the values of the given state, without PIR
      */
     Map<Address, List<Leaf>> warmUp(
             List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read)

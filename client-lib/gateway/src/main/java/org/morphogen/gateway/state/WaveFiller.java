@@ -19,7 +19,10 @@ import org.morphogen.client.proof.WaveShape;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Gives a wave's places to leaves in the order in which they are offered. Secret; used once. */
+/**
+ * Builds one wave (fixed-size batch of PIR lookups) from accounts, slots and code, in the order offered, until it is
+ * full. Holds private data.
+ */
 final class WaveFiller {
     private final WaveShape shape;
     private final BlockInfo block;
@@ -42,44 +45,51 @@ final class WaveFiller {
         return block;
     }
 
-    /** Takes those of these leaves that are not known, as far as there is room. */
+    /** Adds lookups for those accounts, slots and code that are not cached, as far as the batch has room. */
     void offer(List<Leaf> leaves, boolean withProofs) {
         for (Leaf wanted : leaves) {
-            // The account tells whether the code is at hand, or needs a burst with code.
+            // If this batch cannot fetch code, fetch the account instead: its code hash shows whether the code is
+            // cached.
             Leaf leaf = wanted.kind() == Leaf.Kind.CODE && shape.codes() == 0 ? Leaf.account(wanted.account()) : wanted;
             boolean fits = switch (leaf.kind()) {
                 case ACCOUNT -> slots.size() - known.size() < shape.accounts();
                 case SLOT -> slotCount < shape.slots();
                 case CODE -> true;
             };
-            if (fits && !excluded.contains(leaf) && isLacking(leaf, withProofs) && place(leaf)) {
+            if (fits && !excluded.contains(leaf) && isMissing(leaf, withProofs) && tryReserveAccount(leaf)) {
                 add(leaf);
             }
         }
     }
 
-    private boolean isLacking(Leaf leaf, boolean withProof) {
+    private boolean isMissing(Leaf leaf, boolean withProof) {
         return (withProof ? cache.proof(block, leaf) : cache.find(block, leaf)).isEmpty()
                 && cache.failure(block, leaf).isEmpty();
     }
 
-    /** A slot or a code needs no place for its account if the storage root at this block is at hand. */
-    private boolean place(Leaf leaf) {
+    /**
+     * Reserves a lookup for the account, if the batch has room. A slot or code needs no such lookup if its account's
+     * storage root at this block is cached.
+     */
+    private boolean tryReserveAccount(Leaf leaf) {
         Address account = leaf.account();
         if (slots.containsKey(account) && (leaf.kind() != Leaf.Kind.ACCOUNT || !known.containsKey(account))) {
             return true;
         }
-        Optional<ProvenAccount> atHand = leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : withRoot(account);
-        if (atHand.isEmpty() && slots.size() - known.size() == shape.accounts()) {
+        Optional<ProvenAccount> cached = leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : cachedAccountWithRoot(account);
+        if (cached.isEmpty() && slots.size() - known.size() == shape.accounts()) {
             return false;
         }
-        atHand.ifPresentOrElse(found -> known.put(account, found), () -> known.remove(account));
+        cached.ifPresentOrElse(found -> known.put(account, found), () -> known.remove(account));
         slots.putIfAbsent(account, new LinkedHashSet<>());
         return true;
     }
 
-    /** A public contract's account may have been carried, and so has no proof. A wave reads only its block and its root. */
-    private Optional<ProvenAccount> withRoot(Address account) {
+    /**
+     * Returns the cached account if its storage root at this block is known. A public contract's account may come
+     * without a Merkle proof, which slot lookups do not need: they use only its block and root.
+     */
+    private Optional<ProvenAccount> cachedAccountWithRoot(Address account) {
         Leaf leaf = Leaf.account(account);
         return cache.proof(block, leaf)
                 .map(Value::provenAccount)
@@ -102,7 +112,7 @@ final class WaveFiller {
         }
     }
 
-    /** Returns the accounts and slots that have a place. */
+    /** Returns the accounts and slots added to this batch of lookups so far. */
     Set<Leaf> leaves() {
         Set<Leaf> leaves = new HashSet<>();
         slots.forEach((account, wanted) -> {

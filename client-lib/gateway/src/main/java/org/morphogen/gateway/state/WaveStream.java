@@ -11,15 +11,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.morphogen.gateway.rpc.RpcError;
-import org.morphogen.gateway.state.ScheduledCall.Owed;
+import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Holds the requests that wait for leaves, and wakes them. A subclass decides when waves leave. Secret; thread-safe. */
+/**
+ * Holds the requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send waves
+ * (batches of PIR lookups). Holds private data. Thread-safe.
+ */
 abstract class WaveStream implements AutoCloseable {
     static final long MAX_SILENCE = 60_000;
     static final long MAX_WAIT = 600_000;
-    static final String NOT_IN_TIME = "The parties have not answered in time.";
-    /** Some batches of 1,000. */
+    static final String TIMEOUT_MESSAGE = "The parties have not answered in time.";
+    /** Maximum number of open requests: enough for a few JSON-RPC batches of 1,000. */
     static final int MAX_CALLS = 4096;
 
     final StateCache cache;
@@ -35,31 +38,31 @@ abstract class WaveStream implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Fetches what must be at hand before a request begins at a block. */
+    /** Fetches the public data, such as state diffs, that must be cached before a request starts at a block. */
     abstract void prepare(BlockInfo block) throws InterruptedException;
 
-    /** Returns at how many blocks a request for the latest one may begin. */
+    /** Returns the maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
     abstract int maxAttempts();
 
-    /** Returns why a request may not wait any longer, if that is so. */
-    abstract Optional<RuntimeException> obstacle(PendingRead read, long now);
+    /** Returns the error with which a waiting request must now fail, such as a timeout, if there is one. */
+    abstract Optional<RuntimeException> failureOf(PendingRead read, long now);
 
-    /** Notes whether a request still waits. */
+    /** Tells the scheduler whether a request is still waiting for a PIR lookup. */
     abstract void update(PendingRead read, long now);
 
-    /** Returns whether a burst runs, or a wave of cover traffic is on its way. */
+    /** Returns whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
     abstract boolean isRunning();
 
-    /** Returns what the user should know of the parties' answers. */
+    /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
     abstract Optional<String> problem();
 
-    /** Hears of a new call, and may refuse it. */
-    void added(ScheduledCall call) {}
+    /** Called before a call is registered. May throw to reject it. */
+    void onAdded(ScheduledCall call) {}
 
-    void removed(ScheduledCall call) {}
+    void onRemoved(ScheduledCall call) {}
 
-    /** Hears of each {@link #change}. */
-    void changed() {}
+    /** Called under the lock after each {@link #change}, so that a subclass can wake its sender threads. */
+    void onChanged() {}
 
     final <T> T locked(Supplier<T> action) {
         lock.lock();
@@ -70,34 +73,34 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Does something under the lock that the sending threads must look at. */
+    /** Runs an action under the lock, then notifies the sender threads. */
     final void change(Runnable action) {
         lock.lock();
         try {
             action.run();
-            changed();
+            onChanged();
         } finally {
             lock.unlock();
         }
     }
 
-    PendingRead open(BlockInfo block, boolean namesLatest, Owed owed, CallSize size) {
-        ScheduledCall call = new ScheduledCall(block, namesLatest, owed, size, clock.getAsLong());
+    PendingRead open(BlockInfo block, boolean followsLatest, RequiredBurst requiredBurst, CallSize size) {
+        ScheduledCall call = new ScheduledCall(block, followsLatest, requiredBurst, size, clock.getAsLong());
         PendingRead read = new PendingRead(call, lock.newCondition());
         change(() -> {
             if (reads.size() >= MAX_CALLS) {
-                throw tooMany();
+                throw tooManyReads();
             }
-            if (isClosed && owed != Owed.NOTHING) {
+            if (isClosed && requiredBurst != RequiredBurst.NONE) {
                 throw closing();
             }
-            added(call);
+            onAdded(call);
             reads.put(call, read);
         });
         return read;
     }
 
-    /** Lets a request begin anew at another block. */
+    /** Restarts a request at another block, clearing its failure and its speculative reads. */
     void restart(PendingRead read, BlockInfo block) {
         change(() -> {
             read.block = block;
@@ -110,11 +113,14 @@ abstract class WaveStream implements AutoCloseable {
     void close(PendingRead read) {
         change(() -> {
             reads.remove(read.call);
-            removed(read.call);
+            onRemoved(read.call);
         });
     }
 
-    /** Takes a request's places away, because its client has left. Its burst keeps the length that it has reached. */
+    /**
+     * Cancels a request whose client has disconnected. Lookups already scheduled are still sent as padding, so the
+     * servers do not see the cancellation.
+     */
     void abandon(PendingRead read) {
         change(() -> {
             read.isAbandoned = true;
@@ -123,7 +129,10 @@ abstract class WaveStream implements AutoCloseable {
         });
     }
 
-    /** Waits until the needed leaves are found, with those guesses that are known by then; else returns why not. */
+    /**
+     * Waits until {@code read.found} holds all values in {@code needs}, plus those {@code guesses} (speculative reads)
+     * that are cached by then. Returns the failure, if any.
+     */
     Optional<PendingRead.Failure> await(PendingRead read, List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
         lock.lock();
@@ -136,7 +145,7 @@ abstract class WaveStream implements AutoCloseable {
             if (!read.isAbandoned) {
                 change(() -> serve(read));
             }
-            while (read.call.waits) {
+            while (read.call.isWaiting) {
                 read.served.await();
             }
             if (read.isAbandoned) {
@@ -154,28 +163,28 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Gives a request what is known of its needs, and wakes it unless it still waits. */
+    /** Gives a request the cached values that it needs, and wakes it if it is complete or has failed. */
     private void serve(PendingRead read) {
         long now = clock.getAsLong();
-        read.takeFrom(cache, now);
-        if (read.waits() && isClosed) {
+        read.resolveFrom(cache, now);
+        if (read.isWaiting() && isClosed) {
             read.fail(PendingRead.Origin.WAVE, closing());
-        } else if (read.waits()) {
-            obstacle(read, now).ifPresent(why -> read.fail(PendingRead.Origin.WAVE, why));
+        } else if (read.isWaiting()) {
+            failureOf(read, now).ifPresent(why -> read.fail(PendingRead.Origin.WAVE, why));
         }
         update(read, now);
-        if (!read.waits()) {
+        if (!read.isWaiting()) {
             read.served.signal();
         }
     }
 
-    /** Gives the waiting requests what is known, and fails those that have waited too long. */
+    /** Gives all waiting requests the cached values that they need, and fails those that have timed out. */
     void serveAll() {
         change(() ->
-                reads.values().stream().filter(read -> read.call.waits).toList().forEach(this::serve));
+                reads.values().stream().filter(read -> read.call.isWaiting).toList().forEach(this::serve));
     }
 
-    /** Returns the open requests, oldest first. Needs the lock. */
+    /** Returns the open requests, oldest first. The caller must hold the lock. */
     final Stream<PendingRead> reads() {
         return reads.values().stream();
     }
@@ -184,7 +193,7 @@ abstract class WaveStream implements AutoCloseable {
         return Objects.requireNonNull(reads.get(call));
     }
 
-    static RpcError tooMany() {
+    static RpcError tooManyReads() {
         return RpcError.failed("Too many reads wait already.");
     }
 
@@ -193,7 +202,7 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     boolean hasWaitingCalls() {
-        return locked(() -> reads.keySet().stream().anyMatch(call -> call.waits));
+        return locked(() -> reads.keySet().stream().anyMatch(call -> call.isWaiting));
     }
 
     @Override

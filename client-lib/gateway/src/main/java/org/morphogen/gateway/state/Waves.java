@@ -14,35 +14,47 @@ import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fills a wave, sends it, and keeps what it has proved. Secret; guarded by the {@link WaveStream}, but for sending. */
+/**
+ * Assembles and sends waves (fixed-size batches of PIR lookups), and caches the proven results. Holds private data. All
+ * methods but {@code send} need the lock of the {@link WaveStream}.
+ */
 final class Waves {
     private static final Logger LOG = LoggerFactory.getLogger(Waves.class);
     private static final int MAX_PREFETCHED = 512;
 
     private final Parties parties;
-    private final ListFollower lists;
+    private final StateDiffFollower stateDiffs;
     private final StateCache cache;
-    private final RememberedReads remembered;
+    private final ReadHistory remembered;
     private final SpotChecks spotChecks;
 
-    /** @param leaves the accounts and slots that have a place, the spot-checked ones included */
-    record Filled(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked) {}
+    /**
+     * A wave of PIR lookups that is ready to send.
+     *
+     * @param leaves all accounts and slots that it looks up, including spot checks (audits of cached values)
+     */
+    record FilledWave(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked) {}
 
-    Waves(Parties parties, ListFollower lists, StateCache cache, RememberedReads remembered) {
+    Waves(Parties parties, StateDiffFollower stateDiffs, StateCache cache, ReadHistory remembered) {
         this.parties = parties;
-        this.lists = lists;
+        this.stateDiffs = stateDiffs;
         this.cache = cache;
         this.remembered = remembered;
         this.spotChecks = new SpotChecks(cache);
     }
 
-    /** Returns an empty wave, in which these leaves will get no place. */
+    /** Returns a builder for a new wave of PIR lookups, which skips the state in {@code excluded}. */
     WaveFiller filler(WaveShape shape, BlockInfo block, Set<Leaf> excluded) {
         return new WaveFiller(shape, block, cache, excluded);
     }
 
-    /** @param prefetches whether spare places take what the last requests read */
-    Filled fill(WaveFiller filler, Stream<PendingRead> reads, boolean prefetches, int replica) {
+    /**
+     * Fills a wave of PIR lookups by priority: values that requests wait for (smallest request first), speculative
+     * reads, prefetches, then audits of cached values.
+     *
+     * @param prefetches whether to use spare capacity for the state that recent requests read
+     */
+    FilledWave fill(WaveFiller filler, Stream<PendingRead> reads, boolean prefetches, int replica) {
         List<PendingRead> served = reads.filter(read -> read.failure.isEmpty())
                 .sorted(Comparator.comparingInt(read -> read.needs.size()))
                 .toList();
@@ -53,13 +65,13 @@ final class Waves {
             filler.offer(recent, false);
         }
         Set<Leaf> spotChecked = spotChecks.fill(filler, filler.block(), recent);
-        return new Filled(filler.block(), filler.wave(replica), filler.leaves(), spotChecked);
+        return new FilledWave(filler.block(), filler.wave(replica), filler.leaves(), spotChecked);
     }
 
-    /** Fails with a MorphogenException if an answer is missing. */
+    /** Sends a wave of PIR lookups to both servers. Throws MorphogenException if an answer is missing. */
     ProvenWave send(BlockInfo block, Wave wave) {
         ProvenWave proven = parties.wave(block, wave);
-        // The parties name a block by its hash, and could state another root for it than was vouched for.
+        // The block is requested by hash, so the servers could answer under a state root other than the verified one.
         if (!proven.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     "Both parties state another state root for block " + block.number() + " than before.");
@@ -67,15 +79,21 @@ final class Waves {
         return proven;
     }
 
-    /** Keeps what a wave with right seals has proved. */
-    void keep(Filled filled, ProvenWave proven) {
-        if (spotChecks.findsFault(filled.wave(), proven)) {
-            lists.distrust();
+    /**
+     * Audits the cache against the results of a wave of PIR lookups, then caches them. The wave's seals (row checksums)
+     * must be correct.
+     */
+    void cacheResults(FilledWave filled, ProvenWave proven) {
+        if (spotChecks.contradictsCache(filled.wave(), proven)) {
+            stateDiffs.distrust();
         }
         cache.add(filled.wave(), proven, filled.spotChecked());
     }
 
-    /** Logs a bug without its text, which may hold what was asked for, and returns what calls are told. */
+    /**
+     * Logs an unexpected exception without its message, which may reveal what was looked up. Returns the error for
+     * callers.
+     */
     static MorphogenException internal(RuntimeException bug) {
         LOG.error("A wave failed with {} at {}", bug.getClass().getName(), List.of(bug.getStackTrace()));
         return FailureReason.INTERNAL.because("The gateway failed; its log says where.");

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the user is told of a party's wrong answers, for a while after each. Not thread-safe. */
+/** Warnings for the user about invalid answers from a PIR server. Each stays visible for a while. Not thread-safe. */
 final class WrongAnswers {
     private static final long SHOWN_MILLIS = 60_000;
     static final String UNPROVEN = "A proof has failed although all seals were right: one of the parties lies."
@@ -12,7 +12,11 @@ final class WrongAnswers {
 
     private final Map<Burst.Outcome, Long> shownUntil = new EnumMap<>(Burst.Outcome.class);
 
-    /** @param leftMillis of the back-off */
+    /**
+     * Returns the error message for a PIR answer with a wrong seal (row checksum).
+     *
+     * @param leftMillis the remaining back-off; 0 to leave it out of the message
+     */
     static String wrongSeal(long leftMillis) {
         String backOff = " Lookups go on in " + Math.ceilDiv(leftMillis, 1000)
                 + " s, at other replicas; the gateway's page has a button to go on now.";

@@ -1,4 +1,7 @@
-/** Reads state for wallets: bursts of waves on one clock, and values that stay proven by following block access lists. */
+/**
+ * Reads Ethereum state privately: schedules PIR lookups in padded batches, caches the proven values, and keeps them
+ * current with each block's state diff.
+ */
 @NullMarked
 package org.morphogen.gateway.state;
 

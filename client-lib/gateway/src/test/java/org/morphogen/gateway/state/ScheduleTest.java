@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.client.proof.WaveShape;
-import org.morphogen.gateway.state.ScheduledCall.Owed;
+import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
@@ -62,15 +62,15 @@ class ScheduleTest {
             if (i == 16) {
                 schedule.setBackOff(BackOff.NONE);
             }
-            ScheduledCall call = new ScheduledCall(block(1), true, Owed.NOTHING, new CallSize(0, 1, 0), now);
+            ScheduledCall call = new ScheduledCall(block(1), true, RequiredBurst.NONE, new CallSize(0, 1, 0), now);
             call.setWaiting(true, false, 0, now);
             schedule.update(call);
-            ((Schedule.Step.Send) schedule.next(Track.Kind.ORDINARY, now + 20))
+            ((Schedule.Step.Send) schedule.poll(Track.Kind.ORDINARY, now + 20))
                     .burst()
-                    .returned(Burst.Outcome.WRONG_SEAL, now + 20);
+                    .recordOutcome(Burst.Outcome.WRONG_SEAL, now + 20);
             schedule.close(call);
             now += 60;
-            var _ = schedule.next(Track.Kind.ORDINARY, now);
+            var _ = schedule.poll(Track.Kind.ORDINARY, now);
             pauses.add((schedule.backOff().until() - now) / 1000);
         }
 
@@ -125,7 +125,7 @@ class ScheduleTest {
                     Burst burst = flying.get(track);
                     if (burst != null
                             && now == requireNonNull(departures.get(burst)).getLast() + WAVE_MILLIS) {
-                        returned(burst, faults.path(Integer.toString(sent++)).asText("answered"), now);
+                        recordOutcome(burst, faults.path(Integer.toString(sent++)).asText("answered"), now);
                         flying.remove(track);
                     }
                 }
@@ -134,7 +134,7 @@ class ScheduleTest {
                 }
                 for (Track.Kind track : Track.Kind.values()) {
                     if (!flying.containsKey(track)
-                            && schedule.next(track, now) instanceof Schedule.Step.Send(Burst burst)) {
+                            && schedule.poll(track, now) instanceof Schedule.Step.Send(Burst burst)) {
                         departures
                                 .computeIfAbsent(burst, _ -> new ArrayList<>())
                                 .add(now);
@@ -148,7 +148,7 @@ class ScheduleTest {
         }
 
         private static String text(Burst burst, List<Long> times) {
-            WaveShape shape = burst.shape().places;
+            WaveShape shape = burst.shape().capacity;
             return "%d x %d,%d,%d at block %d, %d to %d"
                     .formatted(
                             times.size(),
@@ -169,7 +169,7 @@ class ScheduleTest {
                 caller.call = new ScheduledCall(
                         block(plan.path("block").asInt(1)),
                         !plan.has("block"),
-                        plan.has("new") ? (plan.has("listed") ? Owed.BURST : Owed.BURST_WITH_CODE) : Owed.NOTHING,
+                        plan.has("new") ? (plan.has("listed") ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE) : RequiredBurst.NONE,
                         new CallSize(
                                 plan.path("bytes").asInt(),
                                 plan.path("targets").asInt(1),
@@ -181,7 +181,7 @@ class ScheduleTest {
             if (now == plan.path("leaves").asLong(-1)) {
                 schedule.close(caller.call);
             }
-            if (caller.call == null || !caller.call.isOpen || caller.call.waits || now < caller.runsUntil) {
+            if (caller.call == null || !caller.call.isOpen || caller.call.isWaiting || now < caller.runsUntil) {
                 return;
             }
             if (caller.served >= caller.waves) {
@@ -197,16 +197,16 @@ class ScheduleTest {
             }
         }
 
-        private void returned(Burst burst, String outcome, long now) {
+        private void recordOutcome(Burst burst, String outcome, long now) {
             if (outcome.equals("gone")) {
                 burst.moveTo(block(2), now);
             } else {
-                burst.returned(
+                burst.recordOutcome(
                         Burst.Outcome.valueOf(outcome.toUpperCase(Locale.ROOT).replace(' ', '_')), now);
             }
             for (Caller caller : callers) {
-                if (caller.call != null && burst.calls().contains(caller.call) && caller.call.waits) {
-                    boolean fails = burst.isDamaged() || burst.hasGivenUp();
+                if (caller.call != null && burst.calls().contains(caller.call) && caller.call.isWaiting) {
+                    boolean fails = burst.hasWrongSeal() || burst.hasExhaustedRetries();
                     caller.served = fails
                             ? caller.waves
                             : outcome.equals("gone") ? 0 : caller.served + (outcome.equals("refused") ? 0 : 1);

@@ -1,37 +1,40 @@
 import type { Notes } from '../../read/corruption.js';
 
-/** After a write has failed, so many saves are skipped: a full storage mostly stays full. */
+/** Number of saves to skip after a failed write, since storage that is full usually stays full. */
 const SKIPPED_SAVES = 20;
 
-/** A value in JSON that outlives a page, as far as the notes work. What is lost only costs time. Secret. */
-export class Kept<T> {
+/**
+ * A JSON value persisted across page loads, in storage such as localStorage. Best effort: losing it only costs time.
+ * Holds private data.
+ */
+export class PersistedJson<T> {
   private hasChanged = false;
   private skipped = 0;
 
-  /** Without notes, nothing is kept. */
+  /** @param notes the key-value storage to use; undefined to disable persistence */
   constructor(
     private readonly notes: Notes | undefined,
     private readonly key: string,
   ) {}
 
-  /** Deletes what the notes have, and returns a value that is not kept. */
-  static forgotten<T>(notes: Notes, key: string): Kept<T> {
+  /** Erases the value stored under `key`, and returns an instance that persists nothing. */
+  static erase<T>(notes: Notes, key: string): PersistedJson<T> {
     try {
       if (notes.getItem(key)) {
         notes.setItem(key, '');
       }
     } catch {
-      // Notes that cannot be used have nothing.
+      // The storage is unavailable, so there is nothing to erase.
     }
-    return new Kept(undefined, key);
+    return new PersistedJson(undefined, key);
   }
 
-  /** Hands the value, if there is one, to a reader, which may throw at a damaged one. */
+  /** Passes the stored value, if any, to `read`, which may throw if the value is corrupt. */
   load(read: (value: T) => void): void {
     try {
       read(JSON.parse(this.notes?.getItem(this.key) ?? '') as T);
     } catch {
-      // There is none, or it is damaged.
+      // The stored value is missing or corrupt: start without it.
     }
     this.hasChanged = false;
   }

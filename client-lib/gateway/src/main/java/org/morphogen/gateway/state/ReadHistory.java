@@ -12,25 +12,28 @@ import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 
-/** The user's history: which contracts and selectors were called, and which leaves the last requests read. Secret; thread-safe. */
-final class RememberedReads {
+/**
+ * The user's read history: which contracts and selectors were called, and which state recent requests read. Holds
+ * private data. Thread-safe.
+ */
+final class ReadHistory {
     private static final int MAX_TARGETS = 8192;
     private static final int MAX_REQUESTS = 256;
     private static final int MAX_LEAVES = 16_384;
 
-    private final Kept kept;
+    private final PersistedJson store;
     private final Recent<Bytes32, Bytes32> targets = new Recent<>(MAX_TARGETS);
     private final SequencedMap<Bytes32, List<Leaf>> reads = new LinkedHashMap<>();
 
-    RememberedReads(Kept kept) {
-        this.kept = kept;
-        kept.load(this::load);
+    ReadHistory(PersistedJson store) {
+        this.store = store;
+        store.load(this::load);
     }
 
     private void load(JsonNode json) {
         json.required("targets").valueStream().map(Hex::hash).forEach(target -> targets.add(target, target));
         json.required("reads")
-                .forEachEntry((key, names) -> keep(
+                .forEachEntry((key, names) -> put(
                         Hex.hash(TextNode.valueOf(key)),
                         names.valueStream()
                                 .map(name -> Leaf.parse(name.asText()))
@@ -42,12 +45,15 @@ final class RememberedReads {
                 .anyMatch(target -> targets.find(target).isEmpty());
     }
 
-    /** Returns what a request read last time. */
+    /** Returns the accounts, slots and code that the same request read last time. */
     synchronized List<Leaf> of(CallProfile profile) {
         return reads.getOrDefault(profile.key(), List.of());
     }
 
-    /** Returns the accounts and slots that the last requests read, newest first. Code may be that of an account in a warm-up. */
+    /**
+     * Returns the accounts and slots that recent requests read, newest first. Omits code, which may belong to an
+     * account that was only preloaded for a public contract.
+     */
     synchronized List<Leaf> newest(int maxCount) {
         return reads.sequencedValues().reversed().stream()
                 .flatMap(List::stream)
@@ -56,16 +62,16 @@ final class RememberedReads {
                 .toList();
     }
 
-    /** Notes a request that has come to its end. */
+    /** Records a finished request and the state that it read. */
     synchronized void add(CallProfile profile, List<Leaf> leaves) {
         if (isNew(profile) || !leaves.equals(of(profile))) {
-            kept.markChanged();
+            store.markChanged();
         }
         profile.targets().forEach(target -> targets.add(target, target));
-        keep(profile.key(), leaves);
+        put(profile.key(), leaves);
     }
 
-    private void keep(Bytes32 key, List<Leaf> leaves) {
+    private void put(Bytes32 key, List<Leaf> leaves) {
         reads.putLast(key, leaves);
         while (reads.size() > MAX_REQUESTS
                 || reads.values().stream().mapToInt(List::size).sum() > MAX_LEAVES) {
@@ -73,9 +79,9 @@ final class RememberedReads {
         }
     }
 
-    /** Writes the file if anything has changed. */
+    /** Persists the read history if it has changed. */
     void save() {
-        kept.save(this::json);
+        store.save(this::json);
     }
 
     private synchronized JsonNode json() {

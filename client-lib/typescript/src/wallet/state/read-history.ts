@@ -1,7 +1,7 @@
 import { Recent } from '../../recent.js';
 import type { Leaf } from '../evm/leaves.js';
 import type { CallProfile } from './call-profile.js';
-import type { Kept } from './kept.js';
+import type { PersistedJson } from './persisted-json.js';
 import { isCode, isLeaf } from './leaf.js';
 
 const MAX_TARGETS = 8192;
@@ -13,15 +13,18 @@ interface StoredReads {
   readonly reads: readonly [key: string, leaves: readonly Leaf[]][];
 }
 
-/** The user's history: which contracts and selectors were called, and which leaves the last requests read. Secret. */
-export class RememberedReads {
+/**
+ * The user's read history: which contracts and selectors were called, and which state recent requests read. Holds
+ * private data.
+ */
+export class ReadHistory {
   private readonly targets = new Recent<string, true>(MAX_TARGETS);
   private readonly reads = new Recent<string, readonly Leaf[]>(MAX_LEAVES, ({ length }) => length);
 
-  constructor(private readonly kept: Kept<StoredReads>) {
-    kept.load(({ targets, reads }) => {
+  constructor(private readonly store: PersistedJson<StoredReads>) {
+    store.load(({ targets, reads }) => {
       targets.forEach((target) => this.targets.set(target, true));
-      reads.forEach(([key, leaves]) => this.keep(key, leaves.filter(isLeaf)));
+      reads.forEach(([key, leaves]) => this.put(key, leaves.filter(isLeaf)));
     });
   }
 
@@ -29,12 +32,15 @@ export class RememberedReads {
     return targets.some((target) => !this.targets.get(target));
   }
 
-  /** Returns what a request read last time. */
+  /** Returns the accounts, slots and code that the same request read last time. */
   of({ key }: CallProfile): readonly Leaf[] {
     return this.reads.get(key) ?? [];
   }
 
-  /** Returns the accounts and slots that the last requests read, newest first. Code may be that of an account in a warm-up. */
+  /**
+   * Returns the accounts and slots that recent requests read, newest first. Omits code, which may belong to an account
+   * that was only preloaded for a public contract.
+   */
   newest(maxCount: number): Leaf[] {
     return [...this.reads]
       .reverse()
@@ -43,21 +49,21 @@ export class RememberedReads {
       .slice(0, maxCount);
   }
 
-  /** Notes a request that has come to its end. */
+  /** Records a finished request and the state that it read. */
   add(profile: CallProfile, leaves: readonly Leaf[]): void {
     if (this.isNew(profile) || leaves.join() !== this.of(profile).join()) {
-      this.kept.markChanged();
+      this.store.markChanged();
     }
     profile.targets.forEach((target) => this.targets.set(target, true));
-    this.keep(profile.key, leaves);
+    this.put(profile.key, leaves);
   }
 
-  /** Writes the notes if anything has changed. */
+  /** Persists the read history if it has changed. */
   save(): void {
-    this.kept.save(() => ({ targets: [...this.targets].map(([target]) => target), reads: [...this.reads] }));
+    this.store.save(() => ({ targets: [...this.targets].map(([target]) => target), reads: [...this.reads] }));
   }
 
-  private keep(key: string, leaves: readonly Leaf[]): void {
+  private put(key: string, leaves: readonly Leaf[]): void {
     this.reads.set(key, leaves);
     if (this.reads.size > MAX_REQUESTS) {
       const [[oldest]] = this.reads;

@@ -17,15 +17,16 @@ import org.morphogen.server.ethereum.HeaderFields;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Fetches a list of every block, whole, while the wallet is in use: its access list (EIP-7928), or else its change list. What it
- * fetches depends on when the user has asked something, never on what a list holds. Thread-safe.
+ * Keeps cached state current by downloading every block's whole state diff while the wallet is in use: the block access
+ * list (EIP-7928), or else the PIR servers' change list. The downloads depend on when the user was active, never on a
+ * diff's contents. Thread-safe.
  */
-public final class ListFollower {
-    /** After a longer gap, lookups are cheaper than the lists. */
+public final class StateDiffFollower {
+    /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
     private static final int MAX_BLOCKS = 64;
-    /** One after another, the lists of a gap would take hundreds of round trips. */
-    private static final int AT_ONCE = 8;
-    /** The user is told of a missed list for so many blocks. */
+    /** Number of state diffs to fetch in parallel. Catching up sequentially would take hundreds of round trips. */
+    private static final int MAX_PARALLEL_FETCHES = 8;
+    /** Number of blocks for which the warning about a missed state diff stays visible. */
     private static final int SHOWN_BLOCKS = 64;
 
     private final Parties parties;
@@ -49,7 +50,7 @@ public final class ListFollower {
 
     private record Miss(ListOutcome outcome, long block) {}
 
-    ListFollower(
+    StateDiffFollower(
             Parties parties,
             HeaderChain chain,
             StateCache cache,
@@ -64,15 +65,15 @@ public final class ListFollower {
         this.trustsChangeLists = trustsChangeLists;
     }
 
-    /** Carries what is known to a new block, if the wallet is in use. */
+    /** Brings the cached state up to a new block by applying state diffs, if the wallet is in use. */
     public void follow(BlockInfo block) throws InterruptedException {
         if (!usage.isInUse() || cache.has(block.hash())) {
             return;
         }
         fetching.lockInterruptibly();
         try {
-            for (List<BlockHeader> some : Lists.partition(pathTo(block), AT_ONCE)) {
-                if (!applyAll(some)) {
+            for (List<BlockHeader> batch : Lists.partition(pathTo(block), MAX_PARALLEL_FETCHES)) {
+                if (!tryApplyAll(batch)) {
                     break;
                 }
             }
@@ -82,21 +83,24 @@ public final class ListFollower {
         }
     }
 
-    /** Fetches lists side by side, and applies them in their order. Returns whether all were there. */
-    private boolean applyAll(List<BlockHeader> headers) {
-        return headers.stream().gather(Gatherers.mapConcurrent(AT_ONCE, this::fetch)).toList().stream()
-                .allMatch(this::apply);
+    /**
+     * Fetches the blocks' state diffs in parallel and applies them in order. Stops and returns false at the first
+     * missing one.
+     */
+    private boolean tryApplyAll(List<BlockHeader> headers) {
+        return headers.stream().gather(Gatherers.mapConcurrent(MAX_PARALLEL_FETCHES, this::fetch)).toList().stream()
+                .allMatch(this::tryApply);
     }
 
     private Fetched fetch(BlockHeader header) {
         try {
-            if (listsAllChanges(header)) {
+            if (hasCompleteAccessList(header)) {
                 return Fetched.of(header, parties.accessList(header).map(rlp -> BlockWrites.ofAccessList(rlp, codes)));
             }
             BlockInfo block = header.block();
             List<Optional<Bytes32>> digests = parties.changeListDigests(block);
             return ListOutcome.ofDigests(digests.getFirst(), digests.getLast())
-                    .map(obstacle -> new Fetched(header, obstacle, Optional.empty()))
+                    .map(digestProblem -> new Fetched(header, digestProblem, Optional.empty()))
                     .orElseGet(() -> Fetched.of(
                             header, parties.changeList(block).map(rlp -> BlockWrites.ofChangeList(rlp, block, keys))));
         } catch (RlpException e) {
@@ -106,8 +110,8 @@ public final class ListFollower {
         }
     }
 
-    /** Returns whether the list has carried the values on. */
-    private boolean apply(Fetched list) {
+    /** Applies a fetched state diff to the cache and records the outcome. Returns false if the diff was unavailable. */
+    private boolean tryApply(Fetched list) {
         long number = list.header().block().number();
         list.writes().ifPresent(writes -> cache.follow(list.header(), writes));
         counts.incrementAndGet(list.outcome());
@@ -117,23 +121,30 @@ public final class ListFollower {
         return list.writes().isPresent();
     }
 
-    /** Forgets all that was carried, and follows no more change lists, because a proof has shown one to be wrong. */
+    /**
+     * Clears the cache and stops using change lists (the PIR servers' state diffs), after a Merkle proof has
+     * contradicted one.
+     */
     void distrust() {
         hasSeenForgery = true;
         cache.clear();
     }
 
-    /** Returns how many lists have come to this end. */
+    /** Returns how many attempts to fetch a block's state diff had this outcome. */
     public long count(ListOutcome outcome) {
         return counts.get(outcome);
     }
 
-    /** Returns why values had to be looked up anew, if that was so lately. */
+    /**
+     * Returns a warning for the user if a recent block's state diff was unavailable, which forces fresh PIR lookups.
+     */
     public Optional<String> miss() {
         return lastMiss.map(miss -> miss.outcome().sentence(miss.block()));
     }
 
-    /** Returns what the user must know of a wrong change list. */
+    /**
+     * Returns a warning for the user if a Merkle proof has contradicted a change list (the PIR servers' state diff).
+     */
     Optional<String> problem() {
         return Optional.of(
                         "A proof contradicts a change list that both parties have stated, so earlier answers may have been"
@@ -142,22 +153,26 @@ public final class ListFollower {
                 .filter(_ -> hasSeenForgery);
     }
 
-    /** Returns the blocks that lead from one in the cache to this one; none if lists cannot. */
+    /**
+     * Returns the headers after the nearest cached ancestor up to {@code block}, oldest first; empty if state diffs
+     * cannot bridge the gap.
+     */
     private List<BlockHeader> pathTo(BlockInfo block) {
         boolean takesChangeLists = trustsChangeLists && !hasSeenForgery;
         List<BlockHeader> path = chain.knownFrom(block.hash())
                 .limit(MAX_BLOCKS)
-                .takeWhile(header -> !cache.has(header.block().hash()) && (takesChangeLists || listsAllChanges(header)))
+                .takeWhile(header -> !cache.has(header.block().hash()) && (takesChangeLists || hasCompleteAccessList(header)))
                 .toList()
                 .reversed();
         return !path.isEmpty() && cache.has(path.getFirst().parentHash()) ? path : List.of();
     }
 
     /**
-     * A fork may change state outside its blocks' access lists, which coordinators would notice by the state root, but a wallet never.
-     * So they carry nothing into the first block with new fields in its header, nor into one with unknown fields.
+     * Returns whether a block has an access list (EIP-7928) that can be taken as its complete state diff. A hard fork
+     * may change state outside it, which a wallet cannot detect. So this is false for the first block with new header
+     * fields, and for any block with unknown ones.
      */
-    private boolean listsAllChanges(BlockHeader header) {
+    private boolean hasCompleteAccessList(BlockHeader header) {
         int fields = header.fields().size();
         return header.accessListHash().isPresent()
                 && fields <= HeaderFields.NAMES.size()

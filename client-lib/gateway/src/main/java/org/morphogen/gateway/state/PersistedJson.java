@@ -13,9 +13,12 @@ import org.morphogen.gateway.disk.PrivateFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A value in a file of JSON that outlasts a restart. What is lost only costs time. Secret; thread-safe. */
-final class Kept {
-    private static final Logger LOG = LoggerFactory.getLogger(Kept.class);
+/**
+ * A JSON value persisted in a file across restarts. Best effort: losing it only costs time. Holds private data.
+ * Thread-safe.
+ */
+final class PersistedJson {
+    private static final Logger LOG = LoggerFactory.getLogger(PersistedJson.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 8 << 20;
 
@@ -23,12 +26,15 @@ final class Kept {
     private final AtomicBoolean hasChanged = new AtomicBoolean();
     private boolean hasFailed;
 
-    /** Without a file, nothing is kept. */
-    Kept(Optional<Path> file) {
+    /** @param file where to store the value; empty to disable persistence */
+    PersistedJson(Optional<Path> file) {
         this.file = file;
     }
 
-    /** Hands the value, if there is one, to a reader, which fails with IllegalArgumentException at a damaged one. */
+    /**
+     * Passes the stored value, if any, to {@code read}, which should throw IllegalArgumentException if the value is
+     * corrupt.
+     */
     void load(Consumer<JsonNode> read) {
         try {
             if (file.isPresent() && Files.exists(file.get())) {

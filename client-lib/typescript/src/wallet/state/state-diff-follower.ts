@@ -1,0 +1,134 @@
+import { MorphogenError } from '../../failure.js';
+import type { Block } from '../../read/account.js';
+import { Turns } from '../../turns.js';
+import { type BlockHeader, HEADER_FIELDS } from '../../view/block-header.js';
+import type { HeaderChain } from '../blocks/header-chain.js';
+import type { Parties } from '../head/parties.js';
+import type { Usage } from '../head/usage.js';
+import { type BlockWrites, ChangeListKeys, writesOfAccessList, writesOfChangeList } from './block-writes.js';
+import { type ListOutcome, missedList, outcomeOfDigests } from './list-outcome.js';
+import type { StateCache } from './state-cache.js';
+
+/** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
+const MAX_BLOCKS = 64;
+/** Number of state diffs to fetch in parallel. Catching up sequentially would take hundreds of round trips. */
+const MAX_PARALLEL_FETCHES = 8;
+/** Minimum number of blocks between two warnings with the same cause. */
+const QUIET_BLOCKS = 64;
+
+/**
+ * Keeps cached state current by downloading every block's whole state diff while the wallet is in use: the block access
+ * list (EIP-7928), or else the PIR servers' change list. The downloads depend on when the user was active, never on a
+ * diff's contents.
+ */
+export class StateDiffFollower {
+  private readonly fetching = new Turns(1);
+  private readonly keys = new ChangeListKeys();
+  private readonly reportedAt = new Map<ListOutcome, number>();
+
+  /** @param report receives warnings for the user about missing or wrong state diffs */
+  constructor(
+    private readonly parties: Parties,
+    private readonly chain: HeaderChain,
+    private readonly cache: StateCache,
+    private readonly usage: Usage,
+    private takesChangeLists: boolean,
+    private readonly report: (problem: MorphogenError) => void,
+  ) {}
+
+  /** Brings the cached state up to a new block by applying state diffs, if the wallet is in use. */
+  async follow(block: Block | undefined): Promise<void> {
+    if (block !== undefined && this.usage.isInUse && !this.cache.has(block.hash)) {
+      await this.fetching.run(() => this.catchUpTo(block));
+    }
+  }
+
+  /**
+   * Clears the cache and stops using change lists (the PIR servers' state diffs), after a Merkle proof has contradicted
+   * one.
+   */
+  distrust(): void {
+    this.takesChangeLists = false;
+    this.cache.clear();
+    this.report(
+      new MorphogenError(
+        'PARTY_MISBEHAVES',
+        'A proof contradicts a change list that both parties have stated, so earlier answers may have been wrong. Values ' +
+          'are proven at every block until the next start. Inform both operators, without saying what you read.',
+      ),
+    );
+  }
+
+  private async catchUpTo(block: Block): Promise<void> {
+    const path = this.pathTo(block);
+    for (let isComplete = true; isComplete && path.length > 0;) {
+      isComplete = await this.tryApplyAll(path.splice(0, MAX_PARALLEL_FETCHES));
+    }
+    this.cache.addBlock(block);
+  }
+
+  /**
+   * Fetches the blocks' state diffs in parallel and applies them in order. Stops and returns false at the first missing
+   * one.
+   */
+  private async tryApplyAll(headers: readonly BlockHeader[]): Promise<boolean> {
+    const stateDiffs = await Promise.all(headers.map((header) => this.fetch(header).catch(() => 'unreadable' as const)));
+    for (const [i, list] of stateDiffs.entries()) {
+      if (typeof list === 'string') {
+        this.reportMiss(list, headers[i].number);
+        return false;
+      }
+      this.cache.follow(headers[i], list);
+    }
+    return true;
+  }
+
+  private async fetch(header: BlockHeader): Promise<BlockWrites | ListOutcome> {
+    const { parties, cache } = this;
+    const isCommitted = this.hasCompleteAccessList(header);
+    const digestProblem = isCommitted ? undefined : outcomeOfDigests(parties.changeListDigests(header));
+    const rlp = digestProblem ? undefined : await (isCommitted ? parties.accessList(header) : parties.changeList(header));
+    if (rlp === undefined) {
+      return digestProblem ?? 'not sent';
+    }
+    return isCommitted ? writesOfAccessList(rlp, cache.codes) : writesOfChangeList(rlp, header, this.keys);
+  }
+
+  /**
+   * Reports a missed state diff, with a rate limit. Stays silent if neither server offers diffs, as is normal for older
+   * releases.
+   */
+  private reportMiss(outcome: ListOutcome, number: number): void {
+    const isUsual = outcome === 'unstated';
+    if (!isUsual && number >= (this.reportedAt.get(outcome) ?? -Infinity) + QUIET_BLOCKS) {
+      this.reportedAt.set(outcome, number);
+      this.report(missedList(outcome, number));
+    }
+  }
+
+  /**
+   * Returns the headers after the nearest cached ancestor up to `block`, oldest first; empty if state diffs cannot
+   * bridge the gap.
+   */
+  private pathTo(block: Block): BlockHeader[] {
+    const headers = this.chain.knownFrom(block.hash, MAX_BLOCKS);
+    const end = headers.findIndex(
+      (header) => this.cache.has(header.hash) || !(this.takesChangeLists || this.hasCompleteAccessList(header)),
+    );
+    const path = headers.slice(0, end < 0 ? undefined : end).reverse();
+    return path.length > 0 && this.cache.has(path[0].parentHash) ? path : [];
+  }
+
+  /**
+   * Returns whether a block has an access list (EIP-7928) that can be taken as its complete state diff. A hard fork may
+   * change state outside it, which a wallet cannot detect. So this is false for the first block with new header fields,
+   * and for any block with unknown ones.
+   */
+  private hasCompleteAccessList({ fields, fieldCount, parentHash }: BlockHeader): boolean {
+    return (
+      fields.blockAccessListHash !== undefined &&
+      fieldCount <= HEADER_FIELDS.length &&
+      this.chain.known(parentHash)?.fieldCount === fieldCount
+    );
+  }
+}
