@@ -6,14 +6,15 @@ import { HeaderJson } from './header-json.js';
 import { isQuantity } from './rlp-shape.js';
 
 /**
- * The price of blob gas in a chain's blocks. It follows from the header's excess and a schedule that no header states
- * (EIP-4844, EIP-7892). On mainnet, Sepolia and Hoodi the block's fork tells the schedule. On other chains it may be any
- * that Ethereum has had.
+ * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892), which is not in
+ * the header. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every schedule
+ * that Ethereum has used is a candidate.
  */
 export class BlobPrices {
   /**
-   * @param stated the current schedule, if both parties state one
-   * @param trustsParties whether that is believed, as it is without a source of headers. Else it must be one of the above
+   * @param stated the current blob schedule, if both PIR servers report the same one
+   * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has
+   *   configured no trusted header source
    */
   constructor(
     private readonly chainId: number,
@@ -21,11 +22,11 @@ export class BlobPrices {
     private readonly trustsParties = false,
   ) {}
 
-  /** Returns the price in the block after this one, if no fork comes; nothing if several remain possible. */
+  /** Returns the next block's blob base fee, assuming no fork; undefined if the candidate blob schedules disagree. */
   after(header: BlockHeader): bigint | undefined {
     return header.fields.excessBlobGas === undefined
       ? 0n
-      : this.agreed(header, (schedule) =>
+      : this.ifSchedulesAgree(header, (schedule) =>
           blobPrice(
             nextExcess(header, schedule, hasReservePrice(header, this.chainId)),
             schedule.baseFeeUpdateFraction,
@@ -33,33 +34,36 @@ export class BlobPrices {
         );
   }
 
-  /** Returns which share of its room for blobs a block has used; nothing if several remain possible. */
+  /** Returns blobGasUsed divided by the block's blob gas limit; undefined if the candidate blob schedules disagree. */
   usedRatio(header: BlockHeader): number | undefined {
-    return this.agreed(header, ({ max }) => Number(header.fields.blobGasUsed ?? 0) / Number(max * GAS_PER_BLOB));
+    return this.ifSchedulesAgree(header, ({ max }) => Number(header.fields.blobGasUsed ?? 0) / Number(max * GAS_PER_BLOB));
   }
 
   /**
-   * Returns the price in a block, given the prices that a node states for it. Returns nothing if the node contradicts the
-   * header, as it does after a fork that this release does not know, or if several prices remain possible.
+   * Returns the block's blob base fee, using the fees that an RPC provider reported to choose among the candidate blob
+   * schedules. The result is undefined if no candidate matches (as after an unknown fork), or several fees remain.
    */
   of(header: BlockHeader, stated: readonly unknown[]): bigint | undefined {
-    const fitting = this.possible(header).filter((price) => stated.every((one) => statedPrice(one) === price));
-    return fitting.length === 1 ? fitting[0] : undefined;
+    const matching = this.candidatePrices(header).filter((price) => stated.every((one) => statedPrice(one) === price));
+    return matching.length === 1 ? matching[0] : undefined;
   }
 
-  /** Returns what a node states for the next block; nothing if it is above {@link maxNext}. */
+  /**
+   * Parses the blob base fee that an RPC provider reported for the next block; undefined if it is malformed or above
+   * `maxNext`.
+   */
   next(header: BlockHeader, stated: unknown): bigint | undefined {
     const price = statedPrice(stated);
     return price !== undefined && price <= this.maxNext(header) ? price : undefined;
   }
 
-  /** Returns twice the price, which leaves room for some full blocks after this one. */
+  /** Returns an upper bound on upcoming blob base fees: twice this block's, which allows for a few full blocks. */
   maxNext(header: BlockHeader): bigint {
-    return 2n * this.possible(header).reduce((highest, price) => (price > highest ? price : highest));
+    return 2n * this.candidatePrices(header).reduce((highest, price) => (price > highest ? price : highest));
   }
 
-  /** Returns the different prices that the block can have. Before Cancun that is 0, as nodes write it. */
-  private possible(header: BlockHeader): bigint[] {
+  /** Returns the block's distinct blob base fees under all candidate blob schedules. Before Cancun the fee is 0. */
+  private candidatePrices(header: BlockHeader): bigint[] {
     const excess = HeaderJson.number(header, 'excessBlobGas');
     if (excess === undefined) {
       return [0n];
@@ -67,23 +71,26 @@ export class BlobPrices {
     return [...new Set(this.schedules(header).map((one) => blobPrice(excess, one.baseFeeUpdateFraction)))];
   }
 
-  private agreed<T>(header: BlockHeader, value: (schedule: BlobSchedule) => T): T | undefined {
+  private ifSchedulesAgree<T>(header: BlockHeader, value: (schedule: BlobSchedule) => T): T | undefined {
     const values = this.schedules(header).map(value);
     return new Set(values).size === 1 ? values[0] : undefined;
   }
 
-  /** Returns the schedules that a block can have. */
+  /** Returns the blob schedules that may apply to a block, from the known forks and the PIR servers' report. */
   private schedules(header: BlockHeader): BlobSchedule[] {
     const known = this.knownSchedules(header);
     const blobs = this.stated();
     if (blobs === undefined || blobs.since > header.timestamp || !isUsable(blobs.schedule)) {
       return known;
     }
-    const isBelieved = this.trustsParties || known.some((one) => isSameSchedule(one, blobs.schedule));
-    return isBelieved ? [blobs.schedule] : [...known, blobs.schedule];
+    const isTrusted = this.trustsParties || known.some((one) => isSameSchedule(one, blobs.schedule));
+    return isTrusted ? [blobs.schedule] : [...known, blobs.schedule];
   }
 
-  /** The header's fields count before its time, since development chains take mainnet's id with other rules. */
+  /**
+   * Returns the built-in blob schedules that may apply to a block. The fork is inferred from the header's fields before
+   * its timestamp, because devnets reuse mainnet's chain id with other fork times.
+   */
   private knownSchedules({ fields, timestamp }: BlockHeader): BlobSchedule[] {
     const forks = SCHEDULES[this.chainId];
     if (forks === undefined) {
@@ -99,12 +106,15 @@ export class BlobPrices {
   }
 }
 
-/** With a smaller fraction than any fork has had, the series of a price would not end in time. */
+/** Sanity-checks a reported blob schedule. A tiny update fraction would make fake_exponential run too long. */
 function isUsable({ target, max, baseFeeUpdateFraction }: BlobSchedule): boolean {
   return target > 0n && max >= target && baseFeeUpdateFraction >= CANCUN.baseFeeUpdateFraction;
 }
 
-/** Headers of Prague and Osaka look alike. On an unknown chain the newer rules count, as they do for calls. */
+/**
+ * The blob reserve price (EIP-7918) applies from Osaka on. Prague and Osaka headers have the same fields, so on a chain
+ * with unknown fork times Osaka is assumed, as it is for eth_call.
+ */
 function hasReservePrice({ fields, timestamp }: BlockHeader, chainId: number): boolean {
   return fields.requestsHash !== undefined && timestamp >= (SCHEDULES[chainId]?.osaka ?? 0);
 }

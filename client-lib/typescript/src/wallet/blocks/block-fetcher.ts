@@ -6,12 +6,12 @@ import { SharedFetches } from './shared-fetches.js';
 import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
 
-/** The clock makes so many attempts, in about a minute, unless blocks are followed. */
+/** Maximum number of attempts at a failing block (about a minute), unless every new block is being prefetched. */
 const MAX_ATTEMPTS = 7;
 const MAX_DELAY_MILLIS = 60_000;
-/** A retry that is overdue by so long is not the clock's any more. */
+/** If the timer's retry of a failed fetch is overdue by this long, a wallet request may retry the fetch itself. */
 const OVERDUE_MILLIS = 30_000;
-const LASTING_MILLIS = 600_000;
+const PERMANENT_FAILURE_BACKOFF_MILLIS = 600_000;
 const MAX_FAILURES = 16 * ALIGNED;
 
 interface Failure {
@@ -21,49 +21,50 @@ interface Failure {
   readonly dueAt: number;
 }
 
-/** Returns whether asking again is of no use. */
-export function willLast(error: unknown): boolean {
+/** Returns whether retrying is pointless: the block is pruned, or the response is too large. */
+export function isPermanent(error: unknown): boolean {
   return isCausedBy(error, 'pruned', 'tooLarge');
 }
 
 /**
- * Fetches one part of blocks, their bodies or their receipts, and decides when a failure is tried again. For the receipts
- * of a new block the clock does that, not a wallet's polls: those end when something is found.
+ * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Receipts of
+ * recent blocks are retried by a timer, not by the wallet's polling: polling stops when a transaction is found, which
+ * would reveal its block.
  */
 export class BlockFetcher<T> {
   private readonly fetching = new SharedFetches<T>();
   private readonly failures = new Recent<Hex, Failure>(MAX_FAILURES);
 
   /**
-   * @param isOnTheClock whether `retry` is called
-   * @param kept finds what fetch has given before
+   * @param hasRetryTimer whether the owner calls `retry` periodically
+   * @param cached looks up the cached result of an earlier fetch
    */
   constructor(
     private readonly upstream: Upstream,
-    private readonly isOnTheClock: boolean,
-    readonly kept: (header: BlockHeader) => T | undefined,
+    private readonly hasRetryTimer: boolean,
+    readonly cached: (header: BlockHeader) => T | undefined,
     private readonly fetch: (header: BlockHeader) => Promise<T>,
   ) {}
 
   async get(header: BlockHeader): Promise<T> {
     const failure = this.failures.get(header.hash);
-    if (failure && this.upstream.clock.now() < failure.dueAt + (this.isOfTheClock(failure) ? OVERDUE_MILLIS : 0)) {
+    if (failure && this.upstream.clock.now() < failure.dueAt + (this.isRetriedByTimer(failure) ? OVERDUE_MILLIS : 0)) {
       throw failure.error;
     }
-    return this.kept(header) ?? this.attempt(header);
+    return this.cached(header) ?? this.attempt(header);
   }
 
-  /** Tries those new blocks again whose time has come. */
+  /** Retries the failed fetches of recent blocks whose backoff has expired. */
   async retry(isFollowing: boolean): Promise<void> {
     const due = [...this.failures]
       .map(([, one]) => one)
-      .filter((one) => this.isOfTheClock(one) && one.dueAt <= this.upstream.clock.now())
+      .filter((one) => this.isRetriedByTimer(one) && one.dueAt <= this.upstream.clock.now())
       .filter(({ attempts }) => isFollowing || attempts < MAX_ATTEMPTS);
     await Promise.allSettled(due.map(({ header }) => this.attempt(header)));
   }
 
-  private isOfTheClock({ header, error }: Failure): boolean {
-    return this.isOnTheClock && this.upstream.isNew(header.number) && !willLast(error);
+  private isRetriedByTimer({ header, error }: Failure): boolean {
+    return this.hasRetryTimer && this.upstream.isRecent(header.number) && !isPermanent(error);
   }
 
   private attempt(header: BlockHeader): Promise<T> {
@@ -84,8 +85,8 @@ export class BlockFetcher<T> {
 }
 
 function delayMillis(error: unknown, attemptsBefore: number): number {
-  if (willLast(error)) {
-    return LASTING_MILLIS;
+  if (isPermanent(error)) {
+    return PERMANENT_FAILURE_BACKOFF_MILLIS;
   }
   return attemptsBefore === 0 ? 0 : Math.min(1000 * 2 ** attemptsBefore, MAX_DELAY_MILLIS);
 }

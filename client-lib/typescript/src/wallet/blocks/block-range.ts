@@ -1,10 +1,13 @@
 import type { ProviderError } from '../rpc/rpc-error.js';
 import { upstreamError } from './upstream-failure.js';
 
-/** Older blocks are fetched only in aligned ranges of so many, so that the upstream cannot tell which is wanted. */
+/**
+ * Older blocks are fetched only in whole aligned ranges of this size, so that the upstream RPC provider cannot tell
+ * which block the user wants.
+ */
 export const ALIGNED = 64;
 
-/** Consecutive blocks, both ends included. */
+/** An inclusive range of block numbers. */
 export interface Range {
   readonly first: number;
   readonly last: number;
@@ -14,13 +17,13 @@ export function only(number: number): Range {
   return { first: number, last: number };
 }
 
-/** Returns the aligned range with this block, as far as the chain has it. */
+/** Returns the aligned 64-block range that contains block `number`, cut off at block `newest`. */
 export function around(number: number, newest: number): Range {
   const first = number - (number % ALIGNED);
   return { first, last: Math.min(first + ALIGNED - 1, newest) };
 }
 
-/** Cuts a range where aligned ranges end. */
+/** Splits the range at every multiple of 64 blocks. */
 export function piecesOf({ first, last }: Range): Range[] {
   const pieces: Range[] = [];
   for (let from = first; from <= last; from = around(from, last).last + 1) {
@@ -37,14 +40,14 @@ export function contains({ first, last }: Range, number: number): boolean {
   return first <= number && number <= last;
 }
 
-/** Like Promise.all, but a failure ends nothing early. */
+/** Fetches all blocks concurrently. Unlike Promise.all, waits for every fetch to settle before it rejects. */
 export async function forAll<T, R>(blocks: readonly T[], fetch: (block: T) => Promise<R>): Promise<R[]> {
   const all = blocks.map(fetch);
   await Promise.allSettled(all);
   return Promise.all(all);
 }
 
-export function lacksBlock(number: number): ProviderError {
+export function missingBlockError(number: number): ProviderError {
   return upstreamError(
     'behind',
     `does not have block ${number} of the parties' chain; an old one may have been pruned`,

@@ -18,7 +18,10 @@ const RECEIPT = Struct.of('status cumulativeGasUsed logsBloom logs', {
   logs: new ListOf(LOG),
 });
 
-/** A block with the receipts that its header commits to. All that a receipt tells beyond them is derived. */
+/**
+ * A block and its receipts, verified against the header's receiptsRoot. Receipt fields that the root does not cover,
+ * such as gasUsed and logIndex, are computed locally.
+ */
 export class BlockReceipts {
   private readonly firstLogs = [0];
   private readonly gasBefore = [0n];
@@ -35,21 +38,21 @@ export class BlockReceipts {
     }
   }
 
-  /** Verifies what a node has sent; fails unless these are the block's receipts. */
+  /** Verifies an eth_getBlockReceipts result against receiptsRoot; throws on a mismatch. */
   static of(block: VerifiedBlock, sent: unknown, blobPrices: BlobPrices): BlockReceipts {
     if (!Array.isArray(sent) || sent.length !== block.transactions.length) {
       throw new RangeError('it has not one receipt for each transaction');
     }
     const receipts = sent.map((one) => RECEIPT.encode(one));
     requireRoot(block, receipts);
-    // Some nodes state a price of 0 for transactions without blobs.
+    // Only blob transactions count: some execution clients report a blobGasPrice of 0 for the other types.
     const stated = sent
       .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
       .map((one) => one.blobGasPrice);
     return new BlockReceipts(block, receipts, blobPrices.of(block.header, stated));
   }
 
-  /** Verifies a block with its receipts as a party sends it; fails unless they are this header's. */
+  /** Decodes the RLP of a block with its receipts, and verifies both against the header. Throws if they are invalid. */
   static ofRlp(header: BlockHeader, rlp: Uint8Array, blobPrices: BlobPrices): BlockReceipts {
     const [sentBlock, sentReceipts] = rlpItems(rlpItems(rlp)[0].content);
     const block = VerifiedBlock.ofRlp(header, sentBlock.content);
@@ -63,12 +66,12 @@ export class BlockReceipts {
     return this.block.header;
   }
 
-  /** Returns the gas that a transaction has used. */
+  /** Returns the gas used by the transaction at this index of the block. */
   gasUsed(index: number): bigint {
     return this.gasBefore[index + 1] - this.gasBefore[index];
   }
 
-  /** Returns a transaction's receipt as nodes do. */
+  /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
   receipt(index: number): Json {
     const { blockHash, blockNumber, transactionIndex, from, to, type, hash, gasPrice, blobVersionedHashes } =
       this.block.transaction(index);
@@ -84,7 +87,7 @@ export class BlockReceipts {
       transactionHash: hash,
       effectiveGasPrice: gasPrice,
       gasUsed: quantity(this.gasUsed(index)),
-      contractAddress: to === null ? this.block.transactions[index].created : null,
+      contractAddress: to === null ? this.block.transactions[index].contractAddress : null,
       ...(blobVersionedHashes && { blobGasUsed: quantity(BigInt(blobVersionedHashes.length) * GAS_PER_BLOB) }),
       ...(blobVersionedHashes && this.blobPrice !== undefined && { blobGasPrice: quantity(this.blobPrice) }),
     };
@@ -98,7 +101,7 @@ export class BlockReceipts {
   private decoded(index: number): Json {
     const receipt = RECEIPT.decode(this.receipts[index]);
     const logs = (receipt.logs as Json[]).map((log, i) => ({
-      ...this.block.located(log, index),
+      ...this.block.withBlockPosition(log, index),
       transactionHash: this.block.transactions[index].hash,
       logIndex: quantity(this.firstLogs[index] + i),
       removed: false,

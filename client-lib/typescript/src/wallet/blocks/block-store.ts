@@ -5,111 +5,126 @@ import type { Hex } from '../../hex.js';
 import { Recent } from '../../recent.js';
 import type { VerifiedBlock } from './verified-block.js';
 import type { HeaderChain } from './header-chain.js';
-import { BlockFetcher, willLast } from './block-fetcher.js';
+import { BlockFetcher, isPermanent } from './block-fetcher.js';
 import { ALIGNED, around, forAll, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
-import { KeptBlocks } from './kept-blocks.js';
+import { BlockCache } from './block-cache.js';
 import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
 
-/** Everybody asks for so many of the newest blocks. */
-const NEWEST = 4;
+/** Number of blocks at the chain head that may be fetched singly: every wallet wants them, so that reveals nothing. */
+const SINGLY_FETCHED_BLOCKS = 4;
 
 interface Index {
   readonly block: Block;
   readonly transactions: readonly Hex[];
 }
 
-/** What a fetch has given: a value, or a failure that will last. */
+/** The result of fetching one block: either a value or a permanent failure, such as pruned history. */
 interface Outcome<T> {
   readonly value?: T;
   readonly failure?: unknown;
 }
 
 /**
- * The upstream's blocks and receipts, verified. What is fetched depends on numbers of blocks alone: the newest few come one
- * by one, all others in whole aligned ranges.
+ * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. To hide which block the user wants,
+ * all but the newest few are fetched in whole aligned ranges of 64.
  */
 export class BlockStore {
-  private readonly kept: KeptBlocks;
+  private readonly cache: BlockCache;
   private readonly bodies: BlockFetcher<VerifiedBlock>;
   private readonly receipts: BlockFetcher<BlockReceipts>;
-  /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
+  /**
+   * Transaction hashes by block hash. Entries outlive the cached blocks, so a repeated search need not refetch them.
+   */
   private readonly indexes: Recent<Hex, Index>;
 
-  /** @param searchBlocks how far back transactions are looked for, and how many blocks a request may span */
+  /** @param searchBlocks maximum number of blocks that a transaction search or a request for logs may span */
   constructor(
     private readonly chain: HeaderChain,
     private readonly upstream: Upstream,
     searchBlocks: number,
   ) {
-    this.kept = new KeptBlocks(searchBlocks, (number) => upstream.isNew(number));
+    this.cache = new BlockCache(searchBlocks, (number) => upstream.isRecent(number));
     this.bodies = new BlockFetcher(
       upstream,
       false,
-      (header) => this.kept.find(header)?.block,
+      (header) => this.cache.find(header)?.block,
       (header) => this.fetchBody(header),
     );
     this.receipts = new BlockFetcher(
       upstream,
       true,
-      (header) => this.kept.find(header)?.receipts,
+      (header) => this.cache.find(header)?.receipts,
       (header) => this.fetchReceipts(header),
     );
     this.indexes = new Recent(2 * searchBlocks + 5 * ALIGNED);
   }
 
-  /** Returns a block of the chain. No receipts are fetched for it. */
+  /** Returns the canonical block with this number, without fetching its receipts. */
   async block(newest: Block, number: number): Promise<VerifiedBlock> {
     return (await this.inRange(newest, only(number), this.bodies))[0];
   }
 
-  /** Returns a block that tells nothing of the user. */
+  /** Fetches one block without hiding it in a 64-block range. Only for blocks that reveal nothing about the user. */
   single(header: BlockHeader): Promise<VerifiedBlock> {
     return this.bodies.get(header);
   }
 
-  /** Returns such a block with its receipts. */
+  /**
+   * Fetches one block and its receipts without hiding it in a 64-block range. Only for blocks that reveal nothing about
+   * the user, such as `latest`.
+   */
   singleWithReceipts(header: BlockHeader): Promise<BlockReceipts> {
     return this.receipts.get(header);
   }
 
-  /** Asks again for the new blocks that could not be had: a few times, unless blocks are followed. Call it on a clock. */
+  /**
+   * Retries failed fetches of recent blocks' receipts. Call it periodically. The number of attempts is limited, unless
+   * `isFollowing` says that every new block is being prefetched.
+   */
   retry(newest: Block, isFollowing = false): Promise<void> {
     this.upstream.setNewest(newest);
     return this.receipts.retry(isFollowing);
   }
 
-  /** Returns blocks of the chain that lie in one aligned range, oldest first. */
+  /** Returns canonical blocks with their receipts, oldest first. `wanted` must not cross a multiple of 64. */
   withReceipts(newest: Block, wanted: Range): Promise<BlockReceipts[]> {
     return this.inRange(newest, wanted, this.receipts);
   }
 
   /**
-   * Returns such blocks for a search, also if their receipts cannot be had. New ones are fetched with their receipts all
-   * the same: fetching those when something is found would tell that moment.
+   * Returns the blocks in which to search for a transaction, even if their receipts are pruned. Receipts of recent
+   * blocks are prefetched too: fetching them only on a match would show the RPC provider when the transaction was
+   * found.
    */
-  async toSearch(newest: Block, wanted: Range): Promise<VerifiedBlock[]> {
+  async blocksToSearch(newest: Block, wanted: Range): Promise<VerifiedBlock[]> {
     this.upstream.setNewest(newest);
-    if (this.upstream.isNew(wanted.first)) {
+    if (this.upstream.isRecent(wanted.first)) {
       await this.outcomes(newest, wanted, this.receipts);
     }
     return this.inRange(newest, wanted, this.bodies);
   }
 
-  /** Returns the block in an aligned range that has a transaction. */
+  /**
+   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. The range
+   * must not cross a multiple of 64.
+   */
   async find(newest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     this.upstream.setNewest(newest);
-    const kept = (await this.chain.headers(newest, range)).map(({ hash }) => this.indexes.get(hash));
-    const listed =
-      kept.every((one) => one !== undefined) && !this.upstream.isNew(range.first)
-        ? kept
-        : (await this.toSearch(newest, range)).map(indexOf);
-    return blocksWith(transaction, listed).at(0);
+    const cache = (await this.chain.headers(newest, range)).map(({ hash }) => this.indexes.get(hash));
+    const candidates =
+      cache.every((one) => one !== undefined) && !this.upstream.isRecent(range.first)
+        ? cache
+        : (await this.blocksToSearch(newest, range)).map(indexOf);
+    return blocksWith(transaction, candidates).at(0);
   }
 
-  /** Returns those blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
-  findAtHand(transaction: Hex): Block[] {
+  /**
+   * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
+   * RPC provider. Makes no network request.
+   */
+  findCached(transaction: Hex): Block[] {
     return blocksWith(
       transaction,
       [...this.indexes].map(([, index]) => index),
@@ -118,20 +133,20 @@ export class BlockStore {
 
   private async fetchBody(header: BlockHeader): Promise<VerifiedBlock> {
     const block = await this.upstream.block(header);
-    this.kept.add({ block });
+    this.cache.add({ block });
     this.indexes.set(header.hash, indexOf(block));
     return block;
   }
 
   private async fetchReceipts(header: BlockHeader): Promise<BlockReceipts> {
     const receipts = await this.upstream.receipts(await this.bodies.get(header));
-    this.kept.add({ block: receipts.block, receipts });
+    this.cache.add({ block: receipts.block, receipts });
     return receipts;
   }
 
-  private async inRange<T>(newest: Block, wanted: Range, part: BlockFetcher<T>): Promise<T[]> {
+  private async inRange<T>(newest: Block, wanted: Range, fetcher: BlockFetcher<T>): Promise<T[]> {
     this.upstream.setNewest(newest);
-    return (await this.outcomes(newest, wanted, part)).map(({ value, failure }) => {
+    return (await this.outcomes(newest, wanted, fetcher)).map(({ value, failure }) => {
       if (value === undefined) {
         throw failure;
       }
@@ -140,29 +155,33 @@ export class BlockStore {
   }
 
   /**
-   * A failure that may pass fails the whole range: if only those who want that block asked again, an upstream could find
-   * it by withholding blocks. One that will last is not asked for again, so it concerns only them.
+   * Fetches the wanted blocks, hiding older ones in their aligned 64-block range. A transient failure of any block
+   * fails the whole range: if only failures of the wanted block caused a retry, the RPC provider could identify it by
+   * withholding blocks. A permanent failure causes no retry, so it affects only its own block.
    */
-  private async outcomes<T>(newest: Block, wanted: Range, part: BlockFetcher<T>): Promise<Outcome<T>[]> {
-    const own = await this.chain.headers(newest, wanted);
-    const isAtHand = this.upstream.isNew(wanted.first) && own.every((header) => part.kept(header) !== undefined);
-    if (isAtHand || wanted.first > newest.number - NEWEST) {
-      return forAll(own, (header) => outcomeOf(header, part));
+  private async outcomes<T>(newest: Block, wanted: Range, fetcher: BlockFetcher<T>): Promise<Outcome<T>[]> {
+    const wantedHeaders = await this.chain.headers(newest, wanted);
+    const isCached = this.upstream.isRecent(wanted.first) && wantedHeaders.every((header) => fetcher.cached(header) !== undefined);
+    if (isCached || wanted.first > newest.number - SINGLY_FETCHED_BLOCKS) {
+      return forAll(wantedHeaders, (header) => outcomeOf(header, fetcher));
     }
     const range = around(wanted.first, newest.number);
     const all = await this.chain.headers(newest, range);
-    await this.requireUnpruned(all, part);
+    await this.requireUnpruned(all, fetcher);
     const skipped = wanted.first - range.first;
-    return (await forAll(all, (header) => outcomeOf(header, part))).slice(skipped, skipped + own.length);
+    return (await forAll(all, (header) => outcomeOf(header, fetcher))).slice(skipped, skipped + wantedHeaders.length);
   }
 
-  /** Nodes prune from the oldest block on, so the two ends of an old range tell whether to ask for the rest. */
-  private async requireUnpruned<T>(range: readonly BlockHeader[], part: BlockFetcher<T>): Promise<void> {
-    const filled = range.filter(
-      ({ number, fields }) => !this.upstream.isNew(number) && fields.transactionsRoot !== KECCAK256_RLP_S,
+  /**
+   * Fails early if the RPC provider has pruned this range. Execution clients prune oldest first, so probing both ends
+   * of the range is enough.
+   */
+  private async requireUnpruned<T>(range: readonly BlockHeader[], fetcher: BlockFetcher<T>): Promise<void> {
+    const nonEmpty = range.filter(
+      ({ number, fields }) => !this.upstream.isRecent(number) && fields.transactionsRoot !== KECCAK256_RLP_S,
     );
-    if (filled.length > 2 && isCausedBy((await outcomeOf(filled.at(-1)!, part)).failure, 'pruned')) {
-      const { failure } = await outcomeOf(filled[0], part);
+    if (nonEmpty.length > 2 && isCausedBy((await outcomeOf(nonEmpty.at(-1)!, fetcher)).failure, 'pruned')) {
+      const { failure } = await outcomeOf(nonEmpty[0], fetcher);
       if (isCausedBy(failure, 'pruned')) {
         throw failure;
       }
@@ -170,11 +189,11 @@ export class BlockStore {
   }
 }
 
-async function outcomeOf<T>(header: BlockHeader, part: BlockFetcher<T>): Promise<Outcome<T>> {
+async function outcomeOf<T>(header: BlockHeader, fetcher: BlockFetcher<T>): Promise<Outcome<T>> {
   try {
-    return { value: await part.get(header) };
+    return { value: await fetcher.get(header) };
   } catch (failure) {
-    if (!willLast(failure)) {
+    if (!isPermanent(failure)) {
       throw failure;
     }
     return { failure };
@@ -185,6 +204,6 @@ function indexOf({ header: { number, hash, stateRoot }, transactions }: Verified
   return { block: { number, hash, stateRoot }, transactions: transactions.map((one) => one.hash) };
 }
 
-function blocksWith(transaction: Hex, listed: readonly Index[]): Block[] {
-  return listed.filter(({ transactions }) => transactions.includes(transaction)).map(({ block }) => block);
+function blocksWith(transaction: Hex, candidates: readonly Index[]): Block[] {
+  return candidates.filter(({ transactions }) => transactions.includes(transaction)).map(({ block }) => block);
 }

@@ -5,14 +5,14 @@ import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { ALIGNED, around, only, type Range } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
 import type { BlockStore } from './block-store.js';
-import { type HeaderChain, notAtHand } from './header-chain.js';
+import { type HeaderChain, notCachedError } from './header-chain.js';
 import type { PartyBlocks } from './party-blocks.js';
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX } from './party-history.js';
 import type { VerifiedBlock } from './verified-block.js';
 
 /**
- * Decides who is asked for a block: the parties for the newest ones, and the upstream for older ones, or for all while
- * neither party serves blocks. That depends on numbers of blocks alone.
+ * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
+ * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers.
  */
 export class ChainBlocks {
   constructor(
@@ -25,32 +25,36 @@ export class ChainBlocks {
     return this.parties.areServed;
   }
 
-  /** Returns whether this block and all newer ones come from the parties. */
+  /** Returns whether this block and all newer ones are fetched from the PIR servers rather than the RPC provider. */
   isFromParties(latest: Block, number: number): boolean {
-    return this.areFromParties && this.parties.reaches(latest, number);
+    return this.areFromParties && this.parties.isInReach(latest, number);
   }
 
-  /** Returns whether this block and all newer ones come from the parties whether or not a request needs them. */
+  /** Returns whether this block and all newer ones are prefetched from the PIR servers regardless of any request. */
   isFollowed(latest: Block, number: number): boolean {
     return this.areFromParties && Math.max(0, number) >= this.parties.followedFrom(latest);
   }
 
-  /** Returns the first block of the longest suffix that the parties are asked for. */
+  /**
+   * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+   */
   firstOfSuffix(latest: Block): number {
     return this.parties.firstOfSuffix(latest);
   }
 
-  /** Fails unless somebody can be asked for a block. */
+  /** Throws if the PIR servers cannot supply this block and no upstream RPC provider is configured. */
   requireSource(latest: Block, number: number): void {
     if (this.upstream === undefined && !this.isFromParties(latest, number)) {
-      throw this.lacksUpstream();
+      throw this.noUpstreamError();
     }
   }
 
-  /** Returns the error for what is older than the parties are asked for. */
-  lacksUpstream(): ProviderError {
-    if (this.chain.isCovered) {
-      return notAtHand('This needs blocks that are not at hand.');
+  /**
+   * Returns the error for a block that is too old for the PIR servers, when there is no RPC provider to fall back on.
+   */
+  noUpstreamError(): ProviderError {
+    if (this.chain.hasCoverTraffic) {
+      return notCachedError('This needs blocks that are not cached.');
     }
     const { reach } = this.parties;
     const raise = reach < MAX_SUFFIX ? `'searchBlocks' raises that to ${MAX_SUFFIX}. ` : '';
@@ -60,85 +64,109 @@ export class ChainBlocks {
     );
   }
 
-  /** Returns a block of the chain. */
+  /** Returns the canonical block with this number. */
   async block(latest: Block, number: number): Promise<VerifiedBlock> {
     return this.isFromParties(latest, number)
-      ? (await this.one(latest, number)).block
+      ? (await this.blockWithReceipts(latest, number)).block
       : this.store().block(latest, number);
   }
 
-  /** Returns a block that is named by a tag, and so tells nothing of the user. */
+  /**
+   * Returns a block requested by a tag such as `finalized`. A tag reveals nothing about the user, so the fetch need not
+   * be hidden in a range of blocks.
+   */
   async tagged(latest: Block, header: BlockHeader): Promise<VerifiedBlock> {
     return this.isFromParties(latest, header.number) ? this.block(latest, header.number) : this.store().single(header);
   }
 
-  /** Returns such a block with its receipts. */
+  /** Returns a block requested by a tag such as `finalized`, with its receipts. */
   async taggedWithReceipts(latest: Block, header: BlockHeader): Promise<BlockReceipts> {
     return this.isFromParties(latest, header.number)
-      ? this.one(latest, header.number)
+      ? this.blockWithReceipts(latest, header.number)
       : this.store().singleWithReceipts(header);
   }
 
-  /** Returns a block of the chain with its receipts. */
-  async one(latest: Block, number: number): Promise<BlockReceipts> {
+  /** Returns the canonical block with this number, with its receipts. */
+  async blockWithReceipts(latest: Block, number: number): Promise<BlockReceipts> {
     return (await this.withReceipts(latest, only(number)))[0];
   }
 
-  /** Returns blocks of the chain that lie in one aligned range, oldest first. */
+  /** Returns canonical blocks with their receipts, oldest first. `wanted` must not cross a multiple of 64. */
   async withReceipts(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     return this.isFromParties(latest, wanted.first)
       ? this.parties.get(latest, wanted)
       : this.store().withReceipts(latest, wanted);
   }
 
-  /** Returns the longest suffix, oldest first. A hash is searched in all of it, wherever it is. */
+  /**
+   * Returns all recent blocks that may be fetched from the PIR servers, oldest first. A search by hash always fetches
+   * all of them, so that the traffic does not reveal where the match is.
+   */
   suffix(latest: Block): Promise<BlockReceipts[]> {
     return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number });
   }
 
-  /** Returns blocks of one aligned range in which an own transaction is searched. The parties are asked as far as they reach. */
-  async sinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
-    if (await this.reachBack(latest, wanted.first)) {
+  /**
+   * Returns the blocks in which to search for a transaction that the user sent: from the PIR servers if they still
+   * store them, else from the RPC provider. `wanted` must not cross a multiple of 64.
+   */
+  async blocksSinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
+    if (await this.tryFetchOlderHeaders(latest, wanted.first)) {
       return (await this.parties.getOlder(latest, wanted)).map(({ block }) => block);
     }
     return this.isFromParties(latest, wanted.first)
       ? (await this.parties.get(latest, wanted)).map(({ block }) => block)
-      : this.store().toSearch(latest, wanted);
+      : this.store().blocksToSearch(latest, wanted);
   }
 
-  /** Returns the receipts of the block in which that search of these blocks has found it, from whoever gave them. */
+  /**
+   * Returns the receipts of block `number`, in which the user's transaction was found. They come from the same source
+   * (PIR servers or RPC provider) that supplied the `searched` blocks.
+   */
   async receiptsSinceSent(latest: Block, searched: Range, number: number): Promise<BlockReceipts> {
-    if (await this.reachBack(latest, searched.first)) {
+    if (await this.tryFetchOlderHeaders(latest, searched.first)) {
       return (await this.parties.getOlder(latest, only(number)))[0];
     }
     return this.isFromParties(latest, searched.first)
-      ? this.one(latest, number)
+      ? this.blockWithReceipts(latest, number)
       : (await this.store().withReceipts(latest, only(number)))[0];
   }
 
-  /** Returns a header of the chain for that search. */
+  /**
+   * Returns a canonical header during the search for a transaction that the user sent, which may reach further back in
+   * the PIR servers' history than other requests.
+   */
   async headerSinceSent(latest: Block, number: number): Promise<BlockHeader> {
-    await this.reachBack(latest, number);
+    await this.tryFetchOlderHeaders(latest, number);
     return this.chain.header(latest, number);
   }
 
-  /** Returns the block in an aligned range that has a transaction, by the upstream. */
+  /**
+   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. The range
+   * must not cross a multiple of 64.
+   */
   async find(latest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     return this.store().find(latest, range, transaction);
   }
 
-  /** Returns those of the upstream's blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
-  findAtHand(transaction: Hex): Block[] {
-    return this.upstream?.findAtHand(transaction) ?? [];
+  /**
+   * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
+   * RPC provider. Makes no network request.
+   */
+  findCached(transaction: Hex): Block[] {
+    return this.upstream?.findCached(transaction) ?? [];
   }
 
-  /** If the parties keep a block that is older than any suffix, fetches the headers back to its range, and returns true. */
-  private async reachBack(latest: Block, number: number): Promise<boolean> {
+  /**
+   * If the block is older than those normally fetched from the PIR servers, but they still store it, fetches the
+   * headers back to the start of its 64-block range and returns true.
+   */
+  private async tryFetchOlderHeaders(latest: Block, number: number): Promise<boolean> {
     const { first } = around(number, number);
     const isOlder =
       this.areFromParties &&
-      !this.chain.isCovered &&
-      !this.parties.reaches(latest, number) &&
+      !this.chain.hasCoverTraffic &&
+      !this.parties.isInReach(latest, number) &&
       latest.number - first < MAX_PARTY_BLOCKS - ALIGNED;
     if (isOlder) {
       await this.chain.fetchFromParties(latest, first);
@@ -148,7 +176,7 @@ export class ChainBlocks {
 
   private store(): BlockStore {
     if (this.upstream === undefined) {
-      throw this.lacksUpstream();
+      throw this.noUpstreamError();
     }
     return this.upstream;
   }

@@ -12,14 +12,17 @@ import type { ChainBlocks } from './chain-blocks.js';
 import type { HeaderChain } from './header-chain.js';
 import { HeaderJson } from './header-json.js';
 import type { Json } from './rlp-shape.js';
-import { rewards, suggestedTip, TIP_BLOCKS } from './tips.js';
+import { rewards, suggestedTip, TIP_BLOCKS } from './gas-price-oracle.js';
 import { UpstreamFees } from './upstream-fees.js';
 import type { Upstream } from './upstream.js';
 
-/** Fees: computed from the parties' blocks, or else the upstream's word. What headers state comes from them. */
+/**
+ * Answers the JSON-RPC fee methods. Fees are computed from verified blocks if the PIR servers supply them, and
+ * otherwise taken from the upstream RPC provider. Base fees and gas usage always come from verified headers.
+ */
 export class Fees {
   private readonly upstreamFees: UpstreamFees | undefined;
-  /** Wallets ask again and again at one block. */
+  /** Caches the suggested priority fee by block hash, since wallets poll for it many times per block. */
   private readonly tips = new Recent<Hex, bigint>(1);
 
   constructor(
@@ -49,7 +52,7 @@ export class Fees {
       : this.upstream().gasPrice(latest);
   }
 
-  /** Answers eth_blobBaseFee; nothing before Cancun, where nodes answer null. */
+  /** Answers eth_blobBaseFee; undefined before Cancun, where execution clients answer null. */
   async blobPrice(latest: BlockHeader): Promise<bigint | undefined> {
     if (latest.fields.excessBlobGas === undefined) {
       return undefined;
@@ -83,7 +86,9 @@ export class Fees {
     return history;
   }
 
-  /** A list is left out if one of its values is not certain. */
+  /**
+   * Adds baseFeePerBlobGas and blobGasUsedRatio to an eth_feeHistory result. An array with an unknown value is omitted.
+   */
   private addBlobs(history: Json, headers: readonly BlockHeader[]): void {
     const { blobPrices } = this;
     const prices = [
@@ -109,7 +114,7 @@ export class Fees {
 
   private upstream(): UpstreamFees {
     if (this.upstreamFees === undefined) {
-      throw this.blocks.lacksUpstream();
+      throw this.blocks.noUpstreamError();
     }
     return this.upstreamFees;
   }

@@ -4,54 +4,57 @@ import { Recent } from '../../recent.js';
 import { Turns } from '../../turns.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
-import { ALIGNED, around, contains, forAll, lacksBlock, only, type Range, sizeOf } from './block-range.js';
+import { ALIGNED, around, contains, forAll, missingBlockError, only, type Range, sizeOf } from './block-range.js';
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import type { Upstream } from './upstream.js';
 
-/** All that the parties keep, and room for those that come while they are walked. */
+/** Header cache size: the PIR servers' whole history, plus room for blocks that arrive while it is traversed. */
 const MAX_HEADERS = MAX_PARTY_BLOCKS + 2048;
 const MAX_NUMBERS = 1 << 16;
-/** A year and a half of mainnet. */
+/** Maximum number of cached skip pointers, each jumping 64 blocks back: a year and a half of mainnet. */
 const MAX_SKIPS = 1 << 16;
-/** Up to here, a source of headers is not asked. */
-const SHORT_WALK = 4 * ALIGNED;
+/** Blocks up to this depth are verified by walking parent hashes, without asking the trusted header source. */
+const MAX_UNANCHORED_DEPTH = 4 * ALIGNED;
 
 type Link = Pick<Block, 'number' | 'hash'>;
 
-/** Tells the hashes of old blocks, if the user trusts somebody who knows them. */
+/** Supplies trusted hashes of old blocks, from which headers can be verified without walking back from the head. */
 export interface Anchors {
   hashOf(number: number): Promise<Hex | undefined>;
 }
 
-/** Returns the error for history that cover traffic does not bring. */
-export function notAtHand(what: string): ProviderError {
+/** Returns the error for a block that is not cached while cover traffic is on, which forbids fetching on demand. */
+export function notCachedError(what: string): ProviderError {
   return failed(
-    `${what} With coverSeconds, no block is fetched for a request: at hand are those since 20 before the start, and the ` +
+    `${what} With coverSeconds, no block is fetched for a request: the cached ones are those since 20 before the start, and the ` +
       'last 128 at most. A provider without it has more, and shows the parties when you ask.',
   );
 }
 
 /**
- * The headers of the chain that ends in a given block: each is taken only if its child names its hash. The newest come
- * from the parties, and older ones from the upstream.
+ * Fetches and caches block headers, verifying each by the parentHash links from a given head block. Recent headers come
+ * from the PIR servers, older ones from the upstream RPC provider.
  */
 export class HeaderChain {
   private readonly byHash = new Recent<Hex, BlockHeader>(MAX_HEADERS);
-  /** Outlasts the headers, so that the search for a hash is not repeated. */
+  /** Block numbers by hash. Entries outlive the cached headers, so a search by block hash need not be repeated. */
   private readonly numbers = new Recent<Hex, number>(MAX_NUMBERS);
-  /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
+  /** Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, to shorten repeated walks. */
   private readonly skips = new Recent<Hex, Hex>(MAX_SKIPS);
   private readonly fetching = new Turns(1);
 
-  /** @param isCovered whether there is cover traffic, under which requests get only the headers and blocks that are followed */
+  /**
+   * @param hasCoverTraffic whether constant-rate cover traffic is on. Requests then get only prefetched headers and
+   *   blocks, and never trigger a fetch
+   */
   constructor(
     private readonly upstream: Upstream | undefined,
     private readonly anchors: Anchors,
     private readonly parties?: PartyHistory,
-    readonly isCovered = false,
+    readonly hasCoverTraffic = false,
   ) {}
 
-  /** Keeps a header, if there is one, and returns it. */
+  /** Caches the header, if defined, and returns it. */
   add(header: BlockHeader | undefined): BlockHeader | undefined {
     if (header !== undefined) {
       this.byHash.set(header.hash, header);
@@ -60,12 +63,12 @@ export class HeaderChain {
     return header;
   }
 
-  /** Returns a header that is at hand, whether its block is on the chain or not. */
+  /** Returns the cached header with this hash, canonical or not. */
   known(hash: Hex): BlockHeader | undefined {
     return this.byHash.get(hash);
   }
 
-  /** Returns a block's header and those before it, newest first, as far as they are at hand. Asks nobody. */
+  /** Returns the cached headers of a block and its ancestors, newest first, up to the first cache miss. */
   knownFrom(hash: Hex, maxCount: number): BlockHeader[] {
     const headers: BlockHeader[] = [];
     for (let at = this.known(hash); at !== undefined && headers.length < maxCount; at = this.known(at.parentHash)) {
@@ -74,20 +77,23 @@ export class HeaderChain {
     return headers;
   }
 
-  /** Returns whether the headers at hand lead from a block to an earlier one. */
-  links(later: Block, { number, hash, stateRoot }: Block): boolean {
+  /** Returns whether cached headers prove that the second block is `later` itself or one of its ancestors. */
+  descendsFrom(later: Block, { number, hash, stateRoot }: Block): boolean {
     const reached = this.knownFrom(later.hash, later.number - number + 1).at(-1);
     return reached?.hash === hash && reached.number === number && reached.stateRoot === stateRoot;
   }
 
-  /** Returns the header of a block of the window; nothing if neither the parties nor the upstream have it. */
+  /**
+   * Returns a recent block's header from the cache, or else from the upstream RPC provider; undefined if neither has
+   * it.
+   */
   async find(hash: Hex): Promise<BlockHeader | undefined> {
     return this.known(hash) ?? this.add(await this.upstream?.header(hash, true));
   }
 
   /**
-   * Returns the number of the block with a hash, which may be off the chain. Fetches aligned ranges of headers, back to
-   * the one with that block or with the oldest: asking for the hash would point at the block.
+   * Returns the number of the block with this hash, canonical or not. Fetches headers backwards in 64-block ranges
+   * until the hash or block `oldest` is reached, since asking by hash would reveal the block to the RPC provider.
    */
   async search(newest: Link, hash: Hex, oldest: number): Promise<number | undefined> {
     let at = newest;
@@ -97,7 +103,10 @@ export class HeaderChain {
     return this.numbers.get(hash);
   }
 
-  /** Returns whether a block is within reach of a walk of this length, or of the source of headers. */
+  /**
+   * Returns whether a block can be verified: it is at most `maxBlocks` deep, or the trusted header source knows the
+   * hash of a close descendant.
+   */
   async reaches(newest: Link, number: number, maxBlocks: number): Promise<boolean> {
     return newest.number - number <= maxBlocks || (await this.anchor(newest, number)) !== undefined;
   }
@@ -106,10 +115,10 @@ export class HeaderChain {
     return (await this.headers(newest, only(number)))[0];
   }
 
-  /** Returns the headers of blocks of the chain, oldest first. */
+  /** Returns the headers of a range on the chain that ends in `newest`, oldest first. */
   async headers(newest: Link, range: Range): Promise<BlockHeader[]> {
     const found: BlockHeader[] = [];
-    let at = (newest.number - range.last > SHORT_WALK ? await this.anchor(newest, range.last) : undefined) ?? newest;
+    let at = (newest.number - range.last > MAX_UNANCHORED_DEPTH ? await this.anchor(newest, range.last) : undefined) ?? newest;
     let rangeEnd = at;
     while (at.number >= range.first) {
       if ((at.number + 1) % ALIGNED === 0) {
@@ -123,7 +132,7 @@ export class HeaderChain {
         at = { number: at.number - ALIGNED, hash: skip };
         continue;
       }
-      if (!this.isCovered && this.known(at.hash) === undefined && newest.number - at.number < MAX_SUFFIX) {
+      if (!this.hasCoverTraffic && this.known(at.hash) === undefined && newest.number - at.number < MAX_SUFFIX) {
         await this.fetchFromParties(newest, newest.number - MAX_SUFFIX + 1);
       }
       const header = await this.fetch(at);
@@ -135,7 +144,7 @@ export class HeaderChain {
     return found;
   }
 
-  /** Fetches the headers that are not at hand from this number on, as far as parties that serve blocks have them. */
+  /** Fetches the uncached headers back to block `first` from the PIR servers, as far as they have them. */
   fetchFromParties(newest: Link, first: number): Promise<void> {
     return this.fetching.run(async () => {
       const oldest = this.knownFrom(newest.hash, newest.number - first + 1).at(-1);
@@ -145,7 +154,7 @@ export class HeaderChain {
     });
   }
 
-  /** Returns the number of a block whose header was at hand, on the chain or not. Asks nobody. */
+  /** Returns the number of a previously seen block, canonical or not. Makes no network request. */
   numberOf(hash: Hex): number | undefined {
     return this.numbers.get(hash);
   }
@@ -176,8 +185,8 @@ export class HeaderChain {
     const { upstream } = this;
     let header = this.known(hash);
     if (header === undefined) {
-      if (this.isCovered) {
-        throw notAtHand(`The header of block ${number} is not at hand.`);
+      if (this.hasCoverTraffic) {
+        throw notCachedError(`The header of block ${number} is not cached.`);
       }
       if (upstream === undefined) {
         throw failed(`The parties do not serve the header of block ${number}. Set 'upstream'.`);
@@ -185,11 +194,11 @@ export class HeaderChain {
       const range = around(number, number);
       const numbers = Array.from({ length: sizeOf(range) }, (_, i) => range.first + i);
       await forAll(numbers, async (one) => this.add(await upstream.headerAt(one)));
-      // The upstream may be on another branch, and still have this one.
+      // Fall back to fetching by hash: the RPC provider may be on another fork and still know this block.
       header = this.known(hash) ?? this.add(await upstream.header(hash));
     }
     if (header?.number !== number) {
-      throw lacksBlock(number);
+      throw missingBlockError(number);
     }
     return header;
   }

@@ -10,17 +10,17 @@ const SHAPE = new Struct(
 
 /** Converts between a header and its JSON. */
 export const HeaderJson = {
-  /** Returns the fields that this release knows, and the hash. */
+  /** Returns the header in JSON-RPC form: all fields that this release knows, plus the block hash. */
   of: ({ fields, hash }: BlockHeader): Json => ({ ...fields, hash }),
 
-  /** Returns a numeric field; nothing if the header's fork lacks it. */
+  /** Returns a numeric header field; undefined if the block's fork does not have that field. */
   number: ({ fields }: BlockHeader, name: (typeof HEADER_FIELDS)[number]): bigint | undefined =>
     fields[name] === undefined ? undefined : BigInt(fields[name]),
 
   /** Returns the base fee, which was 0 before London. */
   baseFee: ({ fields }: BlockHeader): bigint => BigInt(fields.baseFeePerGas ?? 0),
 
-  /** Encodes the header of a block that a node has sent. Its hash is computed, whatever the node says. */
+  /** Rebuilds a header from a JSON-RPC block. The hash is recomputed, and the one in the JSON ignored. */
   parse: (block: unknown): BlockHeader | undefined => {
     try {
       const end = HEADER_FIELDS.findIndex((name) => isAbsent((block as Fields)[name]));

@@ -8,7 +8,7 @@ const HASH_BYTES = 32;
 const NIBBLES = '0123456789abcdef'.split('');
 
 interface Entry {
-  /** In hex digits. No key is the beginning of another, since each is one RLP item. */
+  /** The trie key in hex nibbles. No key is a prefix of another, since each is one RLP item. */
   readonly key: string;
   readonly value: Uint8Array;
 }
@@ -16,8 +16,8 @@ interface Entry {
 type Node = Uint8Array | Node[];
 
 /**
- * The trie by which a header commits to a list: each value stands under the RLP of its index. It is hashed once, from the
- * leaves up. Inserting one by one would hold a page up for a fifth of a second with every block of mainnet.
+ * Computes the Merkle Patricia trie root of a block's transactions, receipts or withdrawals. The trie is hashed once,
+ * bottom-up: inserting values one by one would block a web page for 200 ms per mainnet block.
  */
 export const ListTrie = {
   root(values: readonly Uint8Array[]): Hex {
@@ -26,7 +26,7 @@ export const ListTrie = {
   },
 };
 
-/** Returns the node of the entries whose keys agree in their first digits. */
+/** Builds the trie node for entries whose keys share their first `depth` nibbles. */
 function nodeOf(entries: readonly Entry[], depth: number): Node {
   if (entries.length <= 1) {
     return entries.length === 0 ? new Uint8Array(0) : [path(entries[0].key.slice(depth), true), entries[0].value];
@@ -40,7 +40,7 @@ function nodeOf(entries: readonly Entry[], depth: number): Node {
   return end === depth ? branch : [path(entries[0].key.slice(depth, end), false), reference(branch)];
 }
 
-/** A node that is shorter than a hash stands in its parent. */
+/** Returns how a parent refers to a trie node: inline if its RLP is under 32 bytes, else by hash. */
 function reference(node: Node): Node {
   const rlp = RLP.encode(node);
   return rlp.length < HASH_BYTES ? node : keccak_256(rlp);

@@ -2,24 +2,26 @@ import type { Clock } from '../clock.js';
 import { MAX_WAIT_MILLIS, WaitingRequests } from './waiting-requests.js';
 
 const MAX_CONCURRENT = 8;
-/** After so many refusals in a row, which take a minute or more, all calls that wait fail. */
+/** After this many consecutive rate-limit errors (a minute or more of backoff), all queued calls fail. */
 const MAX_REFUSALS = 7;
 const SECOND_MILLIS = 1000;
 const MAX_OWN_PAUSE_MILLIS = 30_000;
 const MAX_PAUSE_MILLIS = 120_000;
-/** Deadlines are looked at so often during a pause. */
+/** Interval at which request timeouts are checked during a rate-limit backoff. */
 const MAX_SLEEP_MILLIS = 500;
-/** A single refusal may be chance, so it slows calls only so far. */
+/** Cap on the delay between calls after the first rate-limit error, which may be a fluke. */
 const MAX_FIRST_GAP_MILLIS = 100;
 const MAX_GAP_MILLIS = 4000;
 const MIN_SLOWING = 1.25;
 const MAX_SLOWING = 4;
 const GAP_HALF_LIFE_MILLIS = 60_000;
 
-/** Which calls go first: fees and the newest blocks, then blocks that are followed. */
+/**
+ * Priorities of calls to the upstream RPC provider: fees and blocks near the head first, then recent, then old blocks.
+ */
 export const RANK = { urgent: 0, recent: 1, old: 2 } as const;
 
-/** One call, which keeps its place in the queue when it is refused. */
+/** One RPC call's entry in the queue. The call keeps its position when it is retried after a rate-limit error. */
 export interface Turn {
   readonly rank: number;
   readonly sequence: number;
@@ -30,14 +32,15 @@ export interface Turn {
 }
 
 /**
- * Decides when each call goes to the upstream. After a refusal for its rate limit all calls pause, and then go on somewhat
- * more slowly than it has taken them. That depends on its answers and on the blocks' age alone, never on a secret.
+ * An adaptive rate limiter and priority queue for calls to the upstream RPC provider. After a rate-limit error all
+ * calls pause, then resume somewhat below the rate that the provider last accepted. Timing depends only on the
+ * provider's responses and the blocks' age, never on a secret.
  */
 export class Pacer {
   readonly requests: WaitingRequests;
   private queue: { readonly turn: Turn; readonly resolve: (mayGo: boolean) => void }[] = [];
-  /** When the calls of the last second began that were not refused. */
-  private taken: number[] = [];
+  /** Start times of the last second's calls that were not rate-limited, for estimating the allowed rate. */
+  private acceptedStarts: number[] = [];
   private running = 0;
   private turns = 0;
   private pauses = 0;
@@ -58,7 +61,10 @@ export class Pacer {
     return { rank, sequence: this.turns++, queuedAt: this.clock.now(), startedAt: 0, pausesAtStart: 0, refusals: 0 };
   }
 
-  /** Resolves when a call may go; with false if it is given up. Otherwise `ended` or `refused` must follow. */
+  /**
+   * Waits until the rate limiter lets a queued call start; false if the call was dropped. After true, the caller must
+   * report the outcome with `onCompleted` or `onRateLimited`.
+   */
   await(turn: Turn): Promise<boolean> {
     return new Promise((resolve) => {
       this.queue.push({ turn, resolve });
@@ -67,19 +73,19 @@ export class Pacer {
     });
   }
 
-  /** Ends a call that the upstream has not refused for its rate limit. */
-  ended({ startedAt, pausesAtStart }: Turn): void {
+  /** Records that a call has ended with anything but a rate-limit error, and frees its concurrency slot. */
+  onCompleted({ startedAt, pausesAtStart }: Turn): void {
     this.running--;
     this.refusalsInARow = pausesAtStart === this.pauses ? 0 : this.refusalsInARow;
-    this.taken = [...this.taken.filter((at) => at > startedAt - SECOND_MILLIS), startedAt];
+    this.acceptedStarts = [...this.acceptedStarts.filter((at) => at > startedAt - SECOND_MILLIS), startedAt];
     this.advance();
   }
 
-  /** Pauses all calls, for as long as the upstream asks or longer, and awaits this one's turn again. */
-  async refused(turn: Turn, retryAfterMillis: number): Promise<boolean> {
+  /** Handles a rate-limit error: pauses all calls, honouring Retry-After, and waits until this call may be retried. */
+  async onRateLimited(turn: Turn, retryAfterMillis: number): Promise<boolean> {
     this.running--;
     let pause = Math.min(retryAfterMillis, MAX_PAUSE_MILLIS);
-    // Calls that were under way together count as one refusal.
+    // Rate-limit errors of calls that were in flight together raise the backoff only once.
     if (turn.pausesAtStart === this.pauses) {
       this.pauses++;
       this.refusedAt = this.clock.now();
@@ -95,7 +101,7 @@ export class Pacer {
     return this.await(turn);
   }
 
-  /** Gives up all calls that wait, and all later ones. */
+  /** Fails all queued and future calls. */
   close(): void {
     this.isClosed = true;
     this.cancelSleep?.();
@@ -119,9 +125,9 @@ export class Pacer {
   private wake(): void {
     this.cancelSleep = undefined;
     this.requests.expire();
-    const isForNobody = this.requests.areGivenUp();
+    const isAbandoned = this.requests.shouldCancelBackgroundWork();
     this.drop(({ rank, queuedAt }) =>
-      rank === RANK.urgent ? this.clock.now() - queuedAt >= MAX_WAIT_MILLIS : isForNobody,
+      rank === RANK.urgent ? this.clock.now() - queuedAt >= MAX_WAIT_MILLIS : isAbandoned,
     );
     this.advance();
   }
@@ -129,8 +135,8 @@ export class Pacer {
   private start(turn: Turn): void {
     const now = this.clock.now();
     if (this.mustSlow) {
-      // Only now have the calls ended that were under way at the refusal.
-      const count = this.taken.filter((at) => at > this.refusedAt - SECOND_MILLIS).length;
+      // Measure the accepted rate after the backoff, when the calls in flight at the rate-limit error have ended.
+      const count = this.acceptedStarts.filter((at) => at > this.refusedAt - SECOND_MILLIS).length;
       const measured = MIN_SLOWING * Math.max(SECOND_MILLIS / Math.max(1, count), this.gap());
       this.gapMillis = Math.min(measured, Math.max(MAX_SLOWING * this.gap(), MAX_FIRST_GAP_MILLIS), MAX_GAP_MILLIS);
       this.gapSetAt = now;
@@ -142,14 +148,17 @@ export class Pacer {
     this.nextAt = now + Math.round(this.gap());
   }
 
-  /** The gap between calls shrinks with time, since the limit may have been somebody else's doing. */
+  /**
+   * Returns the current delay between calls, in milliseconds. It decays over time, since another user of the RPC
+   * provider may have triggered the rate limit.
+   */
   private gap(): number {
     return this.gapMillis / 2 ** ((this.clock.now() - this.gapSetAt) / GAP_HALF_LIFE_MILLIS);
   }
 
-  private drop(goes: (turn: Turn) => boolean): void {
-    const going = this.queue.filter(({ turn }) => goes(turn));
-    this.queue = this.queue.filter((one) => !going.includes(one));
-    going.forEach(({ resolve }) => resolve(false));
+  private drop(shouldDrop: (turn: Turn) => boolean): void {
+    const dropped = this.queue.filter(({ turn }) => shouldDrop(turn));
+    this.queue = this.queue.filter((one) => !dropped.includes(one));
+    dropped.forEach(({ resolve }) => resolve(false));
   }
 }

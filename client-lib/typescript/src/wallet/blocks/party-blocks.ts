@@ -10,18 +10,18 @@ import { BlockReceipts } from './block-receipts.js';
 import type { BlockStore } from './block-store.js';
 import type { HeaderChain } from './header-chain.js';
 import { MAX_SUFFIX, type PartyHistory } from './party-history.js';
-import { TIP_BLOCKS } from './tips.js';
+import { TIP_BLOCKS } from './gas-price-oracle.js';
 
-/** The latest block, and those before it from which fees are suggested. */
-const FOLLOWED = TIP_BLOCKS + 1;
-/** So many are kept until a longer suffix is asked for. One poll of a filter tells no more. */
-const MIN_KEPT = 128;
-/** The latest block of a request may be so far behind the newest one, while a burst holds it. */
-const SLACK = 8;
+/** Minimum number of blocks to prefetch: the latest one, plus the gas price oracle's sample. */
+const MIN_FOLLOWED_BLOCKS = TIP_BLOCKS + 1;
+/** Number of recent blocks to cache until a request needs more. Enough for one eth_getFilterChanges response. */
+const MIN_CACHED_BLOCKS = 128;
+/** Extra blocks to retain, because a request's `latest` may lag the head while it is pinned for PIR lookups. */
+const EVICTION_SLACK_BLOCKS = 8;
 const FIRST_RETRY_MILLIS = 4000;
 const MAX_DOUBLINGS = 4;
 
-/** The last attempt to fetch a block that is not at hand. */
+/** The retry state of a block whose fetch is in flight or has failed. */
 interface Attempt {
   readonly number: number;
   readonly count: number;
@@ -35,29 +35,29 @@ interface Batch {
 }
 
 /**
- * The newest blocks with their receipts, from the parties. Every block is fetched and verified when it comes, while the
- * wallet is in use. Older ones come only as a suffix of the chain, whose length follows from the request. A block that could
- * not be had is asked for again on a clock, never by a request: so a party that spoils blocks does not see who needs them.
- * Under cover traffic, requests get only what is followed.
+ * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is
+ * active, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N
+ * blocks, where N depends only on the request. Failed fetches are retried by a timer, never by a request, so a server
+ * that corrupts a block cannot see who needs it. With cover traffic on, requests get only prefetched blocks.
  */
 export class PartyBlocks {
-  /** The length of the longest suffix. */
+  /** The maximum number of recent blocks that a request may fetch from the PIR servers. */
   readonly reach: number;
   private readonly blocks = new Map<Hex, BlockReceipts>();
   private readonly attempts = new Map<Hex, Attempt>();
-  /** The last range in which an own transaction was searched. */
+  /** Caches the last range of old blocks that was searched for a transaction that the user sent. */
   private readonly searched = new Recent<Hex, BlockReceipts>(ALIGNED);
-  /** The oldest block that is wanted in this spell of use. */
+  /** The lowest block number wanted for prefetching since the wallet last became active. */
   private first = Infinity;
-  private kept = MIN_KEPT;
-  /** The oldest block that `follow` has last looked at. */
+  private retainedBlocks = MIN_CACHED_BLOCKS;
+  /** The oldest block number in the prefetch window, as of the window's last update. */
   private oldestFollowed = Infinity;
-  /** Ends when `follow` has its headers, and so begins to fetch their blocks. */
-  private finding: Promise<unknown> | undefined;
-  /** When headers may be looked for again that could not be had. */
+  /** Settles when the running prefetch has obtained its headers and starts to fetch their blocks. */
+  private fetchingHeaders: Promise<unknown> | undefined;
+  /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
   private headersDue = -Infinity;
 
-  /** @param upstream is asked for a block that neither party sends */
+  /** @param upstream the fallback RPC provider, for blocks that neither PIR server delivers */
   constructor(
     private readonly parties: PartyHistory,
     private readonly chain: HeaderChain,
@@ -66,7 +66,7 @@ export class PartyBlocks {
     searchBlocks: number,
     private readonly clock: Clock,
   ) {
-    this.reach = Math.max(FOLLOWED, Math.min(searchBlocks, MAX_SUFFIX));
+    this.reach = Math.max(MIN_FOLLOWED_BLOCKS, Math.min(searchBlocks, MAX_SUFFIX));
   }
 
   get areServed(): boolean {
@@ -74,54 +74,57 @@ export class PartyBlocks {
   }
 
   /**
-   * Fetches the blocks that are due. Call it on a clock while the wallet is in use, also before the last call has ended:
-   * else a request would ask for the next block first.
+   * Prefetches new blocks and retries failed ones. Call it periodically while the wallet is active, without awaiting
+   * the previous call: a wallet request could otherwise be the first to fetch the next block, which the PIR servers
+   * would notice.
    */
   async follow(latest: Block): Promise<void> {
-    if (this.clock.now() < this.headersDue || (this.chain.isCovered && this.finding !== undefined)) {
+    if (this.clock.now() < this.headersDue || (this.chain.hasCoverTraffic && this.fetchingHeaders !== undefined)) {
       return;
     }
-    const finding = this.followedHeaders(latest).catch((error: unknown) => {
+    const fetchingHeaders = this.followedHeaders(latest).catch((error: unknown) => {
       this.headersDue = this.clock.now() + FIRST_RETRY_MILLIS;
       throw error;
     });
-    const forget = (): void => (this.finding = undefined);
-    this.finding = finding.then(forget, forget);
-    const headers = await finding;
+    const forget = (): void => (this.fetchingHeaders = undefined);
+    this.fetchingHeaders = fetchingHeaders.then(forget, forget);
+    const headers = await fetchingHeaders;
     this.evict(headers);
-    await this.start(headers, true);
+    await this.startFetches(headers, true);
   }
 
-  /** Notes that the wallet is not in use. The blocks that come meanwhile are not fetched afterwards. */
+  /** Resets the prefetch window because the wallet is idle. Blocks produced while it is idle are not backfilled. */
   rest(): void {
     this.first = Infinity;
   }
 
-  /** Returns the oldest of the blocks that are fetched whether or not a request needs them. */
+  /** Returns the number of the oldest block that is prefetched regardless of any request. */
   followedFrom(latest: Block): number {
-    return this.chain.isCovered ? this.oldestFollowed : this.advanceTo(latest);
+    return this.chain.hasCoverTraffic ? this.oldestFollowed : this.advanceTo(latest);
   }
 
-  /** Returns the first block of the longest suffix. */
+  /**
+   * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+   */
   firstOfSuffix({ number }: Block): number {
-    return Math.max(this.chain.isCovered ? this.oldestFollowed : 0, number - this.reach + 1);
+    return Math.max(this.chain.hasCoverTraffic ? this.oldestFollowed : 0, number - this.reach + 1);
   }
 
-  /** Returns whether a block is in the longest suffix, or followed. */
-  reaches(latest: Block, number: number): boolean {
-    return (!this.chain.isCovered && latest.number - number < this.reach) || number >= this.followedFrom(latest);
+  /** Returns whether a block is prefetched, or recent enough for a request to fetch it from the PIR servers. */
+  isInReach(latest: Block, number: number): boolean {
+    return (!this.chain.hasCoverTraffic && latest.number - number < this.reach) || number >= this.followedFrom(latest);
   }
 
-  /** Returns blocks that it reaches, oldest first. */
+  /** Returns the wanted blocks with their receipts, oldest first. `isInReach` must be true for all of them. */
   async get(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const { chain } = this;
-    if (chain.isCovered) {
-      await this.finding;
+    if (chain.hasCoverTraffic) {
+      await this.fetchingHeaders;
     }
     const headers = await chain.headers(latest, wanted);
-    if (!chain.isCovered) {
+    if (!chain.hasCoverTraffic) {
       const first = this.widenTo(latest, wanted.first);
-      void this.start(await chain.headers(latest, { first, last: latest.number }), false);
+      void this.startFetches(await chain.headers(latest, { first, last: latest.number }), false);
     }
     await Promise.all(headers.map(async ({ hash }) => this.attempts.get(hash)?.batch.end));
     return headers.map(
@@ -130,8 +133,8 @@ export class PartyBlocks {
   }
 
   /**
-   * Returns blocks of one aligned range that is older than any suffix, for a transaction that was pending when the wallet
-   * was last in use. The parties see that range.
+   * Fetches blocks that are too old for the prefetch window, to find a transaction that was pending when the wallet
+   * went idle. The PIR servers learn the aligned 64-block range that contains `wanted`.
    */
   async getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
@@ -148,47 +151,50 @@ export class PartyBlocks {
       .map((header) => found.get(header.hash) ?? this.notSent(header, 'Ask again.'));
   }
 
-  /** Returns the blocks that are at hand, on the chain or not. */
-  atHand(): BlockReceipts[] {
+  /** Returns the cached blocks from the PIR servers, canonical or not. Makes no network request. */
+  cached(): BlockReceipts[] {
     return [...this.blocks.values()];
   }
 
   private async followedHeaders(latest: Block): Promise<BlockHeader[]> {
     const first = this.advanceTo(latest);
-    if (this.chain.isCovered) {
+    if (this.chain.hasCoverTraffic) {
       await this.chain.fetchFromParties(latest, first);
     }
     return this.chain.headers(latest, { first, last: latest.number });
   }
 
   private advanceTo({ number }: Block): number {
-    this.first = Math.min(this.first, number - FOLLOWED + 1);
-    return (this.oldestFollowed = Math.max(0, this.first, number - this.kept + 1));
+    this.first = Math.min(this.first, number - MIN_FOLLOWED_BLOCKS + 1);
+    return (this.oldestFollowed = Math.max(0, this.first, number - this.retainedBlocks + 1));
   }
 
-  /** Follows the shortest suffix that has a block, unless that is followed already. Returns the oldest that is followed. */
+  /**
+   * Extends the prefetch window to include block `number`, rounding up to 64, 128 or 256 blocks to hide which one is
+   * wanted. Returns the window's first block.
+   */
   private widenTo(latest: Block, number: number): number {
     if (number < this.followedFrom(latest)) {
       const suffix = Math.min(this.reach, Math.max(ALIGNED, 2 ** Math.ceil(Math.log2(latest.number - number + 1))));
       this.first = Math.min(this.first, latest.number - suffix + 1);
-      this.kept = Math.max(this.kept, suffix);
+      this.retainedBlocks = Math.max(this.retainedBlocks, suffix);
     }
     return this.followedFrom(latest);
   }
 
   private evict(followed: readonly BlockHeader[]): void {
     const { blocks, attempts } = this;
-    const oldest = followed[followed.length - 1].number - this.kept - SLACK;
-    // Reorgs without end would leave ever more blocks at the same heights.
+    const oldest = followed[followed.length - 1].number - this.retainedBlocks - EVICTION_SLACK_BLOCKS;
+    // Bound the cache: endless reorgs would otherwise pile up blocks at the same heights.
     const hashes =
       blocks.size + attempts.size > MAX_SUFFIX + ALIGNED ? new Set(followed.map(({ hash }) => hash)) : undefined;
-    const goes = (hash: Hex, number: number): boolean => number < oldest || hashes?.has(hash) === false;
-    blocks.forEach(({ header }, hash) => goes(hash, header.number) && blocks.delete(hash));
-    attempts.forEach(({ number }, hash) => goes(hash, number) && attempts.delete(hash));
+    const shouldDrop = (hash: Hex, number: number): boolean => number < oldest || hashes?.has(hash) === false;
+    blocks.forEach(({ header }, hash) => shouldDrop(hash, header.number) && blocks.delete(hash));
+    attempts.forEach(({ number }, hash) => shouldDrop(hash, number) && attempts.delete(hash));
   }
 
-  /** Fetches those of these blocks that were never tried. Never fails. */
-  private async start(headers: readonly BlockHeader[], retries: boolean): Promise<void> {
+  /** Fetches the blocks that were never attempted and, if `retries` is set, those due for a retry. Never rejects. */
+  private async startFetches(headers: readonly BlockHeader[], retries: boolean): Promise<void> {
     const { blocks, attempts } = this;
     const now = this.clock.now();
     const isDue = (last: Attempt | undefined): boolean =>
@@ -218,17 +224,17 @@ export class PartyBlocks {
 
   private async fetch(headers: readonly BlockHeader[], keep: (block: BlockReceipts) => void): Promise<void> {
     const { upstream } = this;
-    const lacking = new Set(headers);
+    const missing = new Set(headers);
     await this.parties.fetchBlocks(headers, (header, rlp) => {
       try {
         keep(BlockReceipts.ofRlp(header, rlp, this.blobPrices));
-        return lacking.delete(header);
+        return missing.delete(header);
       } catch {
         return false;
       }
     });
     if (upstream !== undefined) {
-      await Promise.allSettled([...lacking].map(async (header) => keep(await upstream.singleWithReceipts(header))));
+      await Promise.allSettled([...missing].map(async (header) => keep(await upstream.singleWithReceipts(header))));
     }
   }
 

@@ -1,21 +1,24 @@
 import type { BlockHeader } from '../../view/block-header.js';
 import type { StatedChain } from '../../view/stated-chain.js';
 
-/** Parties keep headers, bodies and receipts of so many blocks. */
+/** Number of recent blocks for which the PIR servers store headers, bodies and receipts. */
 export const MAX_PARTY_BLOCKS = 8192;
 
-/** The longest suffix of the chain that they are asked for: some 100 MB of memory on mainnet. */
+/** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
 export const MAX_SUFFIX = 256;
 
-/** What the parties serve of the chain's last blocks, to everybody alike. */
+/** Recent headers, blocks and receipts, which the two PIR servers (parties) serve as plain downloads. */
 export interface PartyHistory {
-  /** Returns what the parties state of the chain; nothing while they are not there. Asks nobody. */
+  /**
+   * Returns the chain metadata that the PIR servers last reported, such as the finalized block; blank until they are
+   * connected. Makes no network request.
+   */
   chain(): StatedChain;
-  /** Fetches up to so many headers before this one, newest first, as far as the parties have them. */
+  /** Fetches up to `count` ancestor headers of `child`, newest first, as far as the PIR servers have them. */
   ancestors(child: BlockHeader, count: number): Promise<BlockHeader[]>;
-  /** Hands the RLP of blocks with their receipts to a verifier, from one coordinator after another until it accepts. */
+  /** Downloads each block with its receipts as RLP, trying one server after another until `tryAccept` returns true. */
   fetchBlocks(
     headers: readonly BlockHeader[],
-    accepts: (header: BlockHeader, rlp: Uint8Array) => boolean,
+    tryAccept: (header: BlockHeader, rlp: Uint8Array) => boolean,
   ): Promise<void>;
 }

@@ -1,8 +1,11 @@
-/** More than a gigagas pays for. Millions of tiny items would fill the memory before a root refutes them. */
+/**
+ * Maximum number of items in an RLP list: more transactions than a gigagas block holds. Without it, a forged block with
+ * millions of tiny items could exhaust memory before its trie root is checked.
+ */
 const MAX_ITEMS = 1 << 17;
 const LONGEST_SHORT = 55;
 
-/** An item of an RLP list, as views of the bytes that it stands in. */
+/** An item of an RLP list, as zero-copy views of the input bytes. */
 export interface RlpItem {
   readonly isList: boolean;
   readonly encoded: Uint8Array;
@@ -10,8 +13,8 @@ export interface RlpItem {
 }
 
 /**
- * Cuts bytes into the items that stand one behind the other, without decoding what is inside them. A decoder would build
- * a tree of whatever a party sends. Throws if one is cut off.
+ * Splits concatenated RLP items without decoding their contents, so that untrusted input cannot force the allocation of
+ * a large tree. Throws if an item is truncated, or there are more than `maxItems`.
  */
 export function rlpItems(bytes: Uint8Array, maxItems = MAX_ITEMS): RlpItem[] {
   const items: RlpItem[] = [];

@@ -9,8 +9,8 @@ type Item = Uint8Array | NestedUint8Array;
 export type Json = Record<string, any>;
 
 /**
- * Converts between a value's JSON and its RLP. What is given out is decoded from the RLP that was hashed, so nothing
- * passes that the hash does not cover.
+ * A schema that converts a value between JSON-RPC and RLP. Responses are decoded from the hash-verified RLP, so no
+ * unverified field reaches the wallet.
  */
 export abstract class RlpShape<T = unknown> {
   abstract toItem(value: unknown): Item;
@@ -26,7 +26,7 @@ export abstract class RlpShape<T = unknown> {
   }
 }
 
-/** One RLP string. */
+/** A JSON value that is encoded as a single RLP string. */
 export class Scalar<T> extends RlpShape<T> {
   static readonly NUMBER: Scalar<Hex> = new Scalar(
     (value) => bigIntToUnpaddedBytes(numberOf('a number', value)),
@@ -35,7 +35,7 @@ export class Scalar<T> extends RlpShape<T> {
 
   static readonly BYTES: Scalar<Hex> = new Scalar((value) => hexToBytes(bytesOf('bytes', value)), bytesToHex);
 
-  /** An address, or null where a contract is created. */
+  /** A transaction's `to` field: an address, or null for a contract creation. */
   static readonly RECIPIENT: Scalar<Hex | null> = new Scalar(
     (value) => Scalar.BYTES.toItem(isAbsent(value) ? '0x' : value),
     (bytes) => (bytes.length === 0 ? null : bytesToHex(bytes)),
@@ -53,7 +53,7 @@ export class Scalar<T> extends RlpShape<T> {
   }
 }
 
-/** A JSON array. */
+/** A JSON array that is encoded as an RLP list. */
 export class ListOf<T> extends RlpShape<T[]> {
   constructor(private readonly item: RlpShape<T>) {
     super();
@@ -68,7 +68,7 @@ export class ListOf<T> extends RlpShape<T[]> {
   }
 }
 
-/** A JSON object, whose members RLP lists in the order of their names. Those without a shape are numbers. */
+/** A JSON object that is encoded as an RLP list of its fields, in the order of `names`. Fields default to numbers. */
 export class Struct extends RlpShape<Json> {
   constructor(
     readonly names: readonly string[],
@@ -77,12 +77,12 @@ export class Struct extends RlpShape<Json> {
     super();
   }
 
-  /** @param names separated by spaces */
+  /** @param names the field names in RLP order, separated by spaces. Fields absent from `shapes` are numbers */
   static of(names: string, shapes: Readonly<Record<string, RlpShape>>): Struct {
     return new Struct(names.split(' '), shapes);
   }
 
-  /** Returns the shape of the first members alone. */
+  /** Returns the schema of only the first `count` fields. */
   first(count: number): Struct {
     return new Struct(this.names.slice(0, count), this.shapes);
   }
@@ -104,7 +104,7 @@ export function hashOfBytes(bytes: Uint8Array): Hex {
   return bytesToHex(keccak_256(bytes));
 }
 
-/** Returns whether a node has sent a number as JSON-RPC writes them. */
+/** Returns whether a value is a JSON-RPC hex quantity of at most 256 bits. */
 export function isQuantity(sent: unknown): sent is Hex {
   return typeof sent === 'string' && /^0x[0-9a-f]{1,64}$/i.test(sent);
 }

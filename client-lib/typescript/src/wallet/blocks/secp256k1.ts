@@ -5,9 +5,9 @@ import { hashOfBytes } from './rlp-shape.js';
 const WORD_BYTES = 32;
 const ADDRESS_BYTES = 20;
 
-/** Ethereum's signatures and addresses. */
+/** Derives Ethereum addresses from secp256k1 keys and signatures. */
 export const Secp256k1 = {
-  /** Returns the address that has signed a hash; fails if this is no signature. */
+  /** Recovers the signer's address (ecrecover); throws for an invalid signature. */
   signer: (hash: Hex, oddY: boolean, r: bigint, s: bigint): Hex =>
     Secp256k1.addressOfHash(ecrecover(hexToBytes(hash), oddY ? 1n : 0n, bytesOfWord(r), bytesOfWord(s))),
 

@@ -1,4 +1,4 @@
-/** Lets all who want something while it is fetched share that fetch, and its failure. */
+/** Deduplicates concurrent fetches (single-flight): callers with the same key share one result or failure. */
 export class SharedFetches<V> {
   private readonly running = new Map<string, Promise<V>>();
 

@@ -6,7 +6,7 @@ import { rlpItems } from './rlp-items.js';
 import { hashOfBytes, type Json, ListOf, type RlpShape, Scalar, Struct } from './rlp-shape.js';
 import { Secp256k1 } from './secp256k1.js';
 
-const NOBODY: Hex = '0x0000000000000000000000000000000000000000';
+const ZERO_ADDRESS: Hex = '0x0000000000000000000000000000000000000000';
 const BLOB_TYPE = 3;
 const SIGNATURE_FIELDS = 3;
 
@@ -22,7 +22,7 @@ const SHAPES: Readonly<Record<string, RlpShape>> = {
 
 const FEE_MARKET = 'chainId nonce maxPriorityFeePerGas maxFeePerGas gas to value input accessList';
 
-/** The fields of each type of transaction. */
+/** The RLP fields of a transaction, indexed by its EIP-2718 type. */
 const TYPES = [
   'nonce gasPrice gas to value input v r s',
   'chainId nonce gasPrice gas to value input accessList yParity r s',
@@ -31,7 +31,7 @@ const TYPES = [
   `${FEE_MARKET} authorizationList yParity r s`,
 ].map((names) => Struct.of(names, SHAPES));
 
-/** The least v of a legacy transaction that names its chain (EIP-155). */
+/** The smallest `v` of a replay-protected legacy transaction (EIP-155). */
 const FIRST_PROTECTED_V = 35n;
 
 function shapeOf(type: number): Struct {
@@ -41,7 +41,7 @@ function shapeOf(type: number): Struct {
   return TYPES[type];
 }
 
-/** A signed transaction, kept as the bytes that are hashed. */
+/** A signed transaction, stored in its canonical (EIP-2718) encoding. */
 export class Transaction {
   readonly hash: Hex;
   readonly nonce: Hex;
@@ -57,13 +57,13 @@ export class Transaction {
     );
   }
 
-  /** Encodes a transaction that a node has sent. Its hash and sender are computed, whatever the node says. */
+  /** Rebuilds a transaction from its JSON-RPC form. Hash and sender are recomputed, not taken from the JSON. */
   static of(json: Fields): Transaction {
     const type = Number(json.type ?? 0);
     return new Transaction(type, shapeOf(type).encode({ yParity: json.v, ...json }));
   }
 
-  /** Reads the bytes that a block's trie holds. */
+  /** Decodes a transaction from its EIP-2718 encoding, as stored in the transactions trie. */
   static ofRaw(raw: Uint8Array): Transaction {
     return new Transaction(raw[0] < 0x80 ? raw[0] : 0, Transaction.untyped(raw));
   }
@@ -73,44 +73,47 @@ export class Transaction {
     return raw[0] > 0 && raw[0] < 0x80 ? raw.subarray(1) : raw;
   }
 
-  /** Reads what a wallet sends; nothing if that is no signed transaction of a known type. Blobs are dropped. */
+  /**
+   * Parses the payload of eth_sendRawTransaction, dropping any blob sidecar; undefined unless it is a signed
+   * transaction of a known type.
+   */
   static parse(raw: Hex): Transaction | undefined {
     try {
       const bytes = hexToBytes(raw);
       const type = bytes[0] < 0x80 ? bytes[0] : 0;
       const items = RLP.decode(bytes.subarray(type === 0 ? 0 : 1)) as NestedUint8Array;
       const parsed = new Transaction(type, RLP.encode(Array.isArray(items[0]) ? items[0] : items));
-      return parsed.sender === NOBODY ? undefined : parsed;
+      return parsed.sender === ZERO_ADDRESS ? undefined : parsed;
     } catch {
       return undefined;
     }
   }
 
-  /** The bytes that are hashed. */
+  /** The EIP-2718 encoding, whose keccak256 is the transaction hash. */
   get raw(): Uint8Array {
     return this.typed(this.rlp);
   }
 
   get sender(): Hex {
-    return this.keepSender();
+    return this.cacheSender();
   }
 
   get hasBlobs(): boolean {
     return this.type === BLOB_TYPE;
   }
 
-  /** The address of the contract that it would create. */
-  get created(): Hex {
+  /** The CREATE address for this transaction's sender and nonce. */
+  get contractAddress(): Hex {
     return Secp256k1.addressOfHash(RLP.encode([hexToBytes(this.sender), bigIntToUnpaddedBytes(BigInt(this.nonce))]));
   }
 
-  /** Recovers the sender, which takes milliseconds, unless that is done. */
-  keepSender(): Hex {
-    this.signer ??= this.signerOrNobody();
+  /** Returns the sender, recovering it on first use and caching it, since ecrecover takes milliseconds. */
+  cacheSender(): Hex {
+    this.signer ??= this.senderOrZeroAddress();
     return this.signer;
   }
 
-  /** Returns what it pays for each unit of gas beyond a base fee (EIP-1559). */
+  /** Returns the effective priority fee per gas at this base fee (EIP-1559). */
   tip(baseFee: bigint): bigint {
     const shape = shapeOf(this.type);
     const { gasPrice, maxFeePerGas, maxPriorityFeePerGas } = shape.first(shape.names.indexOf('gas')).decode(this.rlp);
@@ -118,22 +121,22 @@ export class Transaction {
     return gasPrice === undefined && BigInt(maxPriorityFeePerGas) < room ? BigInt(maxPriorityFeePerGas) : room;
   }
 
-  /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */
+  /** Returns whether both transactions have the same sender and nonce, so that at most one can be mined. */
   conflictsWith(other: Transaction): boolean {
     return this.nonce === other.nonce && this.sender === other.sender;
   }
 
-  /** Returns the bytes that stand in a block's list. */
-  inBlock(): Uint8Array {
+  /** Returns the encoding used in a block body, where a typed transaction is wrapped in an RLP string. */
+  blockBodyEncoding(): Uint8Array {
     return this.type === 0 ? this.raw : RLP.encode(this.raw);
   }
 
-  /** Puts this transaction's type before some RLP, unless it is a legacy one. */
+  /** Prepends this transaction's EIP-2718 type byte to a payload. Legacy transactions have none. */
   typed(bytes: Uint8Array): Uint8Array {
     return this.type === 0 ? bytes : concatBytes(Uint8Array.of(this.type), bytes);
   }
 
-  /** Returns the JSON of a transaction that is in no block. */
+  /** Returns the transaction in JSON-RPC form as if pending, with null block fields. */
   json(): Json {
     const fields = this.signed();
     return {
@@ -150,19 +153,22 @@ export class Transaction {
     };
   }
 
-  /** Returns the fields of the RLP, and the chain that a legacy signature names. */
+  /** Returns the decoded RLP fields, plus the chainId that a legacy transaction encodes in `v` (EIP-155). */
   private signed(): Json {
     const fields = shapeOf(this.type).decode(this.rlp);
     const isProtected = this.type === 0 && BigInt(fields.v) >= FIRST_PROTECTED_V;
     return isProtected ? { ...fields, chainId: quantity((BigInt(fields.v) - FIRST_PROTECTED_V) / 2n) } : fields;
   }
 
-  /** Development chains have transactions of impersonated accounts. geth reports those as from the zero address. */
-  private signerOrNobody(): Hex {
+  /**
+   * Recovers the sender. For an invalid signature, as of a devnet's impersonated accounts, returns the zero address
+   * like geth.
+   */
+  private senderOrZeroAddress(): Hex {
     try {
       return this.recoverSender();
     } catch {
-      return NOBODY;
+      return ZERO_ADDRESS;
     }
   }
 

@@ -1,7 +1,11 @@
-// Why the upstream has given no result, and what the user can do. Providers agree on few codes, so their words count too.
+// Classifies failures of the upstream RPC provider, with advice for the user. Providers share few error codes, so the
+// message text is matched too.
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 
-/** An error is recognized by its advice, so none may end with another. */
+/**
+ * Advice that ends the error message of each kind of failure. It also identifies the kind, so no text may be a suffix
+ * of another.
+ */
 const ADVICE = {
   rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
   pruned: 'It has pruned that part of the history. Name one that keeps it.',
@@ -29,12 +33,12 @@ const TIMEOUT_WORDS = /timed? ?out|took too long/i;
 const MAX_DEPTH = 4;
 const MAX_WORDS_CHARS = 300;
 
-/** What an error says. Libraries and wallets wrap the node's own in theirs. */
+/** The details of a failed RPC call, collected from all the nested errors in which libraries and wallets wrap it. */
 export interface Refusal {
-  /** Codes of JSON-RPC and statuses of HTTP. */
+  /** All JSON-RPC error codes and HTTP statuses found in the error and its causes. */
   readonly numbers: readonly unknown[];
   readonly hasCode: boolean;
-  /** Has no URL, which may be secret. */
+  /** The error's message text, with URLs redacted because they may contain API keys. */
   readonly words: string;
   readonly retryAfter: string | undefined;
   readonly isTooLarge: boolean;
@@ -58,7 +62,7 @@ export function refusalOf(error: unknown): Refusal {
   const texts = layers.map(({ details, message }) => details ?? message).filter((text) => typeof text === 'string');
   return {
     numbers: layers.flatMap(({ code, status, httpStatus }) => [code, status, httpStatus]),
-    // Libraries give -1 to what has no code.
+    // Libraries use -1 as a placeholder for errors without a JSON-RPC code.
     hasCode: layers.some(({ code }) => typeof code === 'number' && code !== -1),
     words: [...new Set(texts.map((text) => text.slice(0, MAX_WORDS_CHARS).replace(/(http|ws)s?:\/\/\S*/gi, '***')))]
       .join(': ')
@@ -68,7 +72,7 @@ export function refusalOf(error: unknown): Refusal {
   };
 }
 
-/** Returns the pause that Retry-After asks for, in seconds or by a date (RFC 9110); 0 if there is none. */
+/** Converts a Retry-After header (seconds or a date, RFC 9110) to a delay in milliseconds; 0 if there is none. */
 export function pauseMillisOf({ retryAfter = '' }: Refusal, wallTime: number): number {
   return Math.max(0, (/^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : Date.parse(retryAfter) - wallTime) || 0);
 }
@@ -85,7 +89,7 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
     [isSearch && RANGE_WORDS.test(words), 'tooManyBlocks'],
     [RATE_WORDS.test(words), 'rateLimit'],
     [has(413), 'tooLarge'],
-    // "Limit exceeded" (EIP-1474) does not say which.
+    // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so guess by the method.
     [has(-32005), isSearch ? 'tooLarge' : 'rateLimit'],
     [has(-32601, -32004, 4200) || METHOD_WORDS.test(words), 'unknownMethod'],
     [has(401, 403, 4100) || AUTHORIZATION_WORDS.test(words), 'unauthorized'],
@@ -95,17 +99,19 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
   return rules.find(([holds]) => holds)?.[1] ?? 'unreachable';
 }
 
-/** Returns the error for a wallet: what the upstream has done, and the advice. */
+/**
+ * Builds the JSON-RPC error for the wallet: the description `what`, followed by the advice for this kind of failure.
+ */
 export function upstreamError(failure: UpstreamFailure, what: string): ProviderError {
   return failed(`The upstream ${what}. ${ADVICE[failure]}`);
 }
 
-/** Returns whether `upstreamError` has made an error for one of these failures. */
+/** Returns whether an error was built by `upstreamError` for one of these kinds of failure. */
 export function isCausedBy(error: unknown, ...failures: UpstreamFailure[]): boolean {
   return error instanceof Error && failures.some((one) => error.message.endsWith(`. ${ADVICE[one]}`));
 }
 
-/** Returns the error for a request that the rate limit has held up for too long. */
+/** Returns the error for a request that has timed out waiting for the upstream RPC provider's rate limit. */
 export function late(): ProviderError {
   return upstreamError('rateLimit', 'refuses calls as too many');
 }

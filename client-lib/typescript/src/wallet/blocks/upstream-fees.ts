@@ -6,13 +6,16 @@ import { HeaderJson } from './header-json.js';
 import { isQuantity, type Json } from './rlp-shape.js';
 import type { Upstream } from './upstream.js';
 
-/** A tip may always be so high, 5 gwei; else twice the base fee. */
-const USUAL_TIP = 5_000_000_000n;
+/** Priority fees reported by the RPC provider are capped at the larger of this (5 gwei) and twice the base fee. */
+const MIN_TIP_CAP = 5_000_000_000n;
 
 const min = (one: bigint, other: bigint): bigint => (one < other ? one : other);
 const max = (one: bigint, other: bigint): bigint => (one > other ? one : other);
 
-/** The upstream's word on fees, for blocks that the parties do not serve. It cannot be proved, so headers bound it. */
+/**
+ * Fee data from the upstream RPC provider, for blocks that the PIR servers do not serve. It cannot be verified, so it
+ * is clamped to bounds derived from verified headers.
+ */
 export class UpstreamFees {
   constructor(private readonly upstream: Upstream) {}
 
@@ -21,7 +24,10 @@ export class UpstreamFees {
     return min(number(await this.upstream.call('eth_maxPriorityFeePerGas')), maxTip(latest));
   }
 
-  /** Answers eth_gasPrice. An upstream that is ahead may know a lower base fee, at which estimates would fail here. */
+  /**
+   * Answers eth_gasPrice, with at least the base fee of `latest`. An RPC provider that is a block ahead may suggest
+   * less, which would make local gas estimates fail.
+   */
   async gasPrice(latest: BlockHeader): Promise<bigint> {
     const suggested = number(await this.upstream.call('eth_gasPrice'));
     return min(max(suggested, HeaderJson.baseFee(latest)), HeaderJson.baseFee(latest) + maxTip(latest));
@@ -32,7 +38,7 @@ export class UpstreamFees {
     return min(number(await this.upstream.call('eth_blobBaseFee')), this.blobPrices().maxNext(latest));
   }
 
-  /** Adds the rewards and the blobs of these blocks to an answer of eth_feeHistory. */
+  /** Adds the RPC provider's `reward` and blob fields for these blocks to an eth_feeHistory result. */
   async complete(history: Json, headers: readonly BlockHeader[], percentiles: readonly number[]): Promise<void> {
     const sent = ((await this.history(headers, percentiles)) ?? {}) as Json;
     if (percentiles.length > 0) {
@@ -43,7 +49,7 @@ export class UpstreamFees {
     this.addBlobs(history, headers, sent);
   }
 
-  /** The parties may have the last block a moment before the upstream does. */
+  /** Calls eth_feeHistory. If the RPC provider does not have the last block yet, waits for it and retries once. */
   private async history(headers: readonly BlockHeader[], percentiles: readonly number[]): Promise<unknown> {
     const last = headers[headers.length - 1];
     const call = (): Promise<unknown> =>
@@ -58,7 +64,9 @@ export class UpstreamFees {
     }
   }
 
-  /** The prices are left out if one of them does not fit its header. */
+  /**
+   * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its header.
+   */
   private addBlobs(history: Json, headers: readonly BlockHeader[], sent: Json): void {
     const stated = sent.baseFeePerBlobGas;
     if (isAbsent(stated)) {
@@ -91,5 +99,5 @@ function ratio(sent: unknown): number {
 }
 
 function maxTip(header: BlockHeader): bigint {
-  return max(USUAL_TIP, 2n * HeaderJson.baseFee(header));
+  return max(MIN_TIP_CAP, 2n * HeaderJson.baseFee(header));
 }

@@ -7,7 +7,7 @@ import { requestLarge } from '../rpc/node-requests.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 import { type Fields, isAbsent, quantity } from '../rpc/parameters.js';
 import { type Clock, SYSTEM_CLOCK, within } from '../clock.js';
-import { ALIGNED, lacksBlock } from './block-range.js';
+import { ALIGNED, missingBlockError } from './block-range.js';
 import { BlobPrices } from './blob-prices.js';
 import { HeaderJson } from './header-json.js';
 import { VerifiedBlock } from './verified-block.js';
@@ -20,30 +20,33 @@ import type { WaitingRequests } from './waiting-requests.js';
 const DEADLINE_MILLIS = 30_000;
 const FIRST_PAUSE_MILLIS = 250;
 const MAX_PAUSE_MILLIS = 1000;
-/** The parties may have so many blocks first. */
-const NEAR_HEAD = 8;
+/** Maximum number of blocks by which the upstream RPC provider is expected to lag the PIR servers. */
+const MAX_LAG_BLOCKS = 8;
 const MAX_HEADERS = 8 * ALIGNED;
-/** An empty log costs 379 gas and takes some 365 bytes of JSON, and a fifth of the gas may be refunded (EIP-3529). */
+/**
+ * Upper bound on the size of a block's receipts as JSON, per gas used. An empty log costs 379 gas and takes about 365
+ * bytes, and a fifth of the gas may be refunded (EIP-3529).
+ */
 const RECEIPT_BYTES_PER_GAS = 1.5;
 
 interface Call {
   readonly rank: number;
   readonly method: string;
   readonly params: unknown[];
-  /** How long an honest reply can be, if that is known and may exceed the usual limit. */
+  /** Maximum size of an honest response, if that is known and may exceed the default limit. */
   readonly expectedBytes?: number;
 }
 
-/** The execution client that has blocks and receipts. Nothing that it sends is believed. */
+/** A client for the upstream: an untrusted RPC provider whose blocks and receipts are verified before use. */
 export class Upstream {
   readonly requests: WaitingRequests;
   private readonly pacer: Pacer;
-  /** So that a range of headers that has failed in part, or that two want, is not fetched again. */
+  /** Caches fetched headers by number, so that a retried or overlapping range does not download them again. */
   private readonly headers = new Recent<number, BlockHeader>(MAX_HEADERS);
   private readonly fetchingHeaders = new SharedFetches<BlockHeader | undefined>();
   private newest = 0;
 
-  /** @param timeoutMillis how long to wait for a block that the parties have first */
+  /** @param timeoutMillis how long to wait for the RPC provider to get a block that the PIR servers already have */
   constructor(
     private readonly node: Requests,
     readonly chainId: number,
@@ -54,18 +57,21 @@ export class Upstream {
     this.requests = this.pacer.requests;
   }
 
-  /** Says where the chain ends. That decides which calls go first, and which blocks are waited for. */
+  /** Records the chain head. Calls for blocks near it get priority, and wait if the RPC provider lacks the block. */
   setNewest({ number }: Block): void {
     this.newest = number;
   }
 
-  /** Returns whether a block is in an aligned range that may still be followed. */
-  isNew(number: number): boolean {
+  /**
+   * Returns whether a block is recent enough to be prefetched: its aligned 64-block range overlaps the last 64 blocks,
+   * or lies just ahead of them.
+   */
+  isRecent(number: number): boolean {
     const ranges = Math.floor(number / ALIGNED) - Math.floor((this.newest - ALIGNED + 1) / ALIGNED);
     return ranges >= 0 && ranges <= 2;
   }
 
-  /** Returns a result that the caller must check. The call goes before those for older blocks. */
+  /** Makes a JSON-RPC call at the highest priority. The result is unverified: the caller must check it. */
   call(method: string, ...params: unknown[]): Promise<unknown> {
     return this.read({ rank: RANK.urgent, method, params });
   }
@@ -75,14 +81,15 @@ export class Upstream {
     return this.read({ rank: RANK.old, method: 'eth_getLogs', params: [filter] });
   }
 
-  /** Returns what the node says is the header with this number. Only its hash can tell whether it is. */
+  /** Fetches a header by number. It may not be canonical: the caller must compare its hash with a trusted one. */
   headerAt(number: number): Promise<BlockHeader | undefined> {
     const call = { rank: this.rankOf(number), method: 'eth_getBlockByNumber', params: [quantity(number), false] };
     return this.fetchingHeaders.once(quantity(number), async () => {
       try {
         return this.headers.get(number) ?? this.keep(HeaderJson.parse(await this.read(call)));
       } catch (error) {
-        // Newer headers of the range may be there. Who needs this one asks by its hash, and hears why.
+        // One pruned header must not fail the whole range. A caller that needs it refetches it by hash, and gets the
+        // error then.
         if (isCausedBy(error, 'pruned')) {
           return undefined;
         }
@@ -91,14 +98,14 @@ export class Upstream {
     });
   }
 
-  /** Returns the header with this hash; nothing if the node says that there is none. */
-  header(hash: Hex, mayCome = false): Promise<BlockHeader | undefined> {
-    return this.fetchingHeaders.once(`${hash} ${mayCome}`, async () => {
+  /** Fetches and verifies the header with this hash; undefined if the RPC provider does not have it. */
+  header(hash: Hex, retryIfNull = false): Promise<BlockHeader | undefined> {
+    return this.fetchingHeaders.once(`${hash} ${retryIfNull}`, async () => {
       const known = [...this.headers].find(([, one]) => one.hash === hash);
       if (known !== undefined) {
         return known[1];
       }
-      const sent = await this.find({ rank: RANK.urgent, method: 'eth_getBlockByHash', params: [hash, false] }, mayCome);
+      const sent = await this.find({ rank: RANK.urgent, method: 'eth_getBlockByHash', params: [hash, false] }, retryIfNull);
       const header = HeaderJson.parse(sent);
       if (!isAbsent(sent) && header?.hash !== hash) {
         throw unusable('a header', new RangeError('it has another hash than was asked for'));
@@ -107,19 +114,19 @@ export class Upstream {
     });
   }
 
-  /** Fails unless the node has the parties' latest block, or gets it soon. */
+  /** Throws unless the RPC provider has this block, or gets it before the timeout. */
   async requireBlock({ number, hash }: Block): Promise<void> {
     if ((await this.header(hash, true)) === undefined) {
-      throw lacksBlock(number);
+      throw missingBlockError(number);
     }
   }
 
-  /** Returns the number of the block that the node calls finalized, if it names one. */
+  /** Returns the number of the RPC provider's `finalized` block, if it has one. */
   async finalized(): Promise<number | undefined> {
     try {
       return HeaderJson.parse(await this.call('eth_getBlockByNumber', 'finalized', false))?.number;
     } catch (error) {
-      // On a chain without finality, nodes answer with an error.
+      // On a chain without finality, execution clients answer the `finalized` tag with an error.
       if (isCausedBy(error, 'behind', 'other')) {
         return undefined;
       }
@@ -132,7 +139,7 @@ export class Upstream {
     const rank = this.rankOf(number);
     const sent = await this.find({ rank, method: 'eth_getBlockByHash', params: [hash, true] }, rank === RANK.urgent);
     if (isAbsent(sent)) {
-      throw rank === RANK.old ? upstreamError('pruned', `does not have block ${number}`) : lacksBlock(number);
+      throw rank === RANK.old ? upstreamError('pruned', `does not have block ${number}`) : missingBlockError(number);
     }
     return verified(`block ${number}`, () => VerifiedBlock.of(header, sent as Fields));
   }
@@ -143,7 +150,7 @@ export class Upstream {
     const isNearHead = rank === RANK.urgent;
     const expectedBytes = Number(fields.gasUsed) * RECEIPT_BYTES_PER_GAS;
     const sent = await this.find({ rank, method: 'eth_getBlockReceipts', params: [hash], expectedBytes }, isNearHead);
-    // Besu answers with an empty list for receipts that it lacks.
+    // Besu returns an empty array, not null, for receipts that it does not have.
     const areMissing = isAbsent(sent) || (Array.isArray(sent) && sent.length === 0 && !isNearHead);
     if (areMissing && block.transactions.length > 0) {
       throw upstreamError(isNearHead ? 'behind' : 'pruned', `does not have the receipts of block ${number}`);
@@ -153,16 +160,16 @@ export class Upstream {
     );
   }
 
-  /** Gives up the calls that wait, and all later ones. */
+  /** Fails all queued and future calls. */
   close(): void {
     this.pacer.close();
   }
 
   private rankOf(number: number): number {
-    if (number > this.newest - NEAR_HEAD) {
+    if (number > this.newest - MAX_LAG_BLOCKS) {
       return RANK.urgent;
     }
-    return this.isNew(number) ? RANK.recent : RANK.old;
+    return this.isRecent(number) ? RANK.recent : RANK.old;
   }
 
   private keep(header: BlockHeader | undefined): BlockHeader | undefined {
@@ -172,9 +179,9 @@ export class Upstream {
     return header;
   }
 
-  /** Asks again for a while if the result is null and may still come. */
-  private async find(call: Call, mayCome: boolean): Promise<unknown> {
-    let left = mayCome ? this.timeoutMillis : 0;
+  /** Makes a JSON-RPC call. With `retryIfNull`, polls until the result is not null or the timeout expires. */
+  private async find(call: Call, retryIfNull: boolean): Promise<unknown> {
+    let left = retryIfNull ? this.timeoutMillis : 0;
     for (let pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       const sent = await this.read(call);
       if (!isAbsent(sent) || left <= 0) {
@@ -192,16 +199,16 @@ export class Upstream {
       try {
         const asked = requestLarge(node, { method, params }, expectedBytes);
         const result: unknown = await within(DEADLINE_MILLIS, asked, () => new Error('timed out'));
-        pacer.ended(turn);
+        pacer.onCompleted(turn);
         return result;
       } catch (error) {
         const refusal = refusalOf(error);
         const failure = failureOf(method, refusal);
         if (failure !== 'rateLimit') {
-          pacer.ended(turn);
+          pacer.onCompleted(turn);
           throw upstreamError(failure, `failed at ${method}: ${refusal.words.replace(/\.$/, '')}`);
         }
-        mayGo = await pacer.refused(turn, pauseMillisOf(refusal, this.clock.wallTime()));
+        mayGo = await pacer.onRateLimited(turn, pauseMillisOf(refusal, this.clock.wallTime()));
       }
     }
     throw late();

@@ -10,7 +10,7 @@ import { hashOfBytes, type Json, Scalar, Struct } from './rlp-shape.js';
 import { Transaction } from './transaction.js';
 
 const WITHDRAWAL = Struct.of('index validatorIndex address amount', { address: Scalar.BYTES });
-/** A sender takes a few milliseconds to recover, and a block of mainnet has hundreds. */
+/** Number of senders to recover between yields to the event loop. Each ecrecover takes a few milliseconds. */
 const SENDERS_AT_ONCE = 8;
 
 /** A block whose transactions and withdrawals are those that its header commits to. */
@@ -23,7 +23,7 @@ export class VerifiedBlock {
     private readonly withdrawals: readonly Uint8Array[] | undefined,
   ) {}
 
-  /** Verifies what a node has sent; fails unless it is this header's block. */
+  /** Verifies a JSON-RPC block's body against the header's roots; throws on a mismatch. */
   static of(header: BlockHeader, sent: Fields): VerifiedBlock {
     const transactions = listOf('transactions', sent.transactions ?? []).map((one) => Transaction.of(one as Fields));
     VerifiedBlock.requireRoot(
@@ -36,14 +36,14 @@ export class VerifiedBlock {
     );
   }
 
-  /** Verifies the content of a block's RLP likewise. */
+  /** Verifies the payload of an RLP-encoded block against the header; throws if it is invalid. */
   static ofRlp(header: BlockHeader, content: Uint8Array): VerifiedBlock {
     const [sentHeader, transactions, uncles, withdrawals] = rlpItems(content);
     if (hashOfBytes(sentHeader.encoded) !== header.hash || uncles.content.length > 0) {
       throw new RangeError('it has another header');
     }
     const raw = rlpItems(transactions.content).map((one) => (one.isList ? one.encoded : one.content));
-    // First, since reading a transaction decodes all that is in it.
+    // Check the root before decoding transactions, since forged ones could be expensive to parse.
     VerifiedBlock.requireRoot(header, 'transactions', raw);
     return VerifiedBlock.withWithdrawals(
       header,
@@ -55,9 +55,9 @@ export class VerifiedBlock {
   private static withWithdrawals(
     header: BlockHeader,
     transactions: Transaction[],
-    paid: () => Uint8Array[],
+    encodedWithdrawals: () => Uint8Array[],
   ): VerifiedBlock {
-    const withdrawals = header.fields.withdrawalsRoot && paid();
+    const withdrawals = header.fields.withdrawalsRoot && encodedWithdrawals();
     if (withdrawals !== undefined) {
       VerifiedBlock.requireRoot(header, 'withdrawals', withdrawals);
     }
@@ -67,7 +67,7 @@ export class VerifiedBlock {
     return new VerifiedBlock(header, transactions, withdrawals);
   }
 
-  /** Fails with a RangeError unless the header commits to this list. */
+  /** Throws a RangeError unless the trie root of `values` equals the corresponding root in the header. */
   static requireRoot(
     { fields }: BlockHeader,
     list: 'transactions' | 'receipts' | 'withdrawals',
@@ -79,29 +79,29 @@ export class VerifiedBlock {
   }
 
   /**
-   * Recovers all senders, and lets the event loop run in between. Whole transactions and receipts would otherwise recover
-   * them in one go, while a page stands still.
+   * Recovers and caches all transaction senders, yielding to the event loop in between. Serializing a full block or its
+   * receipts would otherwise recover them all at once, and freeze the web page.
    */
   recoverSenders(): Promise<void> {
-    this.recovery ??= this.recoverInTurns();
+    this.recovery ??= this.recoverInBatches();
     return this.recovery;
   }
 
-  /** Returns the block as nodes do, with whole transactions or their hashes. */
-  json(whole: boolean): Json {
+  /** Returns the block in the format of eth_getBlockByNumber, with full transactions or only their hashes. */
+  json(fullTransactions: boolean): Json {
     const { header, transactions, withdrawals } = this;
     return {
       ...HeaderJson.of(header),
       size: quantity(this.size()),
-      transactions: transactions.map(({ hash }, i) => (whole ? this.transaction(i) : hash)),
+      transactions: transactions.map(({ hash }, i) => (fullTransactions ? this.transaction(i) : hash)),
       uncles: [],
       ...(withdrawals && { withdrawals: withdrawals.map((one) => WITHDRAWAL.decode(one)) }),
     };
   }
 
-  /** Returns a transaction as nodes do, with the price that it has paid. */
+  /** Returns a mined transaction in JSON-RPC form, with the effective gas price as its gasPrice. */
   transaction(index: number): Json {
-    const json = this.located(this.transactions[index].json(), index);
+    const json = this.withBlockPosition(this.transactions[index].json(), index);
     if (json.maxFeePerGas !== undefined) {
       const baseFee = HeaderJson.baseFee(this.header);
       json.gasPrice = quantity(baseFee + this.transactions[index].tip(baseFee));
@@ -109,8 +109,8 @@ export class VerifiedBlock {
     return json;
   }
 
-  /** Adds where a transaction, or a log of it, stands. */
-  located(json: Json, index: number): Json {
+  /** Adds the block's hash, number and timestamp and the transaction index to the JSON of a transaction or log. */
+  withBlockPosition(json: Json, index: number): Json {
     const { hash, fields } = this.header;
     return {
       ...json,
@@ -121,12 +121,12 @@ export class VerifiedBlock {
     };
   }
 
-  private async recoverInTurns(): Promise<void> {
+  private async recoverInBatches(): Promise<void> {
     for (const [i, transaction] of this.transactions.entries()) {
       if (i > 0 && i % SENDERS_AT_ONCE === 0) {
         await new Promise<void>(afterPendingEvents);
       }
-      transaction.keepSender();
+      transaction.cacheSender();
     }
   }
 
@@ -134,7 +134,7 @@ export class VerifiedBlock {
     const { header, transactions, withdrawals } = this;
     return RLP.encode([
       RLP.decode(hexToBytes(header.rlp)),
-      transactions.map((one) => RLP.decode(one.inBlock())),
+      transactions.map((one) => RLP.decode(one.blockBodyEncoding())),
       [],
       ...(withdrawals ? [withdrawals.map((one) => RLP.decode(one))] : []),
     ]).length;

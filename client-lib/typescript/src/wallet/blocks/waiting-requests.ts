@@ -1,13 +1,13 @@
 import type { Clock } from '../clock.js';
 
-/** Less than the 30 s after which most wallets stop listening. */
+/** Timeout of a rate-limited request: below the 30 s after which most wallets give up. */
 export const MAX_WAIT_MILLIS = 24_000;
 const MAX_BACKGROUND_MILLIS = 120_000;
 const MAX_IN_BACKGROUND = 256;
 
 /**
- * The wallet's requests that may wait for the upstream. One that its rate limit holds up for too long is left to go on in
- * the background, so that asking again makes progress.
+ * Tracks wallet requests that wait for the upstream RPC provider. A request that the rate limit delays too long times
+ * out, but its work continues in the background, so that a retry makes progress.
  */
 export class WaitingRequests {
   private readonly waits = new Set<{ readonly since: number; readonly end: () => void }>();
@@ -16,7 +16,7 @@ export class WaitingRequests {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Resolves when a request's work has ended in any way, or with false if the rate limit makes it late. */
+  /** Resolves with true when `work` settles, or with false if it times out behind the RPC provider's rate limit. */
   isInTime(work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve) => {
       const wait = { since: this.clock.now(), end: (): void => resolve(false) };
@@ -29,7 +29,7 @@ export class WaitingRequests {
     });
   }
 
-  /** Ends the waits that have lasted too long. Called only while the rate limit holds calls up. */
+  /** Times out the requests that have waited too long. Called only while the rate limiter is delaying calls. */
   expire(): void {
     for (const wait of this.waits) {
       if (this.clock.now() - wait.since >= MAX_WAIT_MILLIS) {
@@ -41,9 +41,12 @@ export class WaitingRequests {
     }
   }
 
-  /** Returns whether the work in the background must end: there is too much, or nobody has asked again. */
-  areGivenUp(): boolean {
-    const isForNobody = this.waits.size === 0 && this.clock.now() - this.lastLeftAt > MAX_BACKGROUND_MILLIS;
-    return this.inBackground > (isForNobody ? 0 : MAX_IN_BACKGROUND);
+  /**
+   * Returns whether to cancel the background tasks of timed-out requests: there are too many, or the wallet has stopped
+   * retrying.
+   */
+  shouldCancelBackgroundWork(): boolean {
+    const isAbandoned = this.waits.size === 0 && this.clock.now() - this.lastLeftAt > MAX_BACKGROUND_MILLIS;
+    return this.inBackground > (isAbandoned ? 0 : MAX_IN_BACKGROUND);
   }
 }

@@ -4,7 +4,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import { type Clock, sleep } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
-import { Freshness, GONE_DEPTH, MAX_LAG } from './freshness.js';
+import { Freshness, STATE_WINDOW_BLOCKS, MAX_LAG } from './freshness.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
 import { type Head, isSame } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
@@ -12,33 +12,34 @@ import type { Parties } from './parties.js';
 
 const STEP_MILLIS = 250;
 const SOURCE_POLL_MILLIS = 4000;
-/** For so long after one poll, requests do not wait for the next. */
+/** If the last head poll is younger than this, requests use its result instead of waiting for a poll in flight. */
 const MAX_POLL_AGE_MILLIS = 12_000;
 
 export interface HeadSettings {
-  /** The age from which the latest block is refused; 0 for none. */
+  /** The age beyond which the latest block is rejected as stale; 0 for no limit. */
   readonly maxAgeSeconds?: number | undefined;
-  /** How long a request waits for what may be there soon. */
+  /** How long a request waits for a block that is not available yet. */
   readonly timeoutMillis: number;
-  /** The time between two waves of cover traffic. */
+  /** Interval between the batches of PIR lookups sent as constant-rate cover traffic; undefined if that is off. */
   readonly coverSeconds?: number | undefined;
 }
 
 /**
- * The one latest block: the newest that both parties have and the source of headers vouches for. While a burst holds it,
- * it stands still, and no request for it waits for anything that a party controls: else the block or the length of the
- * next burst would tell in which wave a call has ended. Cover traffic holds it all the time.
+ * Tracks the wallet's `latest` block: the newest that both PIR servers (parties) have and every trusted header source
+ * confirms. During a burst of PIR lookups, `latest` is pinned ("held"), and requests for it wait for nothing that a
+ * server controls. Otherwise the next burst's block or length would reveal at which point of this burst a call
+ * finished. With cover traffic on, it is always pinned.
  */
 export class ChainHead {
-  /** Hears of each poll's end, whoever has caused it. */
+  /** Called after every poll of the chain head, whether a timer or a request triggered it. */
   onPolled = (): void => {};
   private readonly poller: HeadPoller;
   private readonly freshness: Freshness;
   private live: PollResult = { partiesNumber: 0 };
   private lastGood: Head | undefined;
   private held: Head | undefined;
-  /** The block that the source of headers has replaced. */
-  private refuted: { readonly block: Block; readonly why: string } | undefined;
+  /** The head block, if any, that a trusted header source says is not canonical, with the error message. */
+  private conflict: { readonly block: Block; readonly why: string } | undefined;
   private polling: Promise<void> | undefined;
   private polledAt = -Infinity;
   private checkDue = -Infinity;
@@ -54,7 +55,7 @@ export class ChainHead {
     this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 
-  /** The latest block as it would be if nothing held it. */
+  /** The latest block from the last poll, even if requests are pinned to an older one. */
   get unheld(): Block | undefined {
     return this.live.head?.latest;
   }
@@ -64,12 +65,14 @@ export class ChainHead {
     return this.live.head;
   }
 
-  /** The latest block as far as there is one, however old. */
+  /** The block that requests see as `latest`, if any, however old it is. */
   get last(): Block | undefined {
     return (this.held ?? (this.settings.coverSeconds ? undefined : this.live.head))?.latest;
   }
 
-  /** Looks for a new block. Call it on a clock, so that its requests tell nobody what the user does. Never fails. */
+  /**
+   * Polls for a new head block. Call it on a timer, so that the traffic is independent of user activity. Never rejects.
+   */
   poll(): Promise<void> {
     this.polling ??= this.poller.poll().then((result) => {
       this.polling = undefined;
@@ -82,8 +85,8 @@ export class ChainHead {
   }
 
   /**
-   * Asks the source of headers how far it is, and whether it still has the head. Call it on a clock, beside `poll`: the
-   * parties can stall a poll, and a burst can hold a head that no poll looks at. Never fails.
+   * Asks the trusted header source for its height, and whether our head is still canonical. Call it on its own timer,
+   * because the PIR servers can stall `poll`, which also does not recheck a pinned head. Never rejects.
    */
   async checkSource(): Promise<void> {
     if (this.clock.now() < this.checkDue) {
@@ -93,41 +96,48 @@ export class ChainHead {
     const block = (this.held ?? this.lastGood)?.latest;
     try {
       await this.trust.check(block, this.chain);
-      this.refuted = undefined;
+      this.conflict = undefined;
     } catch (error) {
-      // The poll reports a source that does not answer.
+      // An unreachable header source is ignored here, because poll() reports it.
       if (block !== undefined && isConflict(error)) {
-        this.refute(block, error as Error);
+        this.recordConflict(block, error as Error);
       }
     }
     this.checkDue = this.clock.now() + SOURCE_POLL_MILLIS;
   }
 
-  /** Returns why no block of a head counts, if the source of headers has replaced its latest one. */
-  refutation({ latest }: Head): string | undefined {
-    return this.refuted && isSame(this.refuted.block, latest) ? this.refuted.why : undefined;
+  /** Returns an error message if a trusted header source says that this head's newest block is not canonical. */
+  conflictReason({ latest }: Head): string | undefined {
+    return this.conflict && isSame(this.conflict.block, latest) ? this.conflict.why : undefined;
   }
 
-  /** Returns whether cover traffic may go on at a head although there is a newer one. */
+  /**
+   * Returns whether cover traffic may stay pinned to `head` despite a newer one: its block must still be served,
+   * canonical and fresh.
+   */
   mayStay(head: Head, newest: Head): boolean {
     return (
       newest.window.some((block) => isSame(block, head.latest)) &&
-      newest.latest.number - head.latest.number < GONE_DEPTH &&
-      !(this.refutation(head) ?? this.freshness.staleness(head, this.clock.wallTime()))
+      newest.latest.number - head.latest.number < STATE_WINDOW_BLOCKS &&
+      !(this.conflictReason(head) ?? this.freshness.staleness(head, this.clock.wallTime()))
     );
   }
 
   /**
-   * Returns the head at which a burst is repeated, if its block is gone. That a party says so is not enough: by the
-   * number of bursts that follow, it would learn whether a call was still open.
+   * Returns the head at which to repeat a burst of PIR lookups, if headers show that `block` is reorged out or too old.
+   * A PIR server's claim is not enough: by counting the bursts that follow, it would learn whether a call was still
+   * pending.
    */
   replacementOf(block: Block): Head | undefined {
     const { held, live } = this;
-    const target = held && live.head && !this.isGone(held.latest, live.head) ? held : live.head;
-    return target && this.isGone(block, target) ? target : undefined;
+    const target = held && live.head && !this.isReorgedOrExpired(held.latest, live.head) ? held : live.head;
+    return target && this.isReorgedOrExpired(block, target) ? target : undefined;
   }
 
-  /** Lets the latest block stand still. A party cannot get around that by hiding its view just now. */
+  /**
+   * Pins `latest` until `release`. It defaults to the last successfully polled head, so a PIR server cannot prevent the
+   * pinning by failing a poll.
+   */
   hold(head: Head | undefined = this.lastGood): void {
     this.held = head;
   }
@@ -136,24 +146,27 @@ export class ChainHead {
     this.held = undefined;
   }
 
-  /** Returns the latest block. Fails with the reason if there is none, or if it is too old to be called so. */
+  /** Returns the latest block. Throws if none is known, or if it is stale. */
   async latest(): Promise<Block> {
     const latest = await this.latestToRead();
     requireFresh(latest);
     return latest.block;
   }
 
-  /** Returns the latest block however old it is. Fails if there is none, or if it is off the chain. */
+  /** Returns the latest block without checking its age. Throws if there is none, or if it is not canonical. */
   async latestOfAnyAge(): Promise<Block> {
     const head = await this.await(() => true);
-    requireFresh({ block: head.latest, staleness: this.refutation(head) });
+    requireFresh({ block: head.latest, staleness: this.conflictReason(head) });
     return head.latest;
   }
 
-  /** Like `latest`, but returns a stale block while a burst holds it. */
+  /**
+   * Returns the latest block for a state read. If the block is stale but pinned by running PIR lookups, the error is
+   * returned with it instead of thrown, so that failing early does not change the traffic.
+   */
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
-    const why = this.refutation(head) ?? this.staleness(head);
+    const why = this.conflictReason(head) ?? this.staleness(head);
     const latest = { block: head.latest, staleness: why && [why, this.live.failure?.message].join(' ').trim() };
     if (this.held === undefined) {
       requireFresh(latest);
@@ -161,57 +174,62 @@ export class ChainHead {
     return latest;
   }
 
-  /** Returns the head once its window satisfies a condition, or the timeout is over. Fails if there is none. */
+  /**
+   * Waits until the window of blocks with readable state satisfies the predicate, or the timeout expires, and returns
+   * the head. Throws if no head is known.
+   */
   async await(isWanted: (window: readonly Block[]) => boolean): Promise<Head> {
-    const isCovered = this.settings.coverSeconds !== undefined;
+    const hasCoverTraffic = this.settings.coverSeconds !== undefined;
     const held = (): Head | undefined => (this.held && isWanted(this.held.window) ? this.held : undefined);
     for (let left = this.settings.timeoutMillis; ; left -= STEP_MILLIS) {
-      if (isCovered && this.held === undefined) {
-        // A poll of its own would show the parties a request.
+      if (hasCoverTraffic && this.held === undefined) {
+        // Only join the poll in flight: starting one would show the PIR servers that the user has made a request.
         await this.polling;
-      } else if (!isCovered && held() === undefined && !this.isPollingBesideFreshHead()) {
-        // A page's timers may sleep, and a provider without the EVM has none.
+      } else if (!hasCoverTraffic && held() === undefined && !this.canSkipRunningPoll()) {
+        // Poll on demand: browsers may suspend a page's timers, and the provider without an EVM has no poll timer.
         await this.poll();
       }
-      const head = isCovered ? this.held : (held() ?? this.live.head);
+      const head = hasCoverTraffic ? this.held : (held() ?? this.live.head);
       if (head !== undefined && (isWanted(head.window) || left <= 0)) {
         return head;
       }
-      // After a reorg, the parties and the source of headers need a moment to agree.
+      // After a reorg, the PIR servers and the trusted header source may disagree briefly, so retry until the timeout.
       const { failure } = this.live;
-      const mayPass =
-        (isCovered || (failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE')) && left > 0;
-      if (head === undefined && !mayPass) {
+      const mayBeTransient =
+        (hasCoverTraffic || (failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE')) && left > 0;
+      if (head === undefined && !mayBeTransient) {
         throw failure ?? failed('The provider has no block yet.');
       }
       await sleep(STEP_MILLIS);
     }
   }
 
-  private refute(block: Block, failure: Error): void {
-    this.refuted = { block, why: failure.message };
+  private recordConflict(block: Block, failure: Error): void {
+    this.conflict = { block, why: failure.message };
     if (this.live.head !== undefined && isSame(this.live.head.latest, block)) {
       this.live = { partiesNumber: 0, failure };
       this.poller.makeDue();
     }
   }
 
-  private isGone(block: Block, { latest }: Head): boolean {
-    const isOnChain = isSame(block, latest) || this.chain.links(latest, block) || this.chain.links(block, latest);
-    return !isOnChain || latest.number - block.number >= GONE_DEPTH;
+  private isReorgedOrExpired(block: Block, { latest }: Head): boolean {
+    const isOnChain = isSame(block, latest) || this.chain.descendsFrom(latest, block) || this.chain.descendsFrom(block, latest);
+    return !isOnChain || latest.number - block.number >= STATE_WINDOW_BLOCKS;
   }
 
-  /** A poll may wait long for a peer, which need not hold up requests. */
-  private isPollingBesideFreshHead(): boolean {
+  /**
+   * Returns whether a poll is in flight while the known head is still fresh, so requests need not wait for the poll.
+   */
+  private canSkipRunningPoll(): boolean {
     const { head } = this.live;
     const isRecent = this.clock.now() - this.polledAt < MAX_POLL_AGE_MILLIS;
     return this.polling !== undefined && isRecent && head !== undefined && this.staleness(head) === undefined;
   }
 
   private staleness(head: Head): string | undefined {
-    const { partiesNumber, head: { latest: vouched } = head } = this.live;
-    return this.live.head !== undefined && partiesNumber - vouched.number >= MAX_LAG
-      ? `The source of headers has fallen behind: it is at block ${vouched.number}, the parties at ${partiesNumber}.`
+    const { partiesNumber, head: { latest: confirmed } = head } = this.live;
+    return this.live.head !== undefined && partiesNumber - confirmed.number >= MAX_LAG
+      ? `The source of headers has fallen behind: it is at block ${confirmed.number}, the parties at ${partiesNumber}.`
       : this.freshness.staleness(head, this.clock.wallTime());
   }
 }

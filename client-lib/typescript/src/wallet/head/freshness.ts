@@ -2,19 +2,27 @@ import { invalid } from '../rpc/rpc-error.js';
 import type { Head } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
-/** How many blocks the latest one may be behind a source of headers. A source must be closer than this to the parties. */
+/**
+ * Maximum number of blocks by which `latest` may lag a trusted header source. That source, in turn, must lag the PIR
+ * servers by less than this.
+ */
 export const MAX_LAG = 8;
-/** So many blocks behind the newest one, a block has left the usual window. */
-export const GONE_DEPTH = 32;
-/** Cover traffic names the same latest block for so many ticks. */
+/** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
+export const STATE_WINDOW_BLOCKS = 32;
+/** Number of consecutive cover-traffic batches (one per tick) that query the same block before `latest` advances. */
 export const COVER_TICKS = 16;
 
-/** Decides whether a block may be called the latest. */
+/**
+ * Decides whether a block is fresh enough to serve as `latest`, by its age and its lag behind the trusted header
+ * source.
+ */
 export class Freshness {
   private readonly maxAgeSeconds: number;
   private readonly maxLag: number;
 
-  /** Under cover traffic, both limits allow for the ticks in which the latest block stands still, and the one that moves it. */
+  /**
+   * Cover traffic pins `latest` for many of its send intervals (ticks), so it raises the limits on block age and lag.
+   */
   constructor(
     private readonly trust: HeaderTrust,
     maxAgeSeconds = 120,
@@ -24,10 +32,10 @@ export class Freshness {
       throw invalid('maxAgeSeconds: must be a number of seconds, or 0 for no limit.');
     }
     this.maxAgeSeconds = maxAgeSeconds && Number(maxAgeSeconds) + coverSeconds * (COVER_TICKS + 1);
-    this.maxLag = MAX_LAG + (coverSeconds && GONE_DEPTH);
+    this.maxLag = MAX_LAG + (coverSeconds && STATE_WINDOW_BLOCKS);
   }
 
-  /** Returns why a head's latest block is refused at this time, if it is. */
+  /** Returns an error message if the head's latest block is too old, or too far behind the trusted header source. */
   staleness({ latest: { number }, time }: Head, nowMillis: number): string | undefined {
     const behind = this.trust.newestNumber - number;
     if (behind > this.maxLag) {

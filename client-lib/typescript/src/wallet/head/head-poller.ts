@@ -6,30 +6,33 @@ import { type Head, isSame } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
 
-/** Asks again after this time although the parties have nothing new. */
+/** Interval at which the head is revalidated even if the PIR servers report no new block. */
 const RECHECK_MILLIS = 4000;
 const RETRY_MILLIS = 250;
-/** Lists carry values over at most so many blocks. */
+/** Maximum number of blocks across which cached state is brought up to date by per-block state diffs. */
 const MAX_GAP = 64;
 
-/** What a poll has found. */
+/** The result of polling for the chain head. */
 export interface PollResult {
   readonly head?: Head | undefined;
-  /** The newest block that both parties list. */
+  /** The newest block number that both PIR servers (parties) serve. */
   readonly partiesNumber: number;
-  /** Why it has failed. What was vouched for before may stay the head all the same. */
+  /** Why the poll failed. The result may still carry a previously confirmed head. */
   readonly failure?: Error;
 }
 
 type Window = Awaited<ReturnType<Parties['window']>>;
 
-/** Finds the head: asks the parties for their window and its headers, and the source of headers for its word. */
+/**
+ * Finds the chain head: gets the PIR servers' recent blocks and headers, and has every trusted header source confirm
+ * them.
+ */
 export class HeadPoller {
-  private asked: readonly Block[] = [];
+  private checkedWindow: readonly Block[] = [];
   private due = -Infinity;
   private headersDue = -Infinity;
   private firstNumber = Infinity;
-  /** The head that was found last, and the same for as long as it stays true. */
+  /** The head from the last successful poll. Unlike `chosen`, it is never cleared by a failed poll. */
   private found: Head | undefined;
   private chosen: Head | undefined;
 
@@ -40,54 +43,60 @@ export class HeadPoller {
     private readonly clock: Clock,
   ) {}
 
-  /** Returns nothing, and is cheap, unless the parties have a new block or some seconds have passed. One at a time. */
+  /**
+   * Polls for the chain head. Returns undefined cheaply, unless the PIR servers have a new block or a recheck is due.
+   * Calls must not overlap.
+   */
   async poll(): Promise<PollResult | undefined> {
     const isDue = this.clock.now() >= this.due;
     let window: Window;
     try {
       window = await this.parties.window();
-      if (!isDue && this.wasAsked(window.blocks)) {
+      if (!isDue && this.wasChecked(window.blocks)) {
         return undefined;
       }
       await this.fetchHeaders(window.blocks);
     } catch (error) {
-      this.asked = [];
-      return this.failed([], error);
+      this.checkedWindow = [];
+      return this.recordFailure([], error);
     }
-    this.asked = window.blocks;
-    return this.ask(window).catch((error: unknown) => this.failed(isConflict(error) ? [] : window.blocks, error));
+    this.checkedWindow = window.blocks;
+    return this.confirmHead(window).catch((error: unknown) => this.recordFailure(isConflict(error) ? [] : window.blocks, error));
   }
 
-  /** Lets the next poll ask the source of headers, although the parties have nothing new. */
+  /** Makes the next poll query the trusted header source even if the PIR servers have no new block. */
   makeDue(): void {
     this.due = -Infinity;
   }
 
-  private wasAsked(blocks: readonly Block[]): boolean {
-    return blocks.length === this.asked.length && blocks.every((block, i) => isSame(block, this.asked[i]));
+  private wasChecked(blocks: readonly Block[]): boolean {
+    return blocks.length === this.checkedWindow.length && blocks.every((block, i) => isSame(block, this.checkedWindow[i]));
   }
 
-  private async ask({ blocks, headSince }: Window): Promise<PollResult> {
-    const vouched = await this.trust.vouched(blocks);
-    if (this.found?.latest.hash !== vouched.latest.hash) {
+  private async confirmHead({ blocks, headSince }: Window): Promise<PollResult> {
+    const confirmed = await this.trust.confirmed(blocks);
+    if (this.found?.latest.hash !== confirmed.latest.hash) {
       this.firstNumber = Math.min(this.firstNumber, blocks[0].number);
-      await this.fetchAncestors(vouched.latest);
+      await this.fetchAncestors(confirmed.latest);
     }
-    this.found = this.chosen = { ...vouched, time: await this.timeOf(vouched, headSince) };
-    this.due = this.clock.now() + (vouched.window.length < blocks.length ? RETRY_MILLIS : RECHECK_MILLIS);
+    this.found = this.chosen = { ...confirmed, time: await this.timeOf(confirmed, headSince) };
+    this.due = this.clock.now() + (confirmed.window.length < blocks.length ? RETRY_MILLIS : RECHECK_MILLIS);
     return { head: this.chosen, partiesNumber: blocks[blocks.length - 1].number };
   }
 
   private async fetchHeaders(blocks: readonly Block[]): Promise<void> {
-    const lacking = blocks.filter(({ hash }) => this.chain.known(hash) === undefined);
-    const isRetry = lacking.at(-1) === blocks.at(-1) && this.clock.now() >= this.headersDue;
-    if (lacking.length > 0 && (isRetry || !this.wasAsked(blocks))) {
+    const missing = blocks.filter(({ hash }) => this.chain.known(hash) === undefined);
+    const isRetry = missing.at(-1) === blocks.at(-1) && this.clock.now() >= this.headersDue;
+    if (missing.length > 0 && (isRetry || !this.wasChecked(blocks))) {
       this.headersDue = this.clock.now() + RECHECK_MILLIS;
-      (await this.parties.headers(lacking)).forEach((header) => this.chain.add(header));
+      (await this.parties.headers(missing)).forEach((header) => this.chain.add(header));
     }
   }
 
-  /** A party that leaves blocks out of its window would otherwise break the chain of lists, and so force lookups. */
+  /**
+   * Fetches missing ancestor headers. Cached state is updated by an unbroken sequence of per-block state diffs, so a
+   * PIR server could otherwise force new lookups by omitting a block.
+   */
   private async fetchAncestors(newest: Block): Promise<void> {
     let child = this.chain.known(newest.hash);
     for (let left = Math.min(MAX_GAP - 1, newest.number - this.firstNumber); left > 0 && child !== undefined; left--) {
@@ -103,13 +112,14 @@ export class HeadPoller {
     if (header !== undefined || this.trust.hasSource) {
       return header?.timestamp ?? time;
     }
-    // A party that holds the other one back can claim any time, so our own first sight of the block counts too.
+    // Without a header, the block's time is only the PIR servers' claim, and one that stalls the head could fake it. So
+    // the time is never later than when we first saw the block.
     const seen = this.found?.latest.hash === latest.hash ? this.found.time : undefined;
     return Math.min(headSince, seen ?? this.clock.wallTime() / 1000);
   }
 
-  /** What was vouched for stays true while the parties still list it, until it is too old. */
-  private failed(listed: readonly Block[], error: unknown): PollResult {
+  /** Records a failed poll. The previously confirmed head is retained if the PIR servers still serve its block. */
+  private recordFailure(listed: readonly Block[], error: unknown): PollResult {
     const isListed = (block: Block): boolean => listed.some((one) => isSame(one, block));
     const { chosen } = this;
     this.due = this.clock.now() + 2 * RETRY_MILLIS;

@@ -1,12 +1,14 @@
 import type { Block } from '../../read/account.js';
 
-/** The chain as the wallet sees it at one moment. */
+/** A snapshot of the chain head as the wallet sees it. */
 export interface Head {
-  /** The blocks whose state can be read, oldest first. The source of headers has vouched for the last one. */
+  /**
+   * The blocks whose state the PIR servers serve, oldest first. The trusted header source has confirmed the last one.
+   */
   readonly window: readonly Block[];
-  /** The last of them. */
+  /** The block to which the `latest` tag resolves: the newest whose state can be read. */
   readonly latest: Block;
-  /** That of the latest block, in seconds since 1970; unknown if only parties that are not trusted could tell it. */
+  /** The latest block's timestamp in Unix seconds; undefined if no trusted source provides it. */
   readonly time: number | undefined;
 }
 

@@ -11,23 +11,29 @@ import { MAX_LAG } from './freshness.js';
 import { type Head, isSame } from './head.js';
 import { SOURCE_TIMEOUT_MILLIS, TrustedNode } from './trusted-node.js';
 
-/** A source that only knows hashes has answered that a block is not on its chain. */
+/** Thrown when a trusted header source that is queried by block hash says that the block is not on its chain. */
 class NotOnChain extends MorphogenError {}
 
-/** Returns whether a failure says that the parties are on another chain than the source, or lie. No block counts then. */
+/**
+ * Returns whether an error means that the trusted header source contradicts the PIR servers: they are on another fork,
+ * or lie.
+ */
 export function isConflict(error: unknown): boolean {
   const isContradicted = error instanceof MorphogenError && /^(PARTIES_DISAGREE|PARTY_MISBEHAVES)$/.test(error.reason);
   return isContradicted || error instanceof NotOnChain;
 }
 
-/** Asks the source of headers which of the parties' blocks count. */
+/** Checks the PIR servers' blocks against the user's trusted header source, such as a light client. */
 export class HeaderTrust {
-  /** The block at which the source was when it was last asked; 0 if it cannot tell. */
+  /** The head block number that the trusted header source last reported; 0 if it has reported none. */
   newestNumber = 0;
-  /** The source, if it can be asked for blocks by number and tag. */
+  /** The trusted header source, if it is a JSON-RPC endpoint that can be queried by block number and tag. */
   private readonly node: TrustedNode | undefined;
-  /** Once a node has told its latest block, it is never asked by hash: it also knows blocks that a reorg has replaced. */
-  private tellsLatest = false;
+  /**
+   * Whether the header source has ever answered a query for `latest`. If so, blocks are never confirmed by hash, since
+   * an execution client also returns reorged blocks by hash.
+   */
+  private supportsLatestTag = false;
 
   constructor(private readonly source: Headers | undefined) {
     this.node = typeof source === 'object' && 'request' in source ? new TrustedNode(source) : undefined;
@@ -41,7 +47,7 @@ export class HeaderTrust {
     return this.node !== undefined;
   }
 
-  /** Asks the source how far it is, and fails unless it still has a block. */
+  /** Refreshes the trusted header source's height, and throws unless `block` is still canonical there. */
   async check(block: Block | undefined, chain: HeaderChain): Promise<void> {
     const newest = await this.newest();
     if (block !== undefined) {
@@ -49,15 +55,15 @@ export class HeaderTrust {
     }
   }
 
-  /** Returns the window up to the newest block that the source has too, with that block's time if it tells it. */
-  async vouched(window: readonly Block[]): Promise<Head> {
+  /** Truncates the PIR servers' window of blocks at the newest one that the trusted header source confirms. */
+  async confirmed(window: readonly Block[]): Promise<Head> {
     const head = await this.newest();
     if (head === undefined) {
       const latest = await this.newestByHash(window);
       return { window: window.slice(0, window.indexOf(latest) + 1), latest, time: undefined };
     }
-    const vouched = window.filter(({ number }) => number <= head.number);
-    const latest = vouched.at(-1);
+    const confirmed = window.filter(({ number }) => number <= head.number);
+    const latest = confirmed.at(-1);
     if (latest === undefined) {
       throw new MorphogenError(
         'UNAVAILABLE',
@@ -65,17 +71,20 @@ export class HeaderTrust {
           "sync, and on the parties' chain.",
       );
     }
-    return { window: vouched, latest, time: isSame(latest, head) ? head.time : await this.require(latest) };
+    return { window: confirmed, latest, time: isSame(latest, head) ? head.time : await this.require(latest) };
   }
 
-  /** Fails unless headers link a block to one that was vouched for, or else the source has it. */
-  async requireAncestor(block: Block, vouched: Block, chain: HeaderChain): Promise<void> {
-    if (!isSame(block, vouched) && !chain.links(vouched, block)) {
+  /**
+   * Throws unless `block` is canonical: cached headers link it to the `confirmed` block, or else every trusted header
+   * source has it.
+   */
+  async requireAncestor(block: Block, confirmed: Block, chain: HeaderChain): Promise<void> {
+    if (!isSame(block, confirmed) && !chain.descendsFrom(confirmed, block)) {
       await this.require(block);
     }
   }
 
-  /** Returns the source's block with a tag. If it knows no safe block, as Helios does not, a finalized one is safe. */
+  /** Resolves a block tag at the trusted header source. `safe` falls back to `finalized`, since Helios lacks it. */
   async tagged(tag: 'safe' | 'finalized'): Promise<Block | undefined> {
     const block = await this.node?.block(tag);
     return block === undefined && tag === 'safe' ? this.tagged('finalized') : block;
@@ -85,27 +94,30 @@ export class HeaderTrust {
     return (await this.node?.block(quantity(number)))?.hash;
   }
 
-  /** Returns the number of a block, if the source knows its hash. */
+  /** Returns the number of the block with this hash, if a trusted header source knows it. */
   async numberOf(hash: Hex): Promise<number | undefined> {
     return this.node?.numberOf(hash);
   }
 
-  /** Fails unless the source has a block. Returns its time, if the source tells it. */
+  /** Throws unless the trusted header source confirms the block. Returns its timestamp, if the source provides one. */
   async require(block: Block): Promise<number | undefined> {
-    const told = await this.node?.block(quantity(block.number));
-    if (told === undefined) {
+    const reported = await this.node?.block(quantity(block.number));
+    if (reported === undefined) {
       await this.newestByHash([block]);
-    } else if (!isSame(told, block)) {
+    } else if (!isSame(reported, block)) {
       throw new MorphogenError(
-        told.hash === block.hash ? 'PARTY_MISBEHAVES' : 'PARTIES_DISAGREE',
+        reported.hash === block.hash ? 'PARTY_MISBEHAVES' : 'PARTIES_DISAGREE',
         `Both parties have another block ${block.number} than the source of headers. After a reorg this passes; if it ` +
           'lasts, they follow another chain or lie.',
       );
     }
-    return told?.time;
+    return reported?.time;
   }
 
-  /** Fails unless the source, or else the block's header, confirms the number of a block that was vouched for. */
+  /**
+   * Checks a block's number against its header, in case the trusted header source has confirmed only its hash and state
+   * root. Throws if the header is missing or differs.
+   */
   async requireNumber(block: Block, findHeader: () => Promise<BlockHeader | undefined>): Promise<void> {
     const { source } = this;
     if (source === undefined || this.hasNode || ('number' in source && source.number !== undefined)) {
@@ -123,25 +135,28 @@ export class HeaderTrust {
     }
   }
 
-  /** If the source does not answer, its number stays where it was. */
+  /** Fetches the trusted header source's latest block and records its number. A failure keeps the previous number. */
   private async newest(): ReturnType<TrustedNode['block']> {
     const newest = await this.node?.block('latest');
     this.newestNumber = newest?.number ?? this.newestNumber;
-    this.tellsLatest ||= newest !== undefined;
+    this.supportsLatestTag ||= newest !== undefined;
     return newest;
   }
 
-  /** For a source that only knows hashes. Nothing is remembered, since a reorg may have replaced what it had before. */
+  /**
+   * Returns the newest of these blocks that the trusted header source confirms by hash. Answers are not cached, since a
+   * reorg may invalidate them.
+   */
   private async newestByHash(blocks: readonly Block[]): Promise<Block> {
     const { source } = this;
     const newest = blocks[blocks.length - 1];
     const lacks = `The source of headers does not have block ${newest.number}`;
-    const silence = (): Error => new MorphogenError('UNAVAILABLE', `${lacks}, or does not answer.`);
+    const unavailable = (): Error => new MorphogenError('UNAVAILABLE', `${lacks}, or does not answer.`);
     if (source === undefined) {
       return newest;
     }
-    if (this.tellsLatest) {
-      throw silence();
+    if (this.supportsLatestTag) {
+      throw unavailable();
     }
     const search = async (): Promise<Block> => {
       let hasFailed = false;
@@ -154,8 +169,8 @@ export class HeaderTrust {
           throw contradicted(block.number);
         }
       }
-      throw hasFailed ? silence() : new NotOnChain('UNAVAILABLE', `${lacks}.`);
+      throw hasFailed ? unavailable() : new NotOnChain('UNAVAILABLE', `${lacks}.`);
     };
-    return within(SOURCE_TIMEOUT_MILLIS, search(), silence);
+    return within(SOURCE_TIMEOUT_MILLIS, search(), unavailable);
   }
 }

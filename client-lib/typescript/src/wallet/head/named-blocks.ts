@@ -13,10 +13,13 @@ import { COVER_TICKS } from './freshness.js';
 import { type Head, isSame } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
-/** A caller may know so many blocks before the parties do. */
+/** A request for a block at most this far ahead of the head waits for it; one further ahead fails at once. */
 const MAX_AHEAD = 64;
 
-/** Finds the blocks that callers name. A named block is that block or an error. */
+/**
+ * Resolves JSON-RPC block parameters (tag, number or hash). An unavailable block is an error, never replaced by
+ * another.
+ */
 export class NamedBlocks {
   constructor(
     readonly head: ChainHead,
@@ -26,7 +29,9 @@ export class NamedBlocks {
     readonly upstream: Upstream | undefined,
   ) {}
 
-  /** Returns a block whose state both parties answer for. Waits a while for one that they may get soon. */
+  /**
+   * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly if they may get it soon.
+   */
   async withState(name: BlockName): Promise<ChosenBlock> {
     if (name === 'latest') {
       return this.head.latestToRead();
@@ -34,25 +39,25 @@ export class NamedBlocks {
     if (typeof name === 'number') {
       const isSettled = (newest: number): boolean => newest >= name || newest + MAX_AHEAD < name;
       const now = await this.head.await((window) => isSettled(window[window.length - 1].number));
-      const block = await this.among(now, ({ number }) => number === name, `header not found: block ${name}`);
+      const block = await this.findInWindow(now, ({ number }) => number === name, `header not found: block ${name}`);
       await this.trust.requireNumber(block, () => this.chain.find(block.hash));
-      return { block, staleness: this.head.refutation(now) };
+      return { block, staleness: this.head.conflictReason(now) };
     }
     if (isHash(name)) {
-      const isIt = ({ hash }: Block): boolean => hash === name;
-      const now = await this.head.await((window) => window.some(isIt) || this.isBefore(name, window[0]));
-      const block = await this.among(now, isIt, 'header for hash not found: the block');
-      return { block, staleness: this.head.refutation(now) };
+      const matches = ({ hash }: Block): boolean => hash === name;
+      const now = await this.head.await((window) => window.some(matches) || this.isBefore(name, window[0]));
+      const block = await this.findInWindow(now, matches, 'header for hash not found: the block');
+      return { block, staleness: this.head.conflictReason(now) };
     }
     const { block: latest, staleness } = await this.head.latestToRead();
     const number = await this.number(name, latest);
     const now = await this.head.await(() => true);
-    return { block: await this.among(now, (one) => one.number === number, `The ${name} block, ${number},`), staleness };
+    return { block: await this.findInWindow(now, (one) => one.number === number, `The ${name} block, ${number},`), staleness };
   }
 
   /**
-   * Returns the number of the block with a tag. Finality cannot be proved here: it is the word of the source of headers, or
-   * else of both parties, or else of the upstream.
+   * Resolves a block tag to a number. Finality cannot be proved here, so `safe` and `finalized` are taken on trust:
+   * from the trusted header source, else from both PIR servers, else from the upstream RPC provider.
    */
   async number(tag: BlockTag, latest: Block): Promise<number> {
     if (tag === 'latest') {
@@ -84,12 +89,12 @@ export class NamedBlocks {
     return (this.chain.known(hash)?.number ?? Infinity) < oldest.number;
   }
 
-  private async among({ window, latest }: Head, isIt: (block: Block) => boolean, what: string): Promise<Block> {
-    const block = window.find(isIt);
+  private async findInWindow({ window, latest }: Head, matches: (block: Block) => boolean, what: string): Promise<Block> {
+    const block = window.find(matches);
     if (block === undefined) {
       throw failed(
-        this.chain.isCovered
-          ? `${what} is not at hand. With coverSeconds, the latest block moves every ${COVER_TICKS} ticks, and is ` +
+        this.chain.hasCoverTraffic
+          ? `${what} is not cached. With coverSeconds, the latest block moves every ${COVER_TICKS} ticks, and is ` +
               `${latest.number} now: ask for "latest".`
           : `${what} is outside the parties' window. The state of blocks ${window[0].number} to ${latest.number} can be read.`,
       );

@@ -4,27 +4,33 @@ import type { ProvenWave, Wave } from '../../read/wave.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { PartyHistory } from '../blocks/party-history.js';
 
-/** What the wallet asks both parties. Methods fail with a MorphogenError while they do not answer. */
+/** The wallet's interface to the two PIR servers (parties). Methods throw MorphogenError if they are unreachable. */
 export interface Parties extends PartyHistory {
   /**
-   * Returns the blocks whose state both answer for, oldest first, on their word alone; and since when, in seconds since
-   * 1970, one of them has had no new block. Asks nobody, once they are connected.
+   * Returns the blocks whose state both PIR servers claim to serve, oldest first. `headSince` is the earlier of the
+   * Unix times at which each server last got a new block. Makes no network request once connected.
    */
   window(): Promise<{ readonly blocks: readonly Block[]; readonly headSince: number }>;
-  /** Fetches the headers of some of these blocks, as far as the parties have them. */
+  /** Fetches the headers of these blocks, omitting any that the PIR servers do not have. */
   headers(blocks: readonly Block[]): Promise<BlockHeader[]>;
   /** Fetches a block's access list (EIP-7928), checked against its header. */
   accessList(header: BlockHeader): Promise<Uint8Array | undefined>;
-  /** Returns the digest that party 0 states for a block's change list, and party 1's. Asks nobody. */
+  /**
+   * Returns the digest that each of the two PIR servers has announced for a block's state diff (change list). Makes no
+   * network request.
+   */
   changeListDigests(block: Block): readonly (string | undefined)[];
-  /** Fetches a block's change list, if both parties state its digest. */
+  /** Fetches a block's state diff (change list), if both PIR servers announce the same digest for it. */
   changeList(block: Block): Promise<Uint8Array | undefined>;
-  /** Sends a wave; fails if an answer is missing. */
+  /** Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing. */
   wave(block: Block, wave: Wave): Promise<ProvenWave>;
 }
 
-/** The parties of a wallet with an EVM. The smaller bundle has no plain reads. */
+/** Adds non-private state reads to the PIR servers' interface. Only the bundle with the EVM includes them. */
 export interface PartiesWithPlainReads extends Parties {
-  /** Returns a reader that tells the parties what it reads. It is for public contracts alone. */
+  /**
+   * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for contracts configured as
+   * public.
+   */
   inTheClear(block: Block): PlainReader;
 }

@@ -5,9 +5,9 @@ import type { CommonView } from '../../view/common.js';
 import { statedByBoth } from '../../view/stated-chain.js';
 import type { Parties } from './parties.js';
 
-/** Returns the parties that a client is connected to. */
+/** Adapts a connected client to `Parties`, the wallet's interface to the two PIR servers. */
 export function partiesOf(client: Client): Parties {
-  // As of the last poll, so that no request waits for a view.
+  // What the PIR servers reported at the last head poll, cached so that no wallet request waits for them.
   let last: CommonView | undefined;
   const changeListDigests = ({ hash }: Block): (string | undefined)[] =>
     last?.agreement.generations.map(({ changeLists }) => changeLists.get(hash.slice(2))) ?? [];
@@ -19,7 +19,7 @@ export function partiesOf(client: Client): Parties {
     chain: () => (last === undefined ? {} : statedByBoth(last.views[0].chain, last.views[1].chain)),
     headers: (blocks) => client.headers(blocks),
     ancestors: (child, count) => client.blockParts.ancestors(child, count),
-    fetchBlocks: (headers, accepts) => client.blockParts.blocks(headers, accepts),
+    fetchBlocks: (headers, tryAccept) => client.blockParts.blocks(headers, tryAccept),
     changeListDigests,
     async changeList(block) {
       const [zero, one] = changeListDigests(block);
@@ -27,7 +27,8 @@ export function partiesOf(client: Client): Parties {
     },
     accessList: (header) => client.accessList(header),
     wave(block, wave) {
-      // The source has vouched for it on a clock. Asking again now would tell the source that the wallet reads.
+      // The head poller has already confirmed this block. Asking the trusted header source again would reveal to it
+      // when the wallet reads state.
       client.vouching.accept(block);
       return client.wave(block.hash, wave);
     },

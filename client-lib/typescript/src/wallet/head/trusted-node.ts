@@ -5,14 +5,14 @@ import { within } from '../clock.js';
 
 export const SOURCE_TIMEOUT_MILLIS = 30_000;
 
-/** A block as a source tells it; its time in seconds since 1970. */
+/** A block as reported by the trusted header source, with its timestamp in Unix seconds. */
 type TrustedBlock = Block & { readonly time: number | undefined };
 
-/** An execution client or a light client of the user's own, as a source of headers. */
+/** The user's own execution client or light client, used as a trusted source of block headers. */
 export class TrustedNode {
   constructor(private readonly node: Requests) {}
 
-  /** Returns the block with a tag or a number in hex; nothing if the source has none, or does not answer. */
+  /** Fetches a block by tag or hex number; undefined if the header source lacks it or does not respond. */
   async block(name: string): Promise<TrustedBlock | undefined> {
     const block = await this.ask('eth_getBlockByNumber', name);
     return name.startsWith('0x') && Number(name) !== block?.number ? undefined : block;
@@ -36,7 +36,7 @@ export class TrustedNode {
         ? { ...block, time: Number.isSafeInteger(time) ? time : undefined }
         : undefined;
     } catch {
-      // Helios says by an error that it lacks a block.
+      // The Helios light client reports an unknown block with an error instead of null.
       return undefined;
     }
   }

@@ -3,8 +3,9 @@ import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { BlockStore } from '../blocks/block-store.js';
 
 /**
- * Fetches every new block with its receipts while something is open, and on to the end of the next aligned range. So the
- * upstream does not see in which block something was found.
+ * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
+ * filter is open. It then continues to the end of the next 64-block range, so the provider cannot see which block had
+ * the match.
  */
 export class BlockFollower {
   private until = -1;
@@ -12,20 +13,20 @@ export class BlockFollower {
 
   constructor(private readonly store: BlockStore) {}
 
-  /** Says that something is open at this block. */
-  keepGoing({ number }: Block): void {
+  /** Extends block prefetching to at least 64 blocks past this one, for a pending transaction or an open log filter. */
+  keepFollowing({ number }: Block): void {
     this.until = Math.max(this.until, Math.ceil(number / ALIGNED + 1) * ALIGNED);
   }
 
-  /** Fetches the blocks that have come since the last call, if it is following. */
+  /** Fetches the blocks produced since the last call, if prefetching is active. */
   async follow(latest: Block): Promise<void> {
     await this.store.retry(latest, latest.number <= this.until);
-    // After a reorg, the same number is another block.
+    // Always include the latest height: a reorg may have replaced the block already fetched there.
     const first = Math.max(Math.min(this.followed + 1, latest.number), latest.number - ALIGNED);
     if (this.followed >= 0) {
-      // The newest come first, so a block that fails holds up no later range.
+      // Fetch the newest range first, so that a failing old block cannot hold up newer ones.
       for (const piece of piecesOf({ first, last: Math.min(latest.number, this.until) }).reverse()) {
-        await this.store.toSearch(latest, piece);
+        await this.store.blocksToSearch(latest, piece);
       }
     }
     this.followed = latest.number;

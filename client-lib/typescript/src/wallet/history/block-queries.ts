@@ -16,26 +16,32 @@ import type { SentStore } from './sent-store.js';
 
 const MAX_LOGS = 10_000;
 
-/** How much of the chain's past is fetched. */
+/** Limits on how much chain history is fetched. */
 export interface HistoryLimits {
-  /** How far back a transaction of others is looked for, and how many blocks a request for logs may span. */
+  /** Maximum number of blocks to search for a transaction that this wallet did not send, or for one eth_getLogs. */
   readonly searchBlocks: number;
-  /** How far back blocks are verified without a source of headers. */
+  /** Maximum depth to which blocks are verified by parent hashes, without a trusted header source. */
   readonly historyBlocks: number;
-  /** Whether a transaction that is not found is null, although it may only be older. */
+  /**
+   * Whether a transaction that is not found yields null instead of an error, although it may just be older than the
+   * searched blocks.
+   */
   readonly nullReceipts: boolean;
-  /** The contracts whose older logs are taken on the upstream's word. */
+  /** The contracts whose older logs are taken from the upstream RPC provider, unverified. */
   readonly publicLogs: readonly LogContract[];
 }
 
-/** A block of the chain. It has a header if it may be fetched without its range. */
-interface Place {
+/**
+ * A block parameter resolved to a canonical number. `taggedHeader` is set if the parameter was a tag, which reveals
+ * nothing about the user, so that the fetch need not be hidden in a range of blocks.
+ */
+interface ResolvedBlock {
   readonly latest: Block;
   readonly number: number;
-  readonly alone?: BlockHeader;
+  readonly taggedHeader?: BlockHeader;
 }
 
-/** The blocks and logs that callers name, up to the latest block. */
+/** Answers JSON-RPC queries for blocks, block receipts and logs, up to the latest block. */
 export class BlockQueries {
   constructor(
     readonly names: NamedBlocks,
@@ -46,24 +52,27 @@ export class BlockQueries {
   ) {}
 
   async block(name: BlockName): Promise<VerifiedBlock | undefined> {
-    const place = await this.find(name);
+    const resolved = await this.find(name);
     return (
-      place &&
-      (place.alone ? this.store.tagged(place.latest, place.alone) : this.store.block(place.latest, place.number))
+      resolved &&
+      (resolved.taggedHeader ? this.store.tagged(resolved.latest, resolved.taggedHeader) : this.store.block(resolved.latest, resolved.number))
     );
   }
 
-  /** Returns the block of an own transaction with the hashes of its transactions, if it is kept. Asks nobody. */
+  /**
+   * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
+   * transactions and is too deep for a reorg. Makes no network request.
+   */
   ownBlock(hash: Hex): Json | undefined {
     return this.sent.settledBlock(hash);
   }
 
   async receipts(name: BlockName): Promise<BlockReceipts | undefined> {
-    const place = await this.find(name);
-    if (place?.alone !== undefined) {
-      return this.store.taggedWithReceipts(place.latest, place.alone);
+    const resolved = await this.find(name);
+    if (resolved?.taggedHeader !== undefined) {
+      return this.store.taggedWithReceipts(resolved.latest, resolved.taggedHeader);
     }
-    return place && this.store.one(place.latest, place.number);
+    return resolved && this.store.blockWithReceipts(resolved.latest, resolved.number);
   }
 
   /** Answers eth_getLogs. */
@@ -81,7 +90,7 @@ export class BlockQueries {
     if (sizeOf(range) < 1 || range.last > latest.number) {
       throw invalid(sizeOf(range) < 1 ? 'invalid block range params' : 'block range extends beyond current head block');
     }
-    if (this.publicLogs?.answers(filter, range, latest)) {
+    if (this.publicLogs?.shouldAnswer(filter, range, latest)) {
       return this.publicLogs.logs(filter, range, latest);
     }
     if (sizeOf(range) > limits.searchBlocks) {
@@ -93,7 +102,7 @@ export class BlockQueries {
     }
     await this.requireReach(latest, range.first);
     let logs: Json[] = [];
-    // All blocks are fetched, however many logs there are.
+    // Keep fetching even past the result limit, so that the traffic does not reveal how many logs match.
     for (const piece of piecesOf(range)) {
       for (const block of await this.store.withReceipts(latest, piece)) {
         logs = logs.length > MAX_LOGS ? logs : logs.concat(filter.select(block));
@@ -105,7 +114,7 @@ export class BlockQueries {
     return logs;
   }
 
-  /** Fails unless a block can be had, and its header verified. */
+  /** Throws unless some server can supply this block, and its header can be verified within the history limit. */
   async requireReach(latest: Block, number: number): Promise<void> {
     this.store.requireSource(latest, number);
     const { historyBlocks } = this.limits;
@@ -124,13 +133,13 @@ export class BlockQueries {
     return typeof name === 'number' ? name : this.names.number(name, latest);
   }
 
-  /** Whether there is such a block, only a latest block that is not too old can tell. */
-  private async none(): Promise<undefined> {
+  /** Returns "no such block", but throws if the head is stale, since the block might then exist after all. */
+  private async notFound(): Promise<undefined> {
     await this.names.head.latest();
     return undefined;
   }
 
-  private async find(name: BlockName): Promise<Place | undefined> {
+  private async find(name: BlockName): Promise<ResolvedBlock | undefined> {
     const { names } = this;
     if (isHash(name)) {
       return this.findByHash(await names.head.latestOfAnyAge(), name);
@@ -138,41 +147,45 @@ export class BlockQueries {
     const latest = await (typeof name === 'number' ? names.head.latestOfAnyAge() : names.head.latest());
     const number = await this.number(name, latest);
     if (number > latest.number) {
-      return this.none();
+      return this.notFound();
     }
     await this.requireReach(latest, number);
     if (typeof name === 'number') {
       return { latest, number };
     }
-    const alone = await (number === latest.number ? names.header(latest) : names.chain.header(latest, number));
-    return { latest, number, alone };
+    const taggedHeader = await (number === latest.number ? names.header(latest) : names.chain.header(latest, number));
+    return { latest, number, taggedHeader };
   }
 
-  private async findByHash(latest: Block, hash: Hex): Promise<Place | undefined> {
+  private async findByHash(latest: Block, hash: Hex): Promise<ResolvedBlock | undefined> {
     const own = this.sent.numberOfBlock(hash);
     const number = own ?? (await this.search(latest, hash));
     if (number === undefined || number > latest.number) {
-      return this.none();
+      return this.notFound();
     }
-    // The block of the user's own transaction is found however old it is.
+    // The limit on history depth does not apply to a block that contains one of the user's transactions.
     if (own === undefined) {
       await this.requireReach(latest, number);
     }
     this.store.requireSource(latest, number);
     const isOnChain = (await this.names.chain.header(latest, number)).hash === hash;
-    return isOnChain ? { latest, number } : this.none();
+    return isOnChain ? { latest, number } : this.notFound();
   }
 
-  /** Returns the number of the block with a hash; nothing if the whole chain lacks it. The upstream never gets the hash. */
+  /**
+   * Returns the number of the block with this hash; undefined if the whole chain lacks it. The hash is never sent to
+   * the upstream RPC provider.
+   */
   private async search(latest: Block, hash: Hex): Promise<number | undefined> {
     const { store, names } = this;
     const known = names.chain.numberOf(hash);
     if (store.areFromParties && (known === undefined || !store.isFollowed(latest, known))) {
-      // How long a suffix is fetched must not tell where the block is.
+      // Fetch the maximum number of recent blocks, so that the amount fetched does not reveal the wanted block's
+      // position.
       await store.suffix(latest);
       if (store.upstream === undefined) {
         if (names.chain.numberOf(hash) === undefined && store.firstOfSuffix(latest) > 0) {
-          throw store.lacksUpstream();
+          throw store.noUpstreamError();
         }
         return names.chain.numberOf(hash);
       }

@@ -11,24 +11,29 @@ import { failed, invalid } from '../rpc/rpc-error.js';
 import type { History } from './history.js';
 import type { LogFilter } from './log-filter.js';
 
-/** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
+/** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
 const MAX_BLOCKS = 2 * ALIGNED;
 
-/** A poll ends with the block at which it has so many items. */
+/** A filter poll stops after the block that brings its result to this many logs or headers. */
 const MAX_ITEMS = 10_000;
 
-/** Makes a block's items anew, so that filters share the block and keep no copies of its logs. */
+/**
+ * Recomputes a filter's results for one block on demand, so that filters share the block instead of copying its logs.
+ */
 type Items = () => unknown[];
 
-/** Returns the items of each of these blocks, which lie in one aligned range. */
+/** Returns the filter's results for each of these consecutive blocks, which must not cross a multiple of 64. */
 type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<Items[]>;
 
 const NONE: Items = () => [];
 
-/** What is new on the chain since a filter or a subscription was last told. Secret. */
+/**
+ * The state of a JSON-RPC filter or subscription, which yields the blocks or logs that are new since its last poll.
+ * Holds private user data.
+ */
 export class Filter {
   private readonly polling = new Turns(1);
-  private told: readonly { readonly block: Block; readonly logs: Items }[];
+  private delivered: readonly { readonly block: Block; readonly logs: Items }[];
 
   private constructor(
     private readonly history: History,
@@ -36,7 +41,7 @@ export class Filter {
     private readonly content: Content,
     readonly logs?: LogFilter,
   ) {
-    this.told = [{ block: start, logs: NONE }];
+    this.delivered = [{ block: start, logs: NONE }];
   }
 
   private get names(): NamedBlocks {
@@ -48,23 +53,23 @@ export class Filter {
     return quantity(bytesToBigInt(randomBytes(16)) | (1n << 127n));
   }
 
-  /** Opens a filter with one item for each block after the latest. */
+  /** Creates a filter for new blocks, which reports `item` applied to each new header. */
   static async ofHeaders(history: History, item: (header: BlockHeader) => unknown): Promise<Filter> {
     return new Filter(history, await history.blocks.names.head.latest(), async (_, headers) =>
       headers.map((header) => () => [item(header)]),
     );
   }
 
-  /** Opens a filter of the logs after the latest block. */
+  /** Creates a filter for matching logs in blocks after the current latest one. */
   static async ofLogs(history: History, filter: LogFilter): Promise<Filter> {
     const { blocks } = history;
     if (filter.block !== undefined) {
       throw invalid("A filter of new logs cannot name a block's hash.");
     }
     const start = await blocks.names.head.latest();
-    history.keepGoing(start);
+    history.keepFollowing(start);
     const content: Content = async (latest, headers) => {
-      history.keepGoing(latest);
+      history.keepFollowing(latest);
       const range = { first: headers[0].number, last: headers[headers.length - 1].number };
       const found = await blocks.store.withReceipts(latest, range);
       return found.map((block) => () => (filter.covers(block.header.number) ? filter.select(block) : []));
@@ -72,15 +77,18 @@ export class Filter {
     return new Filter(history, start, content, filter);
   }
 
-  /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
+  /**
+   * Polls the filter: returns the logs removed by a reorg, then the new results. After a failed fetch, the next poll
+   * returns what this one missed.
+   */
   changes(): Promise<unknown[]> {
     return this.polling.run(async () => {
       const latest = await this.names.head.latest();
-      if (!this.history.reaches(latest, this.told[this.told.length - 1].block.number)) {
-        this.told = [{ block: latest, logs: NONE }];
+      if (!this.history.canResumeAfter(latest, this.delivered[this.delivered.length - 1].block.number)) {
+        this.delivered = [{ block: latest, logs: NONE }];
         throw failed('filter not found: it has missed more blocks than can be had without an upstream.');
       }
-      const kept = [...this.told];
+      const kept = [...this.delivered];
       let changes: unknown[] = [];
       while (kept.length > 0 && !(await this.isOnChain(kept[kept.length - 1].block, latest))) {
         changes = [
@@ -92,7 +100,7 @@ export class Filter {
         ];
       }
       const first =
-        kept.length > 0 ? kept.at(-1)!.block.number + 1 : Math.min(this.told[0].block.number, latest.number);
+        kept.length > 0 ? kept.at(-1)!.block.number + 1 : Math.min(this.delivered[0].block.number, latest.number);
       const maxSize = changes.length + MAX_ITEMS;
       for (const piece of piecesOf({ first, last: Math.min(latest.number, first + MAX_BLOCKS - 1) })) {
         const headers = await this.names.chain.headers(latest, piece);
@@ -103,7 +111,7 @@ export class Filter {
           kept.push({ block: headers[i], logs: this.logs && made.length > 0 ? items[i] : NONE });
         }
       }
-      this.told = kept.slice(-MAX_BLOCKS);
+      this.delivered = kept.slice(-MAX_BLOCKS);
       return changes;
     });
   }

@@ -14,7 +14,10 @@ import { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
 import { TransactionQueries } from './transaction-queries.js';
 
-/** All that needs blocks and receipts, from the parties or an upstream. */
+/**
+ * The entry point for block, log, transaction and fee queries, which are answered from the blocks and receipts of the
+ * PIR servers or an upstream RPC provider.
+ */
 export class History {
   readonly blocks: BlockQueries;
   readonly fees: Fees;
@@ -47,10 +50,13 @@ export class History {
     );
     this.fees = new Fees(chain, this.store, blobPrices, upstream);
     this.upstreamFollower = this.store.upstream && new BlockFollower(this.store.upstream);
-    this.transactions = new TransactionQueries(this.blocks, (latest) => this.keepGoing(latest), sent);
+    this.transactions = new TransactionQueries(this.blocks, (latest) => this.keepFollowing(latest), sent);
   }
 
-  /** Returns this, or refuses a method if nobody has blocks. What the parties serve is known once there is a head. */
+  /**
+   * Returns this object, or rejects the JSON-RPC method if neither the PIR servers nor an RPC provider supply blocks.
+   * May wait for the first head, which shows whether the PIR servers do.
+   */
   async require(method: string): Promise<History> {
     const lacksSource = (): boolean => this.store.upstream === undefined && !this.store.areFromParties;
     if (lacksSource()) {
@@ -65,26 +71,35 @@ export class History {
     return this;
   }
 
-  /** Returns whether a filter can go on after this block. Without any source of blocks, the headers at hand decide. */
-  reaches(latest: Block, number: number): boolean {
+  /**
+   * Returns whether a filter last polled at block `number` can catch up. Also true if no server supplies blocks, since
+   * cached headers may be enough.
+   */
+  canResumeAfter(latest: Block, number: number): boolean {
     const { store } = this;
     return store.upstream !== undefined || !store.areFromParties || store.isFromParties(latest, number + 1);
   }
 
-  /** Says that a transaction or a filter is open. Only the upstream's blocks are followed for that. */
-  keepGoing(latest: Block): void {
+  /**
+   * Keeps prefetching blocks from the upstream RPC provider, for a pending transaction or an open log filter. Does
+   * nothing if blocks come from the PIR servers, since those blocks are prefetched anyway.
+   */
+  keepFollowing(latest: Block): void {
     if (!this.store.areFromParties) {
-      this.upstreamFollower?.keepGoing(latest);
+      this.upstreamFollower?.keepFollowing(latest);
     }
   }
 
-  /** Fetches the parties' blocks that are due. Call it on a clock. */
+  /** Prefetches new blocks from the PIR servers if the wallet is active. Call it periodically. */
   async followParties(latest: Block): Promise<void> {
     const { parties } = this.store;
     return this.usage.isInUse && parties.areServed ? parties.follow(latest) : parties.rest();
   }
 
-  /** Does what a new latest block calls for at the upstream, and for own transactions. One at a time. */
+  /**
+   * Handles a new head: prefetches blocks from the upstream RPC provider, and looks for the user's pending
+   * transactions. Calls must not overlap.
+   */
   async follow(latest: Block): Promise<void> {
     await this.upstreamFollower?.follow(latest);
     if (this.store.areFromParties ? this.usage.isInUse : this.upstreamFollower !== undefined) {

@@ -3,11 +3,14 @@ import type { Range } from '../blocks/block-range.js';
 import type { LogContract } from './log-contract.js';
 import { bytesOfLogs, type PublicLog } from './public-log.js';
 
-/** Nine days of mainnet. The upstream learns the bounds of a request no more exactly than this. */
+/**
+ * Log queries are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC provider
+ * does not learn their exact bounds.
+ */
 export const SECTION_BLOCKS = 1 << 16;
 export const MAX_CACHE_BYTES = 128 << 20;
 
-/** All logs of a contract from some block up to the last. */
+/** All logs of one contract in a range of blocks that ends at block `last`. */
 export interface Page {
   readonly last: number;
   readonly logs: readonly PublicLog[];
@@ -17,19 +20,19 @@ export function between({ logs }: Page, first: number, last: number): PublicLog[
   return logs.filter(({ number }) => first <= number && number <= last);
 }
 
-/** Returns where the section with this block begins, as far as the contract existed. */
+/** Returns the first block of the cache section that contains `number`, or the contract's deployment block if later. */
 export function startOf({ firstBlock }: LogContract, number: number): number {
   return Math.max(firstBlock, number - (number % SECTION_BLOCKS));
 }
 
-/** Returns the last of the aligned blocks, so many, that this one is among. */
+/** Returns the last block of the aligned range of size `blocks` that contains block `number`. */
 export function endOf(number: number, blocks = SECTION_BLOCKS): number {
   return number - (number % blocks) + blocks - 1;
 }
 
 /**
- * The logs of contracts in blocks that no reorg can change, by aligned sections. Of each it has a beginning, and it forgets
- * the sections that came first.
+ * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers a prefix of its
+ * section. Eviction is first in, first out.
  */
 export class LogCache {
   private readonly sections = new Recent<string, Page & { readonly bytes: number }>(
@@ -37,7 +40,7 @@ export class LogCache {
     ({ bytes }) => bytes,
   );
 
-  /** Returns the logs from a block on, as far as its section has them. */
+  /** Returns the contract's cached logs from block `first` on, within one cache section; undefined on a cache miss. */
   from(contract: LogContract, first: number): Page | undefined {
     const section = this.sections.get(keyOf(contract, first));
     return section && section.last >= first
@@ -45,7 +48,7 @@ export class LogCache {
       : undefined;
   }
 
-  /** Keeps the logs that a page has in these blocks, where they begin or continue a section. */
+  /** Caches the page's logs in `range`, but only where they start a cache section or extend one without a gap. */
   add(contract: LogContract, range: Range, page: Page): void {
     for (let first = range.first; first <= range.last; first = endOf(first) + 1) {
       const key = keyOf(contract, first);
@@ -58,7 +61,7 @@ export class LogCache {
     }
   }
 
-  /** Forgets everything if the chain no longer has all its blocks, as when a test chain begins anew. */
+  /** Clears the cache if it covers blocks above `latest`, as happens when a devnet is reset. */
   forgetIfBeyond(latest: number): void {
     const all = [...this.sections];
     if (all.some(([, { last }]) => last > latest)) {

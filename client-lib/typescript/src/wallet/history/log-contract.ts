@@ -1,17 +1,17 @@
 import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
 
-/** A contract whose logs the user takes on the upstream's word. */
+/** A contract for which the user accepts unverified logs from the upstream RPC provider. */
 export interface LogContract {
-  /** In lower case. */
+  /** The contract's address, in lower case. */
   readonly address: Hex;
-  /** That of its deployment; it is taken to have no logs before. */
+  /** The contract's deployment block; earlier blocks are assumed to have none of its logs. */
   readonly firstBlock: number;
 }
 
 const FORM = /^(0x[0-9a-f]{40})(?:@(\d{1,15}))?$/;
 
-/** Reads the setting `publicLogs`. */
+/** Parses the `publicLogs` setting, whose entries are ADDRESS or ADDRESS@DEPLOYMENT_BLOCK. */
 export function logContractsOf(texts: readonly string[] = []): LogContract[] {
   const firstBlocks = new Map<Hex, number>();
   for (const text of Array.isArray(texts) ? texts : ['']) {

@@ -7,11 +7,11 @@ import { addressOf, fieldsOf, hashOf, isAbsent, listOf, optional, requireAtMost 
 
 const MAX_TOPICS = 4;
 
-/** Which logs a wallet wants. Secret. */
+/** The criteria of eth_getLogs or eth_newFilter. They are private user data, and are matched locally. */
 export class LogFilter {
   readonly from: BlockName;
   readonly to: BlockName;
-  /** The one block, if it is named by its hash (EIP-234). */
+  /** The filter's blockHash parameter (EIP-234), if given. */
   readonly block: Hex | undefined;
   readonly addresses: ReadonlySet<Hex>;
   private readonly topics: readonly ReadonlySet<Hex>[];
@@ -31,7 +31,7 @@ export class LogFilter {
     requireAtMost('topics', this.topics.length, MAX_TOPICS);
   }
 
-  /** Returns the wanted logs of a block. */
+  /** Returns the block's logs that match this filter's addresses and topics. */
   select(block: BlockReceipts): Json[] {
     return block.logs().filter((log) => this.matches(log));
   }
@@ -45,13 +45,16 @@ export class LogFilter {
     );
   }
 
-  /** Returns whether a new block is within the filter's numbers. */
+  /** Returns whether a block number lies within fromBlock and toBlock. A bound given as a tag does not restrict it. */
   covers(number: number): boolean {
     return !(typeof this.from === 'number' && number < this.from) && !(typeof this.to === 'number' && number > this.to);
   }
 }
 
-/** Reads a value or a list of them. A null, also in the list, stands for any. */
+/**
+ * Parses a log filter's address or topic: one value or an array. A null anywhere is a wildcard, returned as an empty
+ * set.
+ */
 function anyOf(what: string, some: unknown, read: (what: string, value: unknown) => Hex): Set<Hex> {
   const all: unknown[] = Array.isArray(some) ? some : [some];
   return new Set(all.some(isAbsent) ? [] : all.map((one) => read(what, one)));

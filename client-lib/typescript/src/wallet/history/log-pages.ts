@@ -8,20 +8,22 @@ import { endOf, type Page } from './log-cache.js';
 import { publicLogsOf } from './public-log.js';
 
 const MAX_BLOCKS = 1 << 20;
-/** All of mainnet, in the pages of a provider that allows 2,000 blocks. */
+/** Maximum number of eth_getLogs pages per request: enough for all of mainnet at a provider's limit of 2,000 blocks. */
 export const MAX_PAGES = 1 << 15;
-/** A failure that names no limit is taken for one only down to this length. */
+/** After a timeout or an unclassified error, eth_getLogs is retried with a smaller range, down to this many blocks. */
 const MIN_GUESSED_BLOCKS = 1024;
-/** A timeout takes half a minute, so the next page is shorter than a half by this factor. */
+/** After an eth_getLogs timeout, the halved block range is further divided by this, since each timeout costs 30 s. */
 const TIMEOUT_DIVISOR = 16;
-/** A quarter of the results that most providers allow. */
+/**
+ * The eth_getLogs block range may double after a page with fewer logs than this: a quarter of most providers' limit.
+ */
 const FEW_LOGS = 2500;
-/** Some providers cut a result off at a multiple of this, without a word. */
-const ROUND_COUNT = 1000;
+/** Some providers silently truncate eth_getLogs results, so a log count that is a multiple of this is suspect. */
+const TRUNCATION_MULTIPLE = 1000;
 
 /**
- * Asks the upstream for all logs of one contract, in pages that end at multiples of a power of two. Their length follows
- * from what the upstream refuses, and from how many logs the contract has. One page at a time.
+ * Pages through one contract's logs with eth_getLogs. Pages end at multiples of a power of two, and their size adapts
+ * to the RPC provider's limits and to the number of logs. Calls must not overlap.
  */
 export class LogPages {
   private blocks = MAX_BLOCKS;
@@ -33,9 +35,9 @@ export class LogPages {
   ) {}
 
   /**
-   * Returns the first page of these blocks.
+   * Fetches the first page of logs in `range`, shrinking the page until the RPC provider accepts it.
    *
-   * @param needed how many blocks the request still needs
+   * @param needed how many blocks the wallet's request still has to cover
    */
   async first(range: Range, needed: number): Promise<Page> {
     const { address } = this;
@@ -46,7 +48,7 @@ export class LogPages {
       try {
         const filter = { address, fromBlock: quantity(page.first), toBlock: quantity(page.last) };
         const logs = publicLogsOf(await this.upstream.logs(filter), address, page);
-        if (logs.length === 0 || logs.length % ROUND_COUNT !== 0 || sizeOf(page) === 1) {
+        if (logs.length === 0 || logs.length % TRUNCATION_MULTIPLE !== 0 || sizeOf(page) === 1) {
           if (logs.length < FEW_LOGS && (page.last + 1) % (2 * this.blocks) === 0) {
             this.blocks = Math.min(2 * this.blocks, this.allowedBlocks);
           }
@@ -55,7 +57,7 @@ export class LogPages {
       } catch (error) {
         if (!mayBeTooLong(page, error)) {
           if (!isCausedBy(error, 'rateLimit')) {
-            this.forgetLimits();
+            this.resetLimits();
           }
           const advice = `If the contract was deployed after block ${page.first}, say when: ADDRESS@BLOCK in publicLogs.`;
           throw isCausedBy(error, 'pruned') ? failed(`${(error as Error).message} ${advice}`) : error;
@@ -70,15 +72,15 @@ export class LogPages {
     }
   }
 
-  /** After a failure, what looked like a limit may have been that failure, or may be raised. */
-  private forgetLimits(): void {
+  /** Resets the learned eth_getLogs range limit after a failure: it may have been an outage, or may since be raised. */
+  private resetLimits(): void {
     this.allowedBlocks = this.blocks = MAX_BLOCKS;
   }
 
   private requireFewPages(needed: number): void {
     const allowed = this.allowedBlocks;
     if (Math.floor(needed / allowed) > MAX_PAGES) {
-      this.forgetLimits();
+      this.resetLimits();
       throw failed(
         `The upstream searches fewer than ${2 * allowed} blocks at a time, too few for these logs. Name another one, ` +
           "or the block of the contract's deployment: ADDRESS@BLOCK in publicLogs.",

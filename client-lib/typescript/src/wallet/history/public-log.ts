@@ -5,12 +5,12 @@ import { failed } from '../rpc/rpc-error.js';
 
 const MAX_TOPICS = 4;
 
-/** A log on the upstream's word. */
+/** An unverified log from the upstream RPC provider. */
 export interface PublicLog {
   readonly number: number;
   readonly index: number;
   readonly blockHash: Hex;
-  /** The fields that geth gives, as text, so that no caller can change what is kept. */
+  /** The log in geth's JSON format, stored as a string so that callers cannot mutate the cached value. */
   readonly json: string;
 }
 
@@ -22,7 +22,9 @@ export function bytesOfLogs(logs: readonly PublicLog[]): number {
   return logs.reduce((sum, { json }) => sum + json.length, 0);
 }
 
-/** Reads the reply for a page; fails unless it has the shape of one. */
+/**
+ * Parses an eth_getLogs result. Throws unless all logs are well-formed, in order, and of this address and block range.
+ */
 export function publicLogsOf(sent: unknown, address: Hex, page: Range): PublicLog[] {
   try {
     check(Array.isArray(sent), 'they are no list');
@@ -53,7 +55,7 @@ function logOf(sent: unknown, address: Hex): PublicLog {
     blockNumber: number('blockNumber'),
     transactionIndex: number('transactionIndex'),
     logIndex: number('logIndex'),
-    // Not every node states the time.
+    // Not every execution client includes blockTimestamp in logs.
     blockTimestamp: isAbsent(fields.blockTimestamp) ? undefined : number('blockTimestamp'),
     removed: false,
   };

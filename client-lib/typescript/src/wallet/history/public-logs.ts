@@ -13,15 +13,15 @@ import type { LogFilter } from './log-filter.js';
 import { LogPages, MAX_PAGES } from './log-pages.js';
 import { bytesOfLogs, compareLogs, type PublicLog } from './public-log.js';
 
-/** Newer blocks are never kept, whatever the upstream calls finalized. */
+/** Logs less than this many blocks deep are never cached, even if the RPC provider calls their blocks finalized. */
 const MIN_DEPTH = 2 * ALIGNED;
-/** Some 100,000 logs. */
+/** Maximum size of an eth_getLogs response, about 100,000 logs. */
 const MAX_ANSWER_BYTES = MAX_CACHE_BYTES / 2;
 
-/** The work for one request. */
+/** The progress of one eth_getLogs request across its pages. */
 interface Search {
   readonly latest: Block;
-  readonly lastDeep: number;
+  readonly lastCacheable: number;
   readonly found: PublicLog[][];
   readonly timeoutBefore: Error | undefined;
   finalized?: number;
@@ -30,15 +30,19 @@ interface Search {
 }
 
 /**
- * Answers long requests for the logs of the contracts that the user has named, on the upstream's word. It gets an address
- * and whole sections of the chain; topics and exact bounds stay here.
+ * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts that the
+ * user has opted in. The provider sees only the address and coarse block ranges; topics and exact bounds are applied
+ * locally.
  */
 export class PublicLogs {
   private readonly cache = new LogCache();
-  /** One page is fetched at a time, so that a request that is repeated meanwhile finds it in the cache. */
+  /** Serializes fetches of log pages, so that a concurrent retry of a request finds the page in the cache. */
   private readonly fetching = new Turns(1);
   private readonly pages: ReadonlyMap<LogContract, LogPages>;
-  /** It also fails the searches that have waited meanwhile, or a wallet's retries would pile up. */
+  /**
+   * The last timeout of the RPC provider. It also fails the log queries queued behind it, so that retries do not pile
+   * up.
+   */
   private lastTimeout: Error | undefined;
 
   constructor(
@@ -49,18 +53,21 @@ export class PublicLogs {
     this.pages = new Map(limits.publicLogs.map((one) => [one, new LogPages(upstream, one.address)]));
   }
 
-  /** Returns whether a request is for named contracts alone, and reaches further back than verified blocks are searched. */
-  answers(filter: LogFilter, range: Range, latest: Block): boolean {
+  /**
+   * Returns whether to answer a query with unverified logs: it names only contracts that the user has opted in, and
+   * reaches further back than verified blocks are searched.
+   */
+  shouldAnswer(filter: LogFilter, range: Range, latest: Block): boolean {
     const { size } = filter.addresses;
     const reach = Math.max(sizeOf(range), latest.number - range.first);
     return size > 0 && this.contractsOf(filter).length === size && reach > this.limits.searchBlocks;
   }
 
-  /** Answers such a request. All is fetched before the topics are looked at. */
+  /** Answers eth_getLogs by fetching all logs of the filter's contracts, and only then matching the topics locally. */
   async logs(filter: LogFilter, range: Range, latest: Block): Promise<Json[]> {
     this.cache.forgetIfBeyond(latest.number);
-    const lastDeep = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
-    const search: Search = { latest, lastDeep, found: [], timeoutBefore: this.lastTimeout, bytes: 0, fetched: 0 };
+    const lastCacheable = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
+    const search: Search = { latest, lastCacheable, found: [], timeoutBefore: this.lastTimeout, bytes: 0, fetched: 0 };
     for (const contract of this.contractsOf(filter)) {
       await this.collect(search, contract, range);
     }
@@ -76,7 +83,7 @@ export class PublicLogs {
   }
 
   private async collect(search: Search, contract: LogContract, range: Range): Promise<void> {
-    const limit = range.last > search.lastDeep ? search.latest.number : search.lastDeep;
+    const limit = range.last > search.lastCacheable ? search.latest.number : search.lastCacheable;
     const end = Math.min(endOf(range.last), limit);
     for (let at = startOf(contract, range.first); at <= end;) {
       const rest = { first: at, last: limit };
@@ -87,7 +94,7 @@ export class PublicLogs {
             this.cache.from(contract, rest.first) ??
             this.sharingTimeouts(search, () => this.fetch(search, contract, rest, end)),
         ));
-      // More than the cache holds could never be completed by asking again.
+      // Reject a query whose logs exceed the cache: retries resume from the cache, so they could never complete it.
       search.bytes += bytesOfLogs(between(page, at, end));
       if (search.bytes > MAX_CACHE_BYTES) {
         throw tooMany(MAX_CACHE_BYTES);
@@ -112,25 +119,25 @@ export class PublicLogs {
   }
 
   private async fetch(search: Search, contract: LogContract, range: Range, end: number): Promise<Page> {
-    const { latest, lastDeep } = search;
+    const { latest, lastCacheable } = search;
     if (++search.fetched > MAX_PAGES) {
       throw upstreamError('other', `needs more than ${MAX_PAGES} pages for these logs`);
     }
     if (search.finalized === undefined) {
-      // A node that lags would leave out the logs of the blocks that it lacks.
+      // A lagging RPC provider would silently omit the logs of the blocks that it lacks.
       await this.upstream.requireBlock(latest);
-      search.finalized = (await this.upstream.finalized()) ?? lastDeep;
+      search.finalized = (await this.upstream.finalized()) ?? lastCacheable;
     }
-    const page = await this.pages.get(contract)!.first(this.beforeKept(contract, range), end - range.first + 1);
+    const page = await this.pages.get(contract)!.first(this.uncachedPrefix(contract, range), end - range.first + 1);
     const hashes = new Map(this.chain.knownFrom(latest.hash, MIN_DEPTH).map(({ number, hash }) => [number, hash]));
     if (page.logs.some(({ number, blockHash }) => (hashes.get(number) ?? blockHash) !== blockHash)) {
       throw upstreamError('other', "has sent logs of another branch than the parties'");
     }
-    this.cache.add(contract, { first: range.first, last: Math.min(page.last, lastDeep, search.finalized) }, page);
+    this.cache.add(contract, { first: range.first, last: Math.min(page.last, lastCacheable, search.finalized) }, page);
     return page;
   }
 
-  private beforeKept(contract: LogContract, range: Range): Range {
+  private uncachedPrefix(contract: LogContract, range: Range): Range {
     let last = endOf(range.first);
     while (last < range.last && this.cache.from(contract, last + 1) === undefined) {
       last += SECTION_BLOCKS;

@@ -4,19 +4,19 @@ import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import type { SentStore } from './sent-store.js';
 
-/** How geth, reth, Nethermind and Besu refuse a transaction that they have already. */
+/** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
 const IN_POOL = /already ?known|\bknown transaction/i;
 
-/** Sends the user's transactions, and remembers them. */
+/** Submits the user's transactions, and records them for later receipt and nonce queries. */
 export class Relay {
-  /** @param latestNumber never waits long, and never fails */
+  /** @param latestNumber returns the latest block number, if known; must be quick and never throw */
   constructor(
     private readonly node: Requests,
     private readonly sent: SentStore,
     private readonly latestNumber: () => number | undefined,
   ) {}
 
-  /** Answers eth_sendRawTransaction. A refusal has the node's own code and words. */
+  /** Answers eth_sendRawTransaction. A rejection keeps the execution client's own error code and message. */
   async sendRaw(raw: Hex): Promise<unknown> {
     const request = (): Promise<unknown> => this.node.request({ method: 'eth_sendRawTransaction', params: [raw] });
     const transaction = Transaction.parse(raw);
@@ -29,7 +29,7 @@ export class Relay {
     const record = { hash, pending: transaction.json(), sentAt: now };
     const accept = (): void => this.sent.add({ ...record, ...this.sent.find(hash), isAccepted: true, resentAt: now });
     if (before === undefined) {
-      // Before it is sent: it may be mined although no reply comes.
+      // Record the transaction before sending it: it may be mined even if no response arrives.
       this.sent.add({ ...record, isAccepted: false });
     }
     try {
@@ -49,7 +49,7 @@ export class Relay {
     return hash;
   }
 
-  /** Answers eth_sendTransaction: the wallet signs, and tells only the hash. */
+  /** Forwards eth_sendTransaction to the signing wallet, and records the hash, which is all that it returns. */
   async send(params: readonly unknown[]): Promise<unknown> {
     const sentAt = this.latestNumber();
     const hash: unknown = await this.node.request({ method: 'eth_sendTransaction', params });

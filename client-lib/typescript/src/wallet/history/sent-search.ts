@@ -4,19 +4,25 @@ import { ALIGNED, piecesOf } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import { within } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
-import { notAtHand } from '../blocks/header-chain.js';
+import { notCachedError } from '../blocks/header-chain.js';
 import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { BlockQueries } from './block-queries.js';
 import type { SentStore } from './sent-store.js';
 import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
 
-/** The relay may lag, and take a transaction that is in a block already. */
-const EARLIER = 2;
-/** No reorg since the Merge was nearly so deep, and a wallet stays in use for longer after it has seen a receipt. */
+/**
+ * The search for a transaction starts this many blocks before it was sent, since a lagging RPC endpoint may accept one
+ * that is already mined.
+ */
+const LOOKBACK_BLOCKS = 2;
+/**
+ * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep, and the
+ * wallet prefetches blocks for longer than this after a receipt query.
+ */
 const SETTLED_DEPTH = 32;
 const MAX_WAIT_MILLIS = 25_000;
 
-/** Looks for what became of sent transactions, from the block at which each was sent, however long ago. */
+/** Finds out whether the user's transactions were mined or replaced, by scanning all blocks since each was sent. */
 export class SentSearch {
   private readonly searching = new Map<Hex, Promise<SentTransaction | undefined>>();
 
@@ -25,35 +31,41 @@ export class SentSearch {
     private readonly blocks: BlockQueries,
   ) {}
 
-  /** Searches up to the latest block. If that takes long, it goes on in the background and this fails. */
+  /**
+   * Searches for a sent transaction up to the latest block. On a timeout this throws, and the search continues in the
+   * background.
+   */
   await(hash: Hex): Promise<SentTransaction | undefined> {
-    return within(MAX_WAIT_MILLIS, this.inTurn(hash), () =>
+    return within(MAX_WAIT_MILLIS, this.enqueueSearch(hash), () =>
       failed('The blocks since the transaction was sent are still being searched. Ask again.'),
     );
   }
 
-  /** Begins a search, unless one runs. Whoever needs it hears why it has failed. */
+  /**
+   * Starts a background search for a sent transaction, unless one is running. Errors are ignored: a request for the
+   * receipt searches again and reports them.
+   */
   advance(hash: Hex): void {
     if (!this.searching.has(hash)) {
-      this.inTurn(hash).catch(() => {});
+      this.enqueueSearch(hash).catch(() => {});
     }
   }
 
-  /** Returns whether the search for a transaction can go on in blocks that are fetched anyway. */
+  /** Returns whether the search for a sent transaction needs only prefetched blocks, and so causes no extra traffic. */
   needsNoFetch({ searched, sentAt }: SentTransaction, latest: Block): boolean {
     const { store } = this.blocks;
-    const since = (sentAt ?? latest.number - ALIGNED) - EARLIER;
+    const since = (sentAt ?? latest.number - ALIGNED) - LOOKBACK_BLOCKS;
     if (searched === undefined) {
       return store.isFollowed(latest, since);
     }
-    // After a reorg the search begins further back.
+    // If the last searched block was reorged out, the search restarts up to 64 blocks earlier.
     const isOnChain =
       store.chain.knownFrom(latest.hash, latest.number - searched.number + 1).at(-1)?.hash === searched.hash;
     return store.isFollowed(latest, isOnChain ? searched.number : Math.max(since, searched.number - ALIGNED));
   }
 
-  /** Searches for a transaction when the search for it that runs has ended. */
-  private inTurn(hash: Hex): Promise<SentTransaction | undefined> {
+  /** Queues a search for this transaction behind any search for it that is already running. */
+  private enqueueSearch(hash: Hex): Promise<SentTransaction | undefined> {
     const next = (): Promise<SentTransaction | undefined> => this.searchOwn(hash);
     const search = (this.searching.get(hash) ?? Promise.resolve()).then(next, next).finally(() => {
       if (this.searching.get(hash) === search) {
@@ -66,22 +78,23 @@ export class SentSearch {
 
   /** Searches from the block at which a transaction was sent up to the latest one. */
   private async searchOwn(hash: Hex): Promise<SentTransaction | undefined> {
-    // Only now: with a block from before the wait, another search's progress would look like a reorg.
+    // Read the head only after the previous search has ended: against an older head, its progress would look like a
+    // reorg.
     const latest = await this.blocks.names.head.latest();
     const known = this.sent.find(hash);
     if (known === undefined) {
       return undefined;
     }
     const { store } = this.blocks;
-    const since = store.chain.isCovered
-      ? Math.min(store.firstOfSuffix(latest), latest.number) + EARLIER
+    const since = store.chain.hasCoverTraffic
+      ? Math.min(store.firstOfSuffix(latest), latest.number) + LOOKBACK_BLOCKS
       : Math.max(0, latest.number - ALIGNED);
     const { searched, sentAt = since } = known;
     let one: SentTransaction = { ...known, sentAt };
-    if (store.chain.isCovered && one.outcome === undefined && !this.needsNoFetch(one, latest)) {
+    if (store.chain.hasCoverTraffic && one.outcome === undefined && !this.needsNoFetch(one, latest)) {
       return this.searchAfterGap(one, latest);
     }
-    let first = Math.max(0, Math.min(sentAt, latest.number) - EARLIER);
+    let first = Math.max(0, Math.min(sentAt, latest.number) - LOOKBACK_BLOCKS);
     if (searched !== undefined && (await this.isOnChain(one, searched, latest))) {
       first = searched.number + 1;
     } else if (searched !== undefined) {
@@ -96,14 +109,17 @@ export class SentSearch {
     return one;
   }
 
-  /** Under cover traffic, searches the blocks at hand. The gap before them stays to be searched, unless they have it. */
+  /**
+   * Searches only the cached blocks for a sent transaction, because cover traffic forbids fetching the older ones that
+   * were missed. Without a match, throws and records no progress.
+   */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {
       if ((await outcomeIn(found.block, one, async () => found)) !== undefined) {
         return this.search(one, found.header.number, latest);
       }
     }
-    throw notAtHand('The blocks since the transaction was sent are not all at hand, and it is in none that is.');
+    throw notCachedError('The blocks since the transaction was sent are not all cached, and it is in none that is.');
   }
 
   private async isOnChain(
@@ -118,7 +134,7 @@ export class SentSearch {
     if (!one.isSettled) {
       return (await this.blocks.store.headerSinceSent(latest, number)).hash === hash;
     }
-    // No reorg is that deep, but a test chain may have begun anew.
+    // The block is too deep for a reorg, but a devnet may have been reset, so check it against cached headers.
     const known = chain.knownFrom(latest.hash, latest.number - number + 1).at(-1);
     return known?.number !== number || known.hash === hash;
   }
@@ -126,7 +142,7 @@ export class SentSearch {
   private async search(from: SentTransaction, first: number, latest: Block): Promise<SentTransaction> {
     let one = from;
     for (const piece of piecesOf({ first, last: latest.number })) {
-      for (const block of await this.blocks.store.sinceSent(latest, piece)) {
+      for (const block of await this.blocks.store.blocksSinceSent(latest, piece)) {
         const { number, hash } = block.header;
         const outcome = await outcomeIn(block, one, () => this.blocks.store.receiptsSinceSent(latest, piece, number));
         one = { ...one, searched: { number, hash }, outcome };

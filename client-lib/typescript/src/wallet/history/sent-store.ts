@@ -4,14 +4,19 @@ import type { Hex } from '../../hex.js';
 import type { Json } from '../blocks/rlp-shape.js';
 import { isRecent, type SentTransaction } from './sent-transaction.js';
 
-/** Fewer than the gateway keeps: a page's storage holds some 5 million characters. */
+/**
+ * Maximum number of stored transactions. It is low because a browser's localStorage holds about 5 million characters.
+ */
 const MAX_TRANSACTIONS = 256;
-/** The newest transactions keep their blocks while those have so many transactions together: some 20 of mainnet. */
+/**
+ * Size limit, in transaction hashes, of the blocks stored with the user's transactions: about 20 mainnet blocks. The
+ * oldest blocks are dropped first.
+ */
 const MAX_KEPT_HASHES = 8192;
-/** A block's other fields take the room of so many hashes. */
+/** The storage cost of a block's header fields, as an equivalent number of transaction hashes. */
 const HEADER_HASHES = 64;
 
-/** The transactions that were sent, where they outlive a page. Secret. */
+/** Stores the transactions that the user has sent, in storage that survives a page reload. Holds private user data. */
 export class SentStore {
   private text = '';
   private parsed: readonly SentTransaction[] = [];
@@ -21,7 +26,9 @@ export class SentStore {
     private readonly key: string,
   ) {}
 
-  /** Returns all, oldest first. Another tab may have added some. */
+  /**
+   * Returns all sent transactions, oldest first. Rereads the storage, since another browser tab may have added some.
+   */
   all(): readonly SentTransaction[] {
     try {
       const text = this.notes.getItem(this.key) ?? '';
@@ -30,7 +37,7 @@ export class SentStore {
         this.parsed = (JSON.parse(text) as SentTransaction[]).filter(({ hash }) => typeof hash === 'string');
       }
     } catch {
-      // What is in memory has to do.
+      // The storage is unreadable or corrupt, so use the copy in memory.
     }
     return this.parsed;
   }
@@ -39,33 +46,38 @@ export class SentStore {
     return this.all().find((one) => one.hash === hash);
   }
 
-  /** Returns the number of the block with this hash, if one of the transactions is in it. */
+  /** Returns the number of the block with this hash, if one of the user's transactions was mined or replaced in it. */
   numberOfBlock(hash: Hex): number | undefined {
     return this.all().find(({ outcome, searched }) => outcome && searched?.hash === hash)?.searched?.number;
   }
 
-  /** Returns the block with this hash, if it is kept with a transaction that is deep in the chain. */
+  /**
+   * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
+   * transactions and is too deep for a reorg. Makes no network request.
+   */
   settledBlock(hash: Hex): Json | undefined {
     return this.all().find(({ isSettled, outcome }) => isSettled && outcome?.block?.hash === hash)?.outcome?.block;
   }
 
-  /** Adds a transaction as the newest, in place of what was known of it. The oldest goes if there are too many. */
+  /** Stores a transaction as the newest, replacing any record with the same hash. Evicts the oldest when full. */
   add(sent: Omit<SentTransaction, 'sequence'>): void {
     const sequence = (this.all().at(-1)?.sequence ?? 0) + 1;
-    this.keep([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }].slice(-MAX_TRANSACTIONS));
+    this.save([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }].slice(-MAX_TRANSACTIONS));
   }
 
-  /** Notes the progress of a search, unless the transaction was sent again or removed meanwhile. */
+  /** Saves how far the chain has been searched for a transaction, unless it was resent or removed meanwhile. */
   update(sent: SentTransaction): void {
     const all = this.all().map((one) => (one.hash === sent.hash && one.sequence === sent.sequence ? sent : one));
-    this.keep(withoutOldBlocks(all));
+    this.save(withoutOldBlocks(all));
   }
 
   remove(hash: Hex): void {
-    this.keep(this.all().filter((one) => one.hash !== hash));
+    this.save(this.all().filter((one) => one.hash !== hash));
   }
 
-  /** Returns whether a node would still have this transaction in its pool, if it is in no block. */
+  /**
+   * Returns whether an unmined transaction should still be in the mempool: it was accepted recently, and not replaced.
+   */
   isPending(one: SentTransaction, block: Block): boolean {
     const replaces = (other: SentTransaction): boolean =>
       other.isAccepted &&
@@ -75,7 +87,7 @@ export class SentStore {
     return isRecent(one, block) && !this.all().some(replaces);
   }
 
-  /** Returns the nonce that follows on an account's pending transactions. */
+  /** Returns the sender's pending nonce: the first from `nonce` on that none of its pending transactions uses. */
   nextNonce(sender: Hex, nonce: number, block: Block): number {
     const own = this.all().filter((one) => isRecent(one, block) && one.pending?.from === sender);
     const used = new Set(own.map(({ pending }) => Number(pending?.nonce)));
@@ -86,14 +98,14 @@ export class SentStore {
     return next;
   }
 
-  private keep(all: readonly SentTransaction[]): void {
+  private save(all: readonly SentTransaction[]): void {
     this.parsed = all;
     try {
       const text = JSON.stringify(all);
       this.notes.setItem(this.key, text);
       this.text = text;
     } catch {
-      // The storage is full. They are forgotten with the page.
+      // The storage is full, so the transactions stay only in memory, and are lost when the page closes.
     }
   }
 }

@@ -4,14 +4,20 @@ import { ALIGNED } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
 
-/** So many blocks, some three hours, a transaction counts as pending. Nodes drop one after about that time. */
+/** Number of blocks (about three hours) for which a sent transaction counts as pending. Mempools drop it about then. */
 export const PENDING_BLOCKS = 1024;
 
-/** What wallets get for a hash. The first two are null if there is no such transaction, as when another has used its nonce. */
+/**
+ * The results of eth_getTransactionByHash and eth_getTransactionReceipt for one hash. Both are JSON null if the
+ * transaction does not exist, as when another with its nonce was mined.
+ */
 export interface Outcome {
   readonly transaction: Json | null;
   readonly receipt: Json | null;
-  /** Has the hashes of its transactions. MetaMask asks for it before it believes a receipt. */
+  /**
+   * The block that contains the transaction, with transaction hashes only. MetaMask fetches it before accepting a
+   * receipt.
+   */
   readonly block?: Json | undefined;
 }
 
@@ -25,23 +31,25 @@ export function outcomeOf(receipts: BlockReceipts, index: number): Outcome {
   };
 }
 
-/** A transaction that went to the wallet or the relay, and how far it was looked for. Secret. */
+/** A transaction that the user has sent, and the progress of the search for it on chain. Holds private user data. */
 export interface SentTransaction {
   readonly hash: Hex;
-  /** Its JSON while it is in no block; unknown if a wallet has signed it. */
+  /** The pending transaction in JSON-RPC form; undefined after eth_sendTransaction, which returns only the hash. */
   readonly pending?: Json | undefined;
-  /** Orders the transactions with one nonce. */
+  /** Submission order: among transactions with the same sender and nonce, the highest replaces the others. */
   readonly sequence: number;
-  /** False while the relay has not said that it took it. */
+  /** Whether the RPC endpoint to which the transaction was sent has acknowledged it. */
   readonly isAccepted: boolean;
-  /** The latest block when it was first sent, if there was one. */
+  /** The latest block number when the transaction was first sent, if known. */
   readonly sentAt?: number | undefined;
-  /** The one when it was last sent. */
+  /** The latest block number when the transaction was last sent. */
   readonly resentAt?: number | undefined;
-  /** The last block that was looked through; the one of the outcome if there is any. */
+  /** The last block searched for the transaction. Once it is mined or replaced, the block in which that happened. */
   readonly searched?: Pick<Block, 'number' | 'hash'> | undefined;
   readonly outcome?: Outcome | undefined;
-  /** Whether the outcome's block was seen deep in the chain. */
+  /**
+   * Whether the block in which the transaction was mined or replaced has enough confirmations to be treated as final.
+   */
   readonly isSettled?: boolean;
 }
 

@@ -12,16 +12,18 @@ import { ageOf, NONE, type Outcome, outcomeOf, PENDING_BLOCKS, type SentTransact
 
 const MAX_AWAITED = 4096;
 
-/** Finds transactions and receipts by their hashes: the user's own however old, those of others within a limit. */
+/** Finds transactions and receipts by hash: at any age if this wallet sent them, otherwise only in recent blocks. */
 export class TransactionQueries {
-  /** Hashes whose receipts were asked for in vain. Secret. */
+  /** Transaction hashes for which eth_getTransactionReceipt has found nothing. Private user data. */
   private readonly awaited = new Recent<Hex, true>(MAX_AWAITED);
   private readonly search: SentSearch;
 
-  /** @param keepGoing hears at which block a transaction is open */
+  /**
+   * @param keepFollowing called with the latest block while a transaction is pending, to keep block prefetching active
+   */
   constructor(
     private readonly blocks: BlockQueries,
-    private readonly keepGoing: (latest: Block) => void,
+    private readonly keepFollowing: (latest: Block) => void,
     private readonly sent: SentStore,
   ) {
     this.search = new SentSearch(sent, blocks);
@@ -40,37 +42,39 @@ export class TransactionQueries {
   /** Answers eth_getTransactionByHash. */
   async transaction(hash: Hex): Promise<Json | null> {
     const outcome = await this.find(hash);
-    // Who has asked for the receipt waits for a transaction that was sent elsewhere, and takes null for "not yet".
+    // A caller that has already polled for the receipt awaits a transaction sent elsewhere, and reads null as "not
+    // mined yet". Other callers get an error.
     if (outcome === undefined && !this.awaited.get(hash)) {
       throw this.notFound();
     }
     return (outcome ?? NONE).transaction;
   }
 
-  /** Looks for the transactions that are open in new blocks, and keeps the follower going for them. */
+  /** Searches new blocks for the user's pending transactions, and keeps block prefetching active while any remain. */
   advance(latest: Block): void {
     for (const one of this.sent.all()) {
-      const isFree = !this.blocks.store.areFromParties || this.search.needsNoFetch(one, latest);
-      if (isFree && !one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
+      const maySearch = !this.blocks.store.areFromParties || this.search.needsNoFetch(one, latest);
+      if (maySearch && !one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
         if (one.outcome === undefined) {
-          this.keepGoing(latest);
+          this.keepFollowing(latest);
         }
         this.search.advance(one.hash);
       }
     }
   }
 
-  /** Returns what a wallet gets for a hash; nothing if the transaction may be older than the search has reached. */
+  /** Looks up a transaction and its receipt; undefined if it is not found but may be older than the searched blocks. */
   private async find(hash: Hex): Promise<Outcome | undefined> {
     const { store, names } = this.blocks;
     const latest = await names.head.latest();
     const own = await this.own(hash, latest);
     let outcome = own?.outcome;
     if (outcome === undefined && own !== undefined && store.areFromParties) {
-      // A relay may take one that was mined before. A suffix would tell the parties that the wallet waits.
-      outcome = outcomeIn(store.parties.atHand(), hash, ({ header }) => names.chain.links(latest, header));
-    } else if (outcome === undefined && !(own !== undefined && isExpected(own, latest))) {
-      outcome = await this.ofOthers(hash, latest);
+      // The transaction may have been mined before we submitted it. Check only cached blocks: fetching more would tell
+      // the PIR servers that the wallet awaits a receipt.
+      outcome = outcomeIn(store.parties.cached(), hash, ({ header }) => names.chain.descendsFrom(latest, header));
+    } else if (outcome === undefined && !(own !== undefined && isRecentlyAccepted(own, latest))) {
+      outcome = await this.searchRecentBlocks(hash, latest);
     }
     if (outcome !== undefined) {
       return outcome;
@@ -85,13 +89,13 @@ export class TransactionQueries {
   private async own(hash: Hex, latest: Block): Promise<SentTransaction | undefined> {
     const known = this.sent.find(hash);
     if (known?.outcome === undefined) {
-      this.keepGoing(latest);
+      this.keepFollowing(latest);
     }
-    // A copy, since libraries change what they get.
+    // Return a deep copy, since client libraries mutate the results that they receive.
     return known && structuredClone(await this.search.await(hash));
   }
 
-  private async ofOthers(hash: Hex, latest: Block): Promise<Outcome | undefined> {
+  private async searchRecentBlocks(hash: Hex, latest: Block): Promise<Outcome | undefined> {
     const { store, names } = this.blocks;
     const inSuffix = store.areFromParties ? outcomeIn(await store.suffix(latest), hash) : undefined;
     if (inSuffix !== undefined) {
@@ -99,22 +103,23 @@ export class TransactionQueries {
     }
     const last = store.areFromParties ? store.firstOfSuffix(latest) - 1 : latest.number;
     const searched = { first: this.searchedFrom(latest), last };
-    for (const block of store.findAtHand(hash)) {
-      // The newer blocks are searched in whole ranges below, whichever of them are at hand.
+    for (const block of store.findCached(hash)) {
+      // Use a cached match only if it is older than the search range. That range is scanned below regardless of the
+      // cache.
       if (block.number < searched.first && (await names.chain.header(latest, block.number)).hash === block.hash) {
-        return outcomeIn([await store.one(latest, block.number)], hash);
+        return outcomeIn([await store.blockWithReceipts(latest, block.number)], hash);
       }
     }
     for (const range of piecesOf(searched).reverse()) {
       const block = await store.find(latest, range, hash);
       if (block !== undefined) {
-        return outcomeIn([await store.one(latest, block.number)], hash);
+        return outcomeIn([await store.blockWithReceipts(latest, block.number)], hash);
       }
     }
     return undefined;
   }
 
-  /** Returns the oldest block in which a transaction of others is searched. */
+  /** Returns the oldest block to search for a transaction that this wallet did not send. */
   private searchedFrom(latest: Block): number {
     const { store, limits } = this.blocks;
     const oldest = Math.max(0, latest.number - limits.searchBlocks + 1);
@@ -123,12 +128,15 @@ export class TransactionQueries {
       : around(oldest, oldest).first;
   }
 
-  /** Null would mean that there is no such transaction; a wallet would call a paid one dropped. */
+  /**
+   * Returns the error for a transaction outside the searched blocks. Answering null could make a wallet show a mined
+   * transaction as dropped.
+   */
   private notFound(): ProviderError {
     const { store, limits } = this.blocks;
     const count = store.upstream ? limits.searchBlocks : store.parties.reach;
-    const searched = store.chain.isCovered
-      ? 'the blocks that cover traffic has at hand'
+    const searched = store.chain.hasCoverTraffic
+      ? 'the blocks that cover traffic has cached'
       : `the last ${count} blocks (searchBlocks; more than 256 need an upstream)`;
     return failed(
       `The transaction is not in ${searched}, and was not sent through this provider. It may be pending, or older. To get ` +
@@ -152,11 +160,11 @@ function outcomeIn(
 }
 
 /**
- * Returns whether the user's transaction is looked for in new blocks alone. A relay may take one that was mined long
- * before, or not answer. So one that does not come is searched like those of others, once the upstream has seen from the
- * following of blocks that it does not.
+ * Returns whether the user's transaction was accepted so recently that only new blocks are searched for it. Otherwise
+ * older blocks are searched too, since it may have been mined before we submitted it. By then, continued prefetching
+ * has already shown the RPC provider that it has not appeared.
  */
-function isExpected({ isAccepted, sentAt }: SentTransaction, latest: Block): boolean {
+function isRecentlyAccepted({ isAccepted, sentAt }: SentTransaction, latest: Block): boolean {
   const since = around(latest.number, latest.number).first - ALIGNED;
   return isAccepted && (sentAt ?? since) >= since;
 }

@@ -15,12 +15,13 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.server.ethereum.HeaderFields;
 
 /**
- * The price of blob gas in a chain's blocks. It follows from the header's excess and a schedule that no header states (EIP-4844,
- * EIP-7892). On mainnet, Sepolia and Hoodi the block's fork tells the schedule. On other chains it may be any that Ethereum has
- * had.
+ * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892), which is not in
+ * the header. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every schedule
+ * that Ethereum has used is a candidate.
  *
- * @param stated the current schedule, if both parties state one
- * @param trustsParties whether that is believed, as it is without a source of headers. Else it must be one of the above
+ * @param stated the current blob schedule, if both PIR servers report the same one
+ * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has
+ *     configured no trusted header source
  */
 public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> stated, boolean trustsParties) {
     static final long GAS_PER_BLOB = 1 << 17;
@@ -33,48 +34,51 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     /** The execution gas whose price is a blob's reserve price (EIP-7918). */
     private static final long BLOB_BASE_COST = 1 << 13;
 
-    /** Of mainnet, Sepolia and Hoodi, by chain id. */
+    /** Fork activation times of mainnet, Sepolia and Hoodi, by chain id. */
     private static final Map<Long, ForkTimes> FORK_TIMES = Map.of(
             1L, new ForkTimes(1_764_798_551, 1_765_290_071, 1_767_747_671),
             11_155_111L, new ForkTimes(1_760_427_360, 1_761_017_184, 1_761_607_008),
             560_048L, new ForkTimes(1_761_677_592, 1_762_365_720, 1_762_955_544));
 
-    /** Far above what anybody could pay for; bounds the series below. */
+    /** Cap on excessBlobGas, far above any affordable fee, so that EIP-4844's fake_exponential ends quickly. */
     private static final BigInteger MAX_EXCESS = BigInteger.TWO.pow(33);
 
-    /** When the forks came that changed the price and not the header, in seconds since 1970. */
+    /** Activation times, in Unix seconds, of the forks that changed blob pricing without adding a header field. */
     private record ForkTimes(long osaka, long bpo1, long bpo2) {}
 
-    /** Returns the prices without the parties' word. */
+    /** Uses only the built-in blob schedules, ignoring any that the PIR servers report. */
     BlobPrices(long chainId) {
         this(chainId, Optional::empty, false);
     }
 
-    /** Returns the price in a block; empty if several remain possible. */
+    /** Returns the block's blob base fee; empty if the candidate blob schedules give different fees. */
     Optional<BigInteger> of(BlockHeader header) {
         return of(header, List.of());
     }
 
-    /** Returns the price in the block after this one, if no fork comes; empty if several remain possible. */
+    /** Returns the next block's blob base fee, assuming no fork; empty if the candidate blob schedules disagree. */
     Optional<BigInteger> after(BlockHeader header) {
         return has(header, "excessBlobGas")
-                ? agreed(header, schedule -> price(nextExcess(header, schedule), schedule))
+                ? ifSchedulesAgree(header, schedule -> price(nextExcess(header, schedule), schedule))
                 : Optional.of(BigInteger.ZERO);
     }
 
-    /** Returns which share of its room for blobs a block has used; empty if several remain possible. */
+    /** Returns blobGasUsed divided by the block's blob gas limit; empty if the candidate blob schedules disagree. */
     Optional<Double> usedRatio(BlockHeader header) {
         double used =
                 HeaderJson.number(header, "blobGasUsed").orElse(BigInteger.ZERO).doubleValue();
-        return agreed(header, schedule -> used / (schedule.max() * GAS_PER_BLOB));
+        return ifSchedulesAgree(header, schedule -> used / (schedule.max() * GAS_PER_BLOB));
     }
 
-    private <T> Optional<T> agreed(BlockHeader header, Function<BlobSchedule, T> value) {
+    private <T> Optional<T> ifSchedulesAgree(BlockHeader header, Function<BlobSchedule, T> value) {
         List<T> values = schedules(header).stream().map(value).distinct().toList();
         return Optional.of(values.getFirst()).filter(_ -> values.size() == 1);
     }
 
-    /** Headers of Prague and Osaka look alike. On an unknown chain the newer rules count, as they do for calls. */
+    /**
+     * The blob reserve price (EIP-7918) applies from Osaka on. Prague and Osaka headers have the same fields, so on a
+     * chain with unknown fork times Osaka is assumed, as it is for eth_call.
+     */
     private BigInteger nextExcess(BlockHeader header, BlobSchedule schedule) {
         BigInteger excess = HeaderJson.number(header, "excessBlobGas").orElseThrow();
         BigInteger used = HeaderJson.number(header, "blobGasUsed").orElseThrow();
@@ -98,30 +102,33 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the price in a block, given the prices that a node states for it. It is empty if the node contradicts the header,
-     * as it does after a fork that this release does not know, or if several prices remain possible.
+     * Returns the block's blob base fee, using the fees that an RPC provider reported to choose among the candidate
+     * blob schedules. The result is empty if no candidate matches (as after an unknown fork), or several fees remain.
      */
     Optional<BigInteger> of(BlockHeader header, List<JsonNode> sent) {
-        List<BigInteger> fitting = possible(header).stream()
+        List<BigInteger> matching = candidatePrices(header).stream()
                 .filter(price -> sent.stream().map(BlobPrices::statedPrice).allMatch(Optional.of(price)::equals))
                 .toList();
-        return fitting.size() == 1 ? Optional.of(fitting.getFirst()) : Optional.empty();
+        return matching.size() == 1 ? Optional.of(matching.getFirst()) : Optional.empty();
     }
 
-    /** Returns what a node states for the next block; empty if it is above {@link #maxNext}. */
+    /**
+     * Parses the blob base fee that an RPC provider reported for the next block; empty if it is malformed or above
+     * {@link #maxNext}.
+     */
     Optional<BigInteger> next(BlockHeader header, JsonNode sent) {
         return statedPrice(sent).filter(price -> price.compareTo(maxNext(header)) <= 0);
     }
 
-    /** Returns twice the price, which leaves room for some full blocks after this one. */
+    /** Returns an upper bound on upcoming blob base fees: twice this block's, which allows for a few full blocks. */
     BigInteger maxNext(BlockHeader header) {
-        return possible(header).stream()
+        return candidatePrices(header).stream()
                 .reduce(BigInteger.ZERO, BigInteger::max)
                 .shiftLeft(1);
     }
 
-    /** Returns the different prices that the block can have. Before Cancun that is 0, as nodes write it. */
-    private List<BigInteger> possible(BlockHeader header) {
+    /** Returns the block's distinct blob base fees under all candidate blob schedules. Before Cancun the fee is 0. */
+    private List<BigInteger> candidatePrices(BlockHeader header) {
         return HeaderJson.number(header, "excessBlobGas")
                 .map(excess -> schedules(header).stream()
                         .map(schedule -> price(excess, schedule))
@@ -130,7 +137,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
                 .orElse(List.of(BigInteger.ZERO));
     }
 
-    /** Returns the schedules that a block can have. */
+    /** Returns the blob schedules that may apply to a block, from the known forks and the PIR servers' report. */
     private List<BlobSchedule> schedules(BlockHeader header) {
         List<BlobSchedule> known = knownSchedules(header);
         return stated.get()
@@ -143,14 +150,17 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
                 .orElse(known);
     }
 
-    /** With a smaller fraction than any fork has had, the series of a price would not end in time. */
+    /** Sanity-checks a reported blob schedule. A tiny update fraction would make fake_exponential run too long. */
     private static boolean isUsable(BlobSchedule schedule) {
         return schedule.target() > 0
                 && schedule.max() >= schedule.target()
                 && schedule.baseFeeUpdateFraction() >= CANCUN.baseFeeUpdateFraction();
     }
 
-    /** The header's fields count before its time, since development chains take mainnet's id with other rules. */
+    /**
+     * Returns the built-in blob schedules that may apply to a block. The fork is inferred from the header's fields
+     * before its timestamp, because devnets reuse mainnet's chain id with other fork times.
+     */
     private List<BlobSchedule> knownSchedules(BlockHeader header) {
         ForkTimes forks = FORK_TIMES.get(chainId);
         if (forks == null) {
@@ -178,7 +188,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
         }
     }
 
-    /** Approximates e to the power of a quotient, as EIP-4844 prescribes. */
+    /** Computes the blob base fee with EIP-4844's fake_exponential. */
     private static BigInteger price(BigInteger excess, BlobSchedule schedule) {
         BigInteger numerator = excess.min(MAX_EXCESS);
         BigInteger denominator = BigInteger.valueOf(schedule.baseFeeUpdateFraction());

@@ -9,75 +9,76 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Fetches one part of blocks, their bodies or their receipts, and decides when a failure is tried again. For the receipts of
- * a new block the clock does that, not a wallet's polls: those end when something is found. Thread-safe.
+ * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Receipts of
+ * recent blocks are retried by a timer, not by the wallet's polling: polling stops when a transaction is found, which
+ * would reveal its block. Thread-safe.
  */
 final class BlockFetcher<T> {
-    /** The clock makes so many attempts, in about a minute, unless blocks are followed. */
+    /** Maximum number of attempts at a failing block (about a minute), unless every new block is being prefetched. */
     private static final int MAX_ATTEMPTS = 7;
 
     private static final long MAX_DELAY_MILLIS = 60_000;
-    /** A retry that is overdue by so long is not the clock's any more. */
+    /** If the timer's retry of a failed fetch is overdue by this long, a wallet request may retry the fetch itself. */
     private static final long OVERDUE_MILLIS = 30_000;
 
-    private static final long LASTING_MILLIS = 600_000;
+    private static final long PERMANENT_FAILURE_BACKOFF_MILLIS = 600_000;
     private static final int MAX_FAILURES = 16 * BlockRange.ALIGNED;
 
     private record Failure(BlockHeader header, RpcError error, int attempts, long dueAt) {}
 
     private final Upstream upstream;
-    private final boolean isOnTheClock;
-    private final Function<BlockHeader, Optional<T>> kept;
+    private final boolean hasRetryTimer;
+    private final Function<BlockHeader, Optional<T>> cached;
     private final Upstream.Fetch<BlockHeader, T> fetch;
     private final SharedFetches<Bytes32, T> fetching = new SharedFetches<>();
     private final Recent<Bytes32, Failure> failures = new Recent<>(MAX_FAILURES);
 
     /**
-     * @param isOnTheClock whether {@link #retry} is called
-     * @param kept finds what fetch has given before
+     * @param hasRetryTimer whether the owner calls {@link #retry} periodically
+     * @param cached looks up the cached result of an earlier fetch
      */
     BlockFetcher(
             Upstream upstream,
-            boolean isOnTheClock,
-            Function<BlockHeader, Optional<T>> kept,
+            boolean hasRetryTimer,
+            Function<BlockHeader, Optional<T>> cached,
             Upstream.Fetch<BlockHeader, T> fetch) {
-        this.isOnTheClock = isOnTheClock;
+        this.hasRetryTimer = hasRetryTimer;
         this.upstream = upstream;
-        this.kept = kept;
+        this.cached = cached;
         this.fetch = fetch;
     }
 
-    /** Returns whether asking again is of no use. */
-    static boolean willLast(RpcError error) {
+    /** Returns whether retrying is pointless: the block is pruned, or the response is too large. */
+    static boolean isPermanent(RpcError error) {
         return UpstreamFailure.PRUNED.caused(error) || UpstreamFailure.TOO_LARGE.caused(error);
     }
 
-    boolean isAtHand(BlockHeader header) {
-        return kept.apply(header).isPresent();
+    boolean isCached(BlockHeader header) {
+        return cached.apply(header).isPresent();
     }
 
     T get(BlockHeader header) throws InterruptedException {
-        Optional<T> found = kept.apply(header);
+        Optional<T> found = cached.apply(header);
         if (found.isPresent()) {
             return found.get();
         }
         Optional<Failure> failure = failures.find(header.block().hash())
-                .filter(one -> upstream.now() < one.dueAt() + (isOfTheClock(one) ? OVERDUE_MILLIS : 0));
+                .filter(one -> upstream.now() < one.dueAt() + (isRetriedByTimer(one) ? OVERDUE_MILLIS : 0));
         if (failure.isPresent()) {
             throw failure.get().error();
         }
         return attempt(header);
     }
 
-    private boolean isOfTheClock(Failure failure) {
-        return isOnTheClock && upstream.isNew(failure.header().block().number()) && !willLast(failure.error());
+    private boolean isRetriedByTimer(Failure failure) {
+        return hasRetryTimer && upstream.isRecent(failure.header().block().number()) && !isPermanent(failure.error());
     }
 
     private T attempt(BlockHeader header) throws InterruptedException {
         Bytes32 hash = header.block().hash();
         return fetching.once(hash, () -> {
             try {
-                Optional<T> found = kept.apply(header);
+                Optional<T> found = cached.apply(header);
                 T value = found.isPresent() ? found.get() : fetch.apply(header);
                 failures.removeIf(one -> one.header().block().hash().equals(hash));
                 return value;
@@ -90,16 +91,16 @@ final class BlockFetcher<T> {
     }
 
     private static long delayMillis(RpcError error, int attemptsBefore) {
-        if (willLast(error)) {
-            return LASTING_MILLIS;
+        if (isPermanent(error)) {
+            return PERMANENT_FAILURE_BACKOFF_MILLIS;
         }
         return attemptsBefore == 0 ? 0 : Math.min(1000L << Math.min(attemptsBefore, MAX_ATTEMPTS), MAX_DELAY_MILLIS);
     }
 
-    /** Tries those new blocks again whose time has come. */
+    /** Retries the failed fetches of recent blocks whose backoff has expired. */
     void retry(boolean isFollowing) throws InterruptedException {
         List<Failure> due = failures.all().stream()
-                .filter(one -> isOfTheClock(one) && one.dueAt() <= upstream.now())
+                .filter(one -> isRetriedByTimer(one) && one.dueAt() <= upstream.now())
                 .filter(one -> isFollowing || one.attempts() < MAX_ATTEMPTS)
                 .toList();
         var _ = Upstream.forAll(due, one -> {

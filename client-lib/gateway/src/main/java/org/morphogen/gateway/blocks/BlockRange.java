@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Consecutive blocks, both ends included. Older blocks are fetched only in aligned ranges of {@value #ALIGNED}, so that the
- * upstream cannot tell which of them is wanted.
+ * An inclusive range of block numbers. Older blocks are fetched only in whole aligned ranges of {@value #ALIGNED}, so
+ * that the upstream RPC provider cannot tell which block the user wants.
  */
 public record BlockRange(long first, long last) {
     public static final int ALIGNED = 64;
 
-    /** Returns the aligned range with this block, as far as the chain has it. */
+    /** Returns the aligned 64-block range that contains block {@code number}, cut off at block {@code newest}. */
     public static BlockRange around(long number, long newest) {
         long first = number - number % ALIGNED;
         return new BlockRange(first, Math.min(first + ALIGNED - 1, newest));
     }
 
-    /** Cuts the range where aligned ranges end. */
+    /** Splits the range at every multiple of 64 blocks. */
     public List<BlockRange> pieces() {
         return LongStream.iterate(first, from -> from <= last, from -> around(from, last).last + 1)
                 .mapToObj(from -> new BlockRange(from, around(from, last).last))

@@ -16,7 +16,10 @@ import org.morphogen.gateway.blocks.RlpShape.Struct;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.rlp.RlpReader;
 
-/** A block with the receipts that its header commits to. All that a receipt tells beyond them is derived. Immutable. */
+/**
+ * A block and its receipts, verified against the header's receiptsRoot. Receipt fields that the root does not cover,
+ * such as gasUsed and logIndex, are computed locally. Immutable.
+ */
 public final class BlockReceipts {
     private static final Struct LOG = Struct.of(
             "address topics data",
@@ -30,7 +33,7 @@ public final class BlockReceipts {
     private final long[] gasBefore;
     private final Optional<BigInteger> blobPrice;
 
-    /** Verifies what a node has sent; fails with IllegalArgumentException unless these are the block's receipts. */
+    /** Verifies an eth_getBlockReceipts result against receiptsRoot; throws IllegalArgumentException on a mismatch. */
     BlockReceipts(VerifiedBlock block, JsonNode sent, BlobPrices blobPrices) {
         this(
                 block,
@@ -41,7 +44,7 @@ public final class BlockReceipts {
         }
     }
 
-    /** Some nodes state a price of 0 for transactions without blobs. */
+    /** Only blob transactions count: some execution clients report a blobGasPrice of 0 for the other types. */
     private static List<JsonNode> statedPrices(VerifiedBlock block, JsonNode sent) {
         return IntStream.range(0, block.transactions().size())
                 .filter(i ->
@@ -50,7 +53,10 @@ public final class BlockReceipts {
                 .toList();
     }
 
-    /** Verifies a block with its receipts as a party sends it; fails with IllegalArgumentException or RlpException. */
+    /**
+     * Decodes the RLP of a block with its receipts, and verifies both against the header. Throws
+     * IllegalArgumentException or RlpException if they are invalid.
+     */
     static BlockReceipts ofRlp(BlockHeader header, byte[] rlp, BlobPrices blobPrices) {
         RlpReader parts = new RlpReader(rlp).list();
         VerifiedBlock block = VerifiedBlock.ofRlp(header, parts.list());
@@ -87,7 +93,7 @@ public final class BlockReceipts {
         }
     }
 
-    /** Returns the gas that a transaction has used. */
+    /** Returns the gas used by the transaction at this index of the block. */
     long gasUsed(int index) {
         return gasBefore[index + 1] - gasBefore[index];
     }
@@ -96,7 +102,7 @@ public final class BlockReceipts {
         return block;
     }
 
-    /** Returns a transaction's receipt as nodes do. */
+    /** Returns a transaction's receipt in the format of eth_getTransactionReceipt. */
     public ObjectNode receipt(int index) {
         ObjectNode transaction = block.transaction(index);
         ObjectNode receipt = decoded(index);
@@ -107,7 +113,7 @@ public final class BlockReceipts {
                 .put("gasUsed", Hex.of(gasUsed(index)))
                 .putNull("contractAddress");
         if (transaction.path("to").isNull()) {
-            receipt.put("contractAddress", block.transactions().get(index).created());
+            receipt.put("contractAddress", block.transactions().get(index).contractAddress());
         }
         int blobs = transaction.path("blobVersionedHashes").size();
         if (blobs > 0) {
@@ -128,7 +134,7 @@ public final class BlockReceipts {
         ObjectNode receipt = RECEIPT.decode(new RlpReader(receipts.get(index)));
         int logIndex = firstLogs[index];
         for (JsonNode log : receipt.path("logs")) {
-            block.located((ObjectNode) log, index)
+            block.withBlockPosition((ObjectNode) log, index)
                     .put(
                             "transactionHash",
                             block.transactions().get(index).hash().toString())

@@ -12,19 +12,23 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * The upstream's blocks and receipts, verified. What is fetched depends on numbers of blocks alone: the newest few come one by
- * one, all others in whole aligned ranges. Thread-safe.
+ * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. To hide which block the user wants,
+ * all but the newest few are fetched in whole aligned ranges of 64. Thread-safe.
  */
 public final class BlockStore {
-    /** Everybody asks for so many of the newest blocks. */
-    private static final int NEWEST = 4;
+    /**
+     * Number of blocks at the chain head that may be fetched singly: every wallet wants them, so that reveals nothing.
+     */
+    private static final int SINGLY_FETCHED_BLOCKS = 4;
 
     private final HeaderChain chain;
     private final Upstream upstream;
-    private final KeptBlocks kept;
+    private final BlockCache cache;
     private final BlockFetcher<VerifiedBlock> bodies;
     private final BlockFetcher<BlockReceipts> receipts;
-    /** The hashes of each block's transactions, which outlast the blocks, so that a search is not repeated. */
+    /**
+     * Transaction hashes by block hash. Entries outlive the cached blocks, so a repeated search need not refetch them.
+     */
     private final Recent<Bytes32, Index> indexes;
 
     private record Index(BlockInfo block, List<Bytes32> transactions) {
@@ -35,7 +39,7 @@ public final class BlockStore {
         }
     }
 
-    /** What a fetch has given: a value, or a failure that will last. */
+    /** The result of fetching one block: either a value or a permanent failure, such as pruned history. */
     private record Outcome<T>(Optional<T> value, Optional<RpcError> failure) {
         T get() {
             return value.orElseThrow(failure::orElseThrow);
@@ -46,143 +50,160 @@ public final class BlockStore {
         }
     }
 
-    /** @param searchBlocks how far back transactions are looked for, and how many blocks a request may span */
+    /** @param searchBlocks maximum number of blocks that a transaction search or a request for logs may span */
     public BlockStore(HeaderChain chain, Upstream upstream, int searchBlocks) {
         this.chain = chain;
         this.upstream = upstream;
-        this.kept = new KeptBlocks(searchBlocks, upstream::isNew);
-        this.bodies = new BlockFetcher<>(upstream, false, kept::body, this::fetchBody);
-        this.receipts = new BlockFetcher<>(upstream, true, kept::receipts, this::fetchReceipts);
+        this.cache = new BlockCache(searchBlocks, upstream::isRecent);
+        this.bodies = new BlockFetcher<>(upstream, false, cache::body, this::fetchBody);
+        this.receipts = new BlockFetcher<>(upstream, true, cache::receipts, this::fetchReceipts);
         this.indexes = new Recent<>(2 * searchBlocks + 5 * BlockRange.ALIGNED);
     }
 
-    /** Returns a block of the chain. No receipts are fetched for it. */
+    /** Returns the canonical block with this number, without fetching its receipts. */
     public VerifiedBlock block(BlockInfo newest, long number) throws InterruptedException {
         upstream.setNewest(newest);
         return inRange(newest, new BlockRange(number, number), bodies).getFirst();
     }
 
-    /** Returns a block that tells nothing of the user. */
+    /** Fetches one block without hiding it in a 64-block range. Only for blocks that reveal nothing about the user. */
     public VerifiedBlock single(BlockHeader header) throws InterruptedException {
         return bodies.get(header);
     }
 
-    /** Returns such a block with its receipts. */
+    /**
+     * Fetches one block and its receipts without hiding it in a 64-block range. Only for blocks that reveal nothing
+     * about the user, such as {@code latest}.
+     */
     public BlockReceipts singleWithReceipts(BlockHeader header) throws InterruptedException {
         return receipts.get(header);
     }
 
     private VerifiedBlock fetchBody(BlockHeader header) throws InterruptedException {
         VerifiedBlock block = upstream.block(header);
-        kept.add(block, Optional.empty());
+        cache.add(block, Optional.empty());
         indexes.add(block.hash(), Index.of(block));
         return block;
     }
 
     private BlockReceipts fetchReceipts(BlockHeader header) throws InterruptedException {
         BlockReceipts fetched = upstream.receipts(bodies.get(header));
-        kept.add(fetched.block(), Optional.of(fetched));
+        cache.add(fetched.block(), Optional.of(fetched));
         return fetched;
     }
 
-    /** Asks again, a few times, for the new blocks that could not be had. Call it on a clock. */
+    /** Retries failed fetches of recent blocks' receipts, a limited number of times each. Call it periodically. */
     public void retry(BlockInfo newest) throws InterruptedException {
         retry(newest, false);
     }
 
-    /** Does the same, but does not give up while blocks are followed. */
+    /**
+     * Retries failed fetches of recent blocks' receipts. Call it periodically. The number of attempts is limited,
+     * unless {@code isFollowing} says that every new block is being prefetched.
+     */
     public void retry(BlockInfo newest, boolean isFollowing) throws InterruptedException {
         upstream.setNewest(newest);
         receipts.retry(isFollowing);
     }
 
-    /** Returns blocks of the chain that lie in one aligned range, oldest first. */
+    /** Returns canonical blocks with their receipts, oldest first. {@code wanted} must not cross a multiple of 64. */
     public List<BlockReceipts> withReceipts(BlockInfo newest, BlockRange wanted) throws InterruptedException {
         upstream.setNewest(newest);
         return inRange(newest, wanted, receipts);
     }
 
     /**
-     * Returns such blocks for a search, also if their receipts cannot be had. New ones are fetched with their receipts all the
-     * same: fetching those when something is found would tell that moment.
+     * Returns the blocks in which to search for a transaction, even if their receipts are pruned. Receipts of recent
+     * blocks are prefetched too: fetching them only on a match would show the RPC provider when the transaction was
+     * found.
      */
-    public List<VerifiedBlock> toSearch(BlockInfo newest, BlockRange wanted) throws InterruptedException {
+    public List<VerifiedBlock> blocksToSearch(BlockInfo newest, BlockRange wanted) throws InterruptedException {
         upstream.setNewest(newest);
-        if (upstream.isNew(wanted.first())) {
+        if (upstream.isRecent(wanted.first())) {
             var _ = outcomes(newest, wanted, receipts);
         }
         return inRange(newest, wanted, bodies);
     }
 
-    private <T> List<T> inRange(BlockInfo newest, BlockRange wanted, BlockFetcher<T> part) throws InterruptedException {
-        return outcomes(newest, wanted, part).stream().map(Outcome::get).toList();
+    private <T> List<T> inRange(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher) throws InterruptedException {
+        return outcomes(newest, wanted, fetcher).stream().map(Outcome::get).toList();
     }
 
     /**
-     * A failure that may pass fails the whole range: if only those who want that block asked again, an upstream could find it by
-     * withholding blocks. One that will last is not asked for again, so it concerns only them.
+     * Fetches the wanted blocks, hiding older ones in their aligned 64-block range. A transient failure of any block
+     * fails the whole range: if only failures of the wanted block caused a retry, the RPC provider could identify it by
+     * withholding blocks. A permanent failure causes no retry, so it affects only its own block.
      */
-    private <T> List<Outcome<T>> outcomes(BlockInfo newest, BlockRange wanted, BlockFetcher<T> part)
+    private <T> List<Outcome<T>> outcomes(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher)
             throws InterruptedException {
-        List<BlockHeader> own = chain.headers(newest, wanted);
-        boolean isAtHand = upstream.isNew(wanted.first()) && own.stream().allMatch(part::isAtHand);
-        if (isAtHand || wanted.first() > newest.number() - NEWEST) {
-            return Upstream.forAll(own, header -> outcome(header, part));
+        List<BlockHeader> wantedHeaders = chain.headers(newest, wanted);
+        boolean isCached = upstream.isRecent(wanted.first()) && wantedHeaders.stream().allMatch(fetcher::isCached);
+        if (isCached || wanted.first() > newest.number() - SINGLY_FETCHED_BLOCKS) {
+            return Upstream.forAll(wantedHeaders, header -> outcome(header, fetcher));
         }
         BlockRange range = BlockRange.around(wanted.first(), newest.number());
         List<BlockHeader> all = chain.headers(newest, range);
-        requireUnpruned(all, part);
-        List<Outcome<T>> fetched = Upstream.forAll(all, header -> outcome(header, part));
+        requireUnpruned(all, fetcher);
+        List<Outcome<T>> fetched = Upstream.forAll(all, header -> outcome(header, fetcher));
         int skipped = (int) (wanted.first() - range.first());
-        return fetched.subList(skipped, skipped + own.size());
+        return fetched.subList(skipped, skipped + wantedHeaders.size());
     }
 
-    /** Nodes prune from the oldest block on, so the two ends of an old range tell whether to ask for the rest. */
-    private <T> void requireUnpruned(List<BlockHeader> range, BlockFetcher<T> part) throws InterruptedException {
-        List<BlockHeader> filled = range.stream()
-                .filter(header -> !upstream.isNew(header.block().number()))
+    /**
+     * Fails early if the RPC provider has pruned this range. Execution clients prune oldest first, so probing both ends
+     * of the range is enough.
+     */
+    private <T> void requireUnpruned(List<BlockHeader> range, BlockFetcher<T> fetcher) throws InterruptedException {
+        List<BlockHeader> nonEmpty = range.stream()
+                .filter(header -> !upstream.isRecent(header.block().number()))
                 .filter(header -> !Hex.hash(HeaderJson.of(header).path("transactionsRoot"))
                         .equals(AccountLeaf.EMPTY_ROOT))
                 .toList();
-        if (filled.size() > 2 && outcome(filled.getLast(), part).isPruned()) {
-            Outcome<T> first = outcome(filled.getFirst(), part);
+        if (nonEmpty.size() > 2 && outcome(nonEmpty.getLast(), fetcher).isPruned()) {
+            Outcome<T> first = outcome(nonEmpty.getFirst(), fetcher);
             if (first.isPruned()) {
                 throw first.failure().orElseThrow();
             }
         }
     }
 
-    private static <T> Outcome<T> outcome(BlockHeader header, BlockFetcher<T> part) throws InterruptedException {
+    private static <T> Outcome<T> outcome(BlockHeader header, BlockFetcher<T> fetcher) throws InterruptedException {
         try {
-            return new Outcome<>(Optional.of(part.get(header)), Optional.empty());
+            return new Outcome<>(Optional.of(fetcher.get(header)), Optional.empty());
         } catch (RpcError e) {
-            if (!BlockFetcher.willLast(e)) {
+            if (!BlockFetcher.isPermanent(e)) {
                 throw e;
             }
             return new Outcome<>(Optional.empty(), Optional.of(e));
         }
     }
 
-    /** Returns the block in an aligned range that has a transaction. */
+    /**
+     * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in {@code range}.
+     * The range must not cross a multiple of 64.
+     */
     public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction)
             throws InterruptedException {
         upstream.setNewest(newest);
-        List<Index> listed = chain.headers(newest, range).stream()
+        List<Index> candidates = chain.headers(newest, range).stream()
                 .flatMap(header -> indexes.find(header.block().hash()).stream())
                 .toList();
-        if (listed.size() < range.size() || upstream.isNew(range.first())) {
-            listed = toSearch(newest, range).stream().map(Index::of).toList();
+        if (candidates.size() < range.size() || upstream.isRecent(range.first())) {
+            candidates = blocksToSearch(newest, range).stream().map(Index::of).toList();
         }
-        return blocksWith(transaction, listed.stream()).findFirst();
+        return blocksWith(transaction, candidates.stream()).findFirst();
     }
 
-    /** Returns those blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
-    public List<BlockInfo> findAtHand(Bytes32 transaction) {
+    /**
+     * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
+     * RPC provider. Makes no network request.
+     */
+    public List<BlockInfo> findCached(Bytes32 transaction) {
         return blocksWith(transaction, indexes.all().stream()).toList();
     }
 
-    private static Stream<BlockInfo> blocksWith(Bytes32 transaction, Stream<Index> listed) {
-        return listed.filter(index -> index.transactions().contains(transaction))
+    private static Stream<BlockInfo> blocksWith(Bytes32 transaction, Stream<Index> candidates) {
+        return candidates.filter(index -> index.transactions().contains(transaction))
                 .map(Index::block);
     }
 }

@@ -9,40 +9,45 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Decides who is asked for a block: the parties for the newest ones, and the upstream for older ones, or for all while neither
- * party serves blocks. That depends on numbers of blocks alone. Thread-safe.
+ * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
+ * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers.
+ * Thread-safe.
  */
 public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<BlockStore> upstream) {
     public boolean areFromParties() {
         return parties.areServed();
     }
 
-    /** Returns whether this block and all newer ones come from the parties. */
+    /** Returns whether this block and all newer ones are fetched from the PIR servers rather than the RPC provider. */
     public boolean isFromParties(BlockInfo latest, long number) {
-        return areFromParties() && parties.reaches(latest, number);
+        return areFromParties() && parties.isInReach(latest, number);
     }
 
-    /** Returns whether this block and all newer ones come from the parties whether or not a request needs them. */
+    /** Returns whether this block and all newer ones are prefetched from the PIR servers regardless of any request. */
     public boolean isFollowed(BlockInfo latest, long number) {
         return areFromParties() && Math.max(0, number) >= parties.followedFrom(latest);
     }
 
-    /** Returns the first block of the longest suffix that the parties are asked for. */
+    /**
+     * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+     */
     public long firstOfSuffix(BlockInfo latest) {
         return parties.firstOfSuffix(latest);
     }
 
-    /** Fails unless somebody can be asked for a block. */
+    /** Throws if the PIR servers cannot supply this block and no upstream RPC provider is configured. */
     public void requireSource(BlockInfo latest, long number) {
         if (upstream.isEmpty() && !isFromParties(latest, number)) {
-            throw lacksUpstream();
+            throw noUpstreamError();
         }
     }
 
-    /** Returns the error for what is older than the parties are asked for. */
-    public RpcError lacksUpstream() {
-        if (chain.isCovered()) {
-            return HeaderChain.notAtHand("This needs blocks that are not at hand.");
+    /**
+     * Returns the error for a block that is too old for the PIR servers, when there is no RPC provider to fall back on.
+     */
+    public RpcError noUpstreamError() {
+        if (chain.hasCoverTraffic()) {
+            return HeaderChain.notCachedError("This needs blocks that are not cached.");
         }
         String raise = parties.reach() < PartyBlocks.MAX_SUFFIX
                 ? "--search-blocks raises that to " + PartyBlocks.MAX_SUFFIX + ". "
@@ -53,77 +58,95 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     private BlockStore store() {
-        return upstream.orElseThrow(this::lacksUpstream);
+        return upstream.orElseThrow(this::noUpstreamError);
     }
 
-    /** Returns a block of the chain. */
+    /** Returns the canonical block with this number. */
     public VerifiedBlock block(BlockInfo latest, long number) throws InterruptedException {
-        return isFromParties(latest, number) ? one(latest, number).block() : store().block(latest, number);
+        return isFromParties(latest, number) ? blockWithReceipts(latest, number).block() : store().block(latest, number);
     }
 
-    /** Returns a block that is named by a tag, and so tells nothing of the user. */
+    /**
+     * Returns a block requested by a tag such as {@code finalized}. A tag reveals nothing about the user, so the fetch
+     * need not be hidden in a range of blocks.
+     */
     public VerifiedBlock tagged(BlockInfo latest, BlockHeader header) throws InterruptedException {
         long number = header.block().number();
-        return isFromParties(latest, number) ? one(latest, number).block() : store().single(header);
+        return isFromParties(latest, number) ? blockWithReceipts(latest, number).block() : store().single(header);
     }
 
-    /** Returns such a block with its receipts. */
+    /** Returns a block requested by a tag such as {@code finalized}, with its receipts. */
     public BlockReceipts taggedWithReceipts(BlockInfo latest, BlockHeader header) throws InterruptedException {
         long number = header.block().number();
-        return isFromParties(latest, number) ? one(latest, number) : store().singleWithReceipts(header);
+        return isFromParties(latest, number) ? blockWithReceipts(latest, number) : store().singleWithReceipts(header);
     }
 
-    /** Returns a block of the chain with its receipts. */
-    public BlockReceipts one(BlockInfo latest, long number) throws InterruptedException {
+    /** Returns the canonical block with this number, with its receipts. */
+    public BlockReceipts blockWithReceipts(BlockInfo latest, long number) throws InterruptedException {
         return withReceipts(latest, new BlockRange(number, number)).getFirst();
     }
 
-    /** Returns blocks of the chain that lie in one aligned range, oldest first. */
+    /** Returns canonical blocks with their receipts, oldest first. {@code wanted} must not cross a multiple of 64. */
     public List<BlockReceipts> withReceipts(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         return isFromParties(latest, wanted.first())
                 ? parties.get(latest, wanted)
                 : store().withReceipts(latest, wanted);
     }
 
-    /** Returns the longest suffix, oldest first. A hash is searched in all of it, wherever it is. */
+    /**
+     * Returns all recent blocks that may be fetched from the PIR servers, oldest first. A search by hash always fetches
+     * all of them, so that the traffic does not reveal where the match is.
+     */
     public List<BlockReceipts> suffix(BlockInfo latest) throws InterruptedException {
         return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()));
     }
 
-    /** Returns blocks of one aligned range in which an own transaction is searched. The parties are asked as far as they reach. */
-    public List<VerifiedBlock> sinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
-        if (reachBack(latest, wanted.first())) {
+    /**
+     * Returns the blocks in which to search for a transaction that the user sent: from the PIR servers if they still
+     * store them, else from the RPC provider. {@code wanted} must not cross a multiple of 64.
+     */
+    public List<VerifiedBlock> blocksSinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
+        if (tryFetchOlderHeaders(latest, wanted.first())) {
             return Lists.transform(parties.getOlder(latest, wanted), BlockReceipts::block);
         }
         return isFromParties(latest, wanted.first())
                 ? Lists.transform(parties.get(latest, wanted), BlockReceipts::block)
-                : store().toSearch(latest, wanted);
+                : store().blocksToSearch(latest, wanted);
     }
 
-    /** Returns the receipts of the block in which that search of these blocks has found it, from whoever gave them. */
+    /**
+     * Returns the receipts of block {@code number}, in which the user's transaction was found. They come from the same
+     * source (PIR servers or RPC provider) that supplied the {@code searched} blocks.
+     */
     public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number)
             throws InterruptedException {
         BlockRange found = new BlockRange(number, number);
-        if (reachBack(latest, searched.first())) {
+        if (tryFetchOlderHeaders(latest, searched.first())) {
             return parties.getOlder(latest, found).getFirst();
         }
         return isFromParties(latest, searched.first())
-                ? one(latest, number)
+                ? blockWithReceipts(latest, number)
                 : store().withReceipts(latest, found).getFirst();
     }
 
-    /** Returns a header of the chain for that search. */
+    /**
+     * Returns a canonical header during the search for a transaction that the user sent, which may reach further back
+     * in the PIR servers' history than other requests.
+     */
     public BlockHeader headerSinceSent(BlockInfo latest, long number) throws InterruptedException {
-        var _ = reachBack(latest, number);
+        var _ = tryFetchOlderHeaders(latest, number);
         return chain.header(latest, number);
     }
 
-    /** If the parties keep a block that is older than any suffix, fetches the headers back to its range, and returns true. */
-    private boolean reachBack(BlockInfo latest, long number) {
+    /**
+     * If the block is older than those normally fetched from the PIR servers, but they still store it, fetches the
+     * headers back to the start of its 64-block range and returns true.
+     */
+    private boolean tryFetchOlderHeaders(BlockInfo latest, long number) {
         long first = BlockRange.around(number, number).first();
         boolean isOlder = areFromParties()
-                && !chain.isCovered()
-                && !parties.reaches(latest, number)
+                && !chain.hasCoverTraffic()
+                && !parties.isInReach(latest, number)
                 && latest.number() - first < PartyHistory.MAX_BLOCKS - BlockRange.ALIGNED;
         if (isOlder) {
             chain.fetchFromParties(latest, first);
@@ -131,19 +154,25 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return isOlder;
     }
 
-    /** Returns the block in an aligned range that has a transaction, by the upstream. */
+    /**
+     * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in {@code range}.
+     * The range must not cross a multiple of 64.
+     */
     public Optional<BlockInfo> find(BlockInfo latest, BlockRange range, Bytes32 transaction)
             throws InterruptedException {
         return store().find(latest, range, transaction);
     }
 
-    /** Returns those of the upstream's blocks with a transaction that were verified before, on the chain or not. Asks nobody. */
-    public List<BlockInfo> findAtHand(Bytes32 transaction) {
-        return upstream.map(store -> store.findAtHand(transaction)).orElse(List.of());
+    /**
+     * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
+     * RPC provider. Makes no network request.
+     */
+    public List<BlockInfo> findCached(Bytes32 transaction) {
+        return upstream.map(store -> store.findCached(transaction)).orElse(List.of());
     }
 
-    /** Returns the parties' blocks that are at hand, on the chain or not. Asks nobody. */
-    public List<BlockReceipts> atHand() {
-        return parties.atHand();
+    /** Returns the cached blocks from the PIR servers, canonical or not. Makes no network request. */
+    public List<BlockReceipts> cached() {
+        return parties.cached();
     }
 }

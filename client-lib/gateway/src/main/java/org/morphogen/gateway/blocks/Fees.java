@@ -15,7 +15,11 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Fees: computed from the parties' blocks, or else the upstream's word. What headers state comes from them. Thread-safe. */
+/**
+ * Answers the JSON-RPC fee methods. Fees are computed from verified blocks if the PIR servers supply them, and
+ * otherwise taken from the upstream RPC provider. Base fees and gas usage always come from verified headers.
+ * Thread-safe.
+ */
 public final class Fees {
     private static final BigInteger BASE_FEE_CHANGE = BigInteger.valueOf(8);
 
@@ -23,7 +27,7 @@ public final class Fees {
     private final ChainBlocks blocks;
     private final BlobPrices blobPrices;
     private final Optional<UpstreamFees> upstream;
-    /** Wallets ask again and again at one block. */
+    /** Caches the suggested priority fee by block hash, since wallets poll for it many times per block. */
     private final Recent<Bytes32, BigInteger> tips = new Recent<>(1);
 
     public Fees(HeaderChain chain, ChainBlocks blocks, BlobPrices blobPrices, Optional<Upstream> upstream) {
@@ -40,8 +44,8 @@ public final class Fees {
         }
         BlockInfo newest = latest.block();
         Optional<BigInteger> known = tips.find(newest.hash());
-        BlockRange range = new BlockRange(Math.max(1, newest.number() - Tips.BLOCKS + 1), newest.number());
-        return known.isPresent() ? known.get() : tips.add(newest.hash(), Tips.suggested(blocksOf(newest, range)));
+        BlockRange range = new BlockRange(Math.max(1, newest.number() - GasPriceOracle.BLOCKS + 1), newest.number());
+        return known.isPresent() ? known.get() : tips.add(newest.hash(), GasPriceOracle.suggestedTip(blocksOf(newest, range)));
     }
 
     /** Answers eth_gasPrice. */
@@ -51,7 +55,7 @@ public final class Fees {
                 : upstream().gasPrice(latest);
     }
 
-    /** Answers eth_blobBaseFee; empty before Cancun, where nodes answer null. */
+    /** Answers eth_blobBaseFee; empty before Cancun, where execution clients answer null. */
     public Optional<BigInteger> blobPrice(BlockHeader latest) throws InterruptedException {
         if (HeaderJson.number(latest, "excessBlobGas").isEmpty()) {
             return Optional.empty();
@@ -82,13 +86,16 @@ public final class Fees {
         }
         for (BlockReceipts block : percentiles.isEmpty() ? List.<BlockReceipts>of() : blocksOf(newest, range)) {
             ArrayNode rewards = history.withArrayProperty("reward").addArray();
-            Tips.rewards(block, percentiles).forEach(tip -> rewards.add(Hex.of(tip)));
+            GasPriceOracle.rewards(block, percentiles).forEach(tip -> rewards.add(Hex.of(tip)));
         }
         addBlobs(history, headers);
         return history;
     }
 
-    /** A list is left out if one of its values is not certain. */
+    /**
+     * Adds baseFeePerBlobGas and blobGasUsedRatio to an eth_feeHistory result. An array with an unknown value is
+     * omitted.
+     */
     private void addBlobs(ObjectNode history, List<BlockHeader> headers) {
         List<Optional<BigInteger>> prices = Stream.concat(
                         headers.stream().map(blobPrices::of), Stream.of(blobPrices.after(headers.getLast())))
@@ -114,14 +121,14 @@ public final class Fees {
     }
 
     private UpstreamFees upstream() {
-        return upstream.orElseThrow(blocks::lacksUpstream);
+        return upstream.orElseThrow(blocks::noUpstreamError);
     }
 
     private static BigInteger gasLimit(BlockHeader header) {
         return HeaderJson.number(header, "gasLimit").orElseThrow();
     }
 
-    /** EIP-1559. */
+    /** Computes the next block's base fee (EIP-1559). */
     private static BigInteger nextBaseFee(BlockHeader header) {
         BigInteger baseFee = HeaderJson.baseFee(header);
         BigInteger target = gasLimit(header).shiftRight(1).max(BigInteger.ONE);

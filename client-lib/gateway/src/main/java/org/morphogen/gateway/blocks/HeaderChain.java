@@ -12,32 +12,32 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The headers of the chain that ends in a given block: each is taken only if its child names its hash. The newest come from the
- * parties, and older ones from the upstream. Thread-safe.
+ * Fetches and caches block headers, verifying each by the parentHash links from a given head block. Recent headers come
+ * from the PIR servers, older ones from the upstream RPC provider. Thread-safe.
  */
 public final class HeaderChain {
-    /** All that the parties keep, and room for those that come while they are walked. */
+    /** Header cache size: the PIR servers' whole history, plus room for blocks that arrive while it is traversed. */
     private static final int MAX_HEADERS = PartyHistory.MAX_BLOCKS + 2048;
 
     private static final int MAX_NUMBERS = 1 << 16;
-    /** A year and a half of mainnet. */
+    /** Maximum number of cached skip pointers, each jumping 64 blocks back: a year and a half of mainnet. */
     private static final int MAX_SKIPS = 1 << 16;
-    /** Up to here, a source of headers is not asked. */
-    private static final int SHORT_WALK = 4 * BlockRange.ALIGNED;
+    /** Blocks up to this depth are verified by walking parent hashes, without asking the trusted header source. */
+    private static final int MAX_UNANCHORED_DEPTH = 4 * BlockRange.ALIGNED;
 
     private final Recent<Bytes32, BlockHeader> headers = new Recent<>(MAX_HEADERS);
-    /** Leads from the last block of an aligned range to that of the range before, so that a long way is walked once. */
+    /** Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, to shorten repeated walks. */
     private final Recent<Bytes32, Bytes32> skips = new Recent<>(MAX_SKIPS);
 
-    /** Outlasts the headers, so that the search for a hash is not repeated. */
+    /** Block numbers by hash. Entries outlive the cached headers, so a search by block hash need not be repeated. */
     private final Recent<Bytes32, Long> numbers = new Recent<>(MAX_NUMBERS);
 
     private final Optional<PartyHistory> parties;
     private final Optional<Upstream> upstream;
     private final Anchors anchors;
-    private final boolean isCovered;
+    private final boolean hasCoverTraffic;
 
-    /** Tells the hashes of old blocks, if the user trusts somebody who knows them. */
+    /** Supplies trusted hashes of old blocks, from which headers can be verified without walking back from the head. */
     public interface Anchors {
         Optional<Bytes32> hashOf(long number) throws InterruptedException;
     }
@@ -48,18 +48,21 @@ public final class HeaderChain {
         this(Optional.empty(), upstream, anchors, false);
     }
 
-    /** @param isCovered whether there is cover traffic, under which no request fetches anything */
+    /**
+     * @param hasCoverTraffic whether constant-rate cover traffic is on. Requests then get only prefetched headers and
+     *     blocks, and never trigger a fetch
+     */
     public HeaderChain(
-            Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors, boolean isCovered) {
-        this.isCovered = isCovered;
+            Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors, boolean hasCoverTraffic) {
+        this.hasCoverTraffic = hasCoverTraffic;
         this.parties = parties;
         this.upstream = upstream;
         this.anchors = anchors;
     }
 
-    /** Returns whether requests get only the headers and blocks that are followed anyway. */
-    public boolean isCovered() {
-        return isCovered;
+    /** Returns whether constant-rate cover traffic is on. Requests then get only prefetched headers and blocks. */
+    public boolean hasCoverTraffic() {
+        return hasCoverTraffic;
     }
 
     public void add(BlockHeader header) {
@@ -67,27 +70,28 @@ public final class HeaderChain {
         numbers.add(header.block().hash(), header.block().number());
     }
 
-    /** Returns a header that is at hand, whether its block is on the chain or not. */
+    /** Returns the cached header with this hash, canonical or not. */
     public Optional<BlockHeader> known(Bytes32 hash) {
         return headers.find(hash);
     }
 
-    /** Returns a block's header and those before it, newest first, as far as they are at hand. Asks nobody. */
+    /** Returns the cached headers of a block and its ancestors, newest first, up to the first cache miss. */
     public Stream<BlockHeader> knownFrom(Bytes32 hash) {
         return Stream.iterate(known(hash), Optional::isPresent, child -> child.flatMap(one -> known(one.parentHash())))
                 .flatMap(Optional::stream);
     }
 
-    /** Returns whether the headers at hand lead from a block to an earlier one. */
-    public boolean links(BlockInfo later, BlockInfo earlier) {
+    /** Returns whether cached headers prove that the second block is {@code later} itself or one of its ancestors. */
+    public boolean descendsFrom(BlockInfo later, BlockInfo earlier) {
         return knownFrom(later.hash())
                 .takeWhile(header -> header.block().number() >= earlier.number())
                 .anyMatch(header -> header.block().equals(earlier));
     }
 
     /**
-     * Returns the number of the block with a hash, which may be off the chain. Fetches aligned ranges of headers, back to the one
-     * with that block or with the oldest: asking for the hash would point at the block.
+     * Returns the number of the block with this hash, canonical or not. Fetches headers backwards in 64-block ranges
+     * until the hash or block {@code oldest} is reached, since asking by hash would reveal the block to the RPC
+     * provider.
      */
     public Optional<Long> search(BlockInfo newest, Bytes32 hash, long oldest) throws InterruptedException {
         Link at = new Link(newest.number(), newest.hash());
@@ -113,7 +117,9 @@ public final class HeaderChain {
         return at;
     }
 
-    /** Returns a block's header; empty if neither the parties nor the upstream have it. */
+    /**
+     * Returns a recent block's header from the cache, or else from the upstream RPC provider; empty if neither has it.
+     */
     public Optional<BlockHeader> header(BlockInfo block) throws InterruptedException {
         Optional<BlockHeader> header = known(block.hash());
         if (header.isEmpty() && upstream.isPresent()) {
@@ -127,21 +133,24 @@ public final class HeaderChain {
         return header;
     }
 
-    /** Returns whether a block is within reach of a walk of this length, or of the source of headers. */
-    public boolean reaches(BlockInfo newest, long number, long mostBlocks) throws InterruptedException {
-        return newest.number() - number <= mostBlocks || anchor(newest, number).isPresent();
+    /**
+     * Returns whether a block can be verified: it is at most {@code maxBlocks} deep, or the trusted header source knows
+     * the hash of a close descendant.
+     */
+    public boolean reaches(BlockInfo newest, long number, long maxBlocks) throws InterruptedException {
+        return newest.number() - number <= maxBlocks || anchor(newest, number).isPresent();
     }
 
-    /** Returns the header of a block of the chain. */
+    /** Returns the header with this number on the chain that ends in {@code newest}. */
     public BlockHeader header(BlockInfo newest, long number) throws InterruptedException {
         return headers(newest, new BlockRange(number, number)).getFirst();
     }
 
-    /** Returns the headers of blocks of the chain, oldest first. */
+    /** Returns the headers of a range on the chain that ends in {@code newest}, oldest first. */
     public List<BlockHeader> headers(BlockInfo newest, BlockRange range) throws InterruptedException {
         List<BlockHeader> found = new ArrayList<>();
         Link at = new Link(newest.number(), newest.hash());
-        if (newest.number() - range.last() > SHORT_WALK) {
+        if (newest.number() - range.last() > MAX_UNANCHORED_DEPTH) {
             at = anchor(newest, range.last()).orElse(at);
         }
         Link rangeEnd = at;
@@ -156,7 +165,7 @@ public final class HeaderChain {
                 at = new Link(at.number() - BlockRange.ALIGNED, skip.get());
                 continue;
             }
-            if (!isCovered && known(at.hash()).isEmpty() && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
+            if (!hasCoverTraffic && known(at.hash()).isEmpty() && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
                 fetchFromParties(newest, newest.number() - PartyBlocks.MAX_SUFFIX + 1);
             }
             BlockHeader header = fetch(at);
@@ -168,7 +177,7 @@ public final class HeaderChain {
         return found.reversed();
     }
 
-    /** Fetches the headers that are not at hand from this number on, as far as parties that serve blocks have them. */
+    /** Fetches the uncached headers back to block {@code first} from the PIR servers, as far as they have them. */
     synchronized void fetchFromParties(BlockInfo newest, long first) {
         Optional<BlockHeader> oldest = knownFrom(newest.hash())
                 .takeWhile(header -> header.block().number() >= first)
@@ -181,7 +190,7 @@ public final class HeaderChain {
         }
     }
 
-    /** Returns the number of a block whose header was at hand, on the chain or not. Asks nobody. */
+    /** Returns the number of a previously seen block, canonical or not. Makes no network request. */
     public Optional<Long> numberOf(Bytes32 hash) {
         return numbers.find(hash);
     }
@@ -191,17 +200,17 @@ public final class HeaderChain {
         return anchors.hashOf(end).map(hash -> new Link(end, hash));
     }
 
-    /** Returns the error for history that cover traffic does not bring. */
-    public static RpcError notAtHand(String what) {
+    /** Returns the error for a block that is not cached while cover traffic is on, which forbids fetching on demand. */
+    public static RpcError notCachedError(String what) {
         return RpcError.failed(
-                what + " With --cover, no block is fetched for a request: at hand are those since 20 before the"
+                what + " With --cover, no block is fetched for a request: the cached ones are those since 20 before the"
                         + " start, and the last 128 at most. A gateway without --cover has more, and shows the parties when you ask.");
     }
 
     private BlockHeader fetch(Link link) throws InterruptedException {
         Optional<BlockHeader> header = known(link.hash());
-        if (header.isEmpty() && isCovered) {
-            throw notAtHand("The header of block " + link.number() + " is not at hand.");
+        if (header.isEmpty() && hasCoverTraffic) {
+            throw notCachedError("The header of block " + link.number() + " is not cached.");
         }
         if (header.isEmpty()) {
             Upstream node = upstream.orElseThrow(() -> RpcError.failed("The parties do not serve the header of block "
@@ -210,11 +219,11 @@ public final class HeaderChain {
             List<Long> numbers =
                     LongStream.rangeClosed(range.first(), range.last()).boxed().toList();
             Upstream.forAll(numbers, node::header).forEach(one -> one.ifPresent(this::add));
-            // The upstream may be on another branch, and still have this one.
+            // Fall back to fetching by hash: the RPC provider may be on another fork and still know this block.
             header = known(link.hash()).isPresent() ? known(link.hash()) : node.header(link.hash());
             header.ifPresent(this::add);
         }
         return header.filter(one -> one.block().number() == link.number())
-                .orElseThrow(() -> Upstream.lacks(link.number()));
+                .orElseThrow(() -> Upstream.missingBlockError(link.number()));
     }
 }

@@ -17,14 +17,14 @@ public final class HeaderJson {
 
     private HeaderJson() {}
 
-    /** Returns the fields that this release knows, and the hash. */
+    /** Returns the header in JSON-RPC form: all fields that this release knows, plus the block hash. */
     public static ObjectNode of(BlockHeader header) {
         return SHAPE.first(Math.min(header.fields().size(), SHAPE.names().size()))
                 .decode(new RlpReader(header.rlp()))
                 .put("hash", header.block().hash().toString());
     }
 
-    /** Returns a numeric field; empty if the header's fork lacks it. */
+    /** Returns a numeric header field; empty if the block's fork does not have that field. */
     static Optional<BigInteger> number(BlockHeader header, String name) {
         List<byte[]> fields = header.fields();
         int index = HeaderFields.NAMES.indexOf(name);
@@ -36,7 +36,7 @@ public final class HeaderJson {
         return number(header, "baseFeePerGas").orElse(BigInteger.ZERO);
     }
 
-    /** Encodes the header of a block that a node has sent. Its hash is computed, whatever the node says. */
+    /** Rebuilds a header from a JSON-RPC block. The hash is recomputed, and the one in the JSON ignored. */
     public static Optional<BlockHeader> parse(JsonNode block) {
         try {
             long count = SHAPE.names().stream().takeWhile(block::hasNonNull).count();

@@ -10,13 +10,13 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 
-/** The Merkle Patricia trie by which a header commits to a list: of transactions, receipts or withdrawals. */
+/** Computes the Merkle Patricia trie root of a block's transactions, receipts or withdrawals. */
 final class ListTrie {
     private static final int RADIX = 16;
     private static final byte[] NOTHING = Rlp.string(new byte[0]);
 
-    /** The key is the RLP of the index, in hex digits. None is a prefix of another. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    /** A trie entry, keyed by the RLP of its index in hex nibbles. No key is a prefix of another. */
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
     private record Leaf(String key, byte[] value) {}
 
     private ListTrie() {}

@@ -13,21 +13,22 @@ import java.util.function.Predicate;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Decides when each call goes to the upstream. After a refusal for its rate limit all calls pause, and then go on somewhat more
- * slowly than it has taken them. That depends on its answers and on the blocks' age alone, never on a secret. Thread-safe.
+ * An adaptive rate limiter and priority queue for calls to the upstream RPC provider. After a rate-limit error all
+ * calls pause, then resume somewhat below the rate that the provider last accepted. Timing depends only on the
+ * provider's responses and the blocks' age, never on a secret. Thread-safe.
  */
 final class Pacer {
     private static final int MAX_CONCURRENT = 8;
-    /** After so many refusals in a row, which take a minute or more, all calls that wait fail. */
+    /** After this many consecutive rate-limit errors (a minute or more of backoff), all queued calls fail. */
     private static final int MAX_REFUSALS = 7;
 
     private static final long SECOND_MILLIS = 1000;
     private static final long MAX_OWN_PAUSE_MILLIS = 30_000;
     private static final long MAX_PAUSE_MILLIS = 120_000;
-    /** Deadlines are looked at so often during a pause. */
+    /** Interval at which request timeouts are checked during a rate-limit backoff. */
     private static final long MAX_SLEEP_MILLIS = 500;
 
-    /** A single refusal may be chance, so it slows calls only so far. */
+    /** Cap on the delay between calls after the first rate-limit error, which may be a fluke. */
     private static final double MAX_FIRST_GAP_MILLIS = 100;
 
     private static final double MAX_GAP_MILLIS = 4000;
@@ -35,16 +36,16 @@ final class Pacer {
     private static final double MAX_SLOWING = 4;
     private static final double GAP_HALF_LIFE_MILLIS = 60_000;
 
-    /** Which calls go first. */
+    /** The priority of a call to the upstream RPC provider, highest first. */
     enum Rank {
-        /** Fees, and the newest blocks. */
+        /** Calls for fee data and for blocks near the chain head. */
         URGENT,
-        /** Blocks that are followed. */
+        /** Calls for blocks that are recent enough to be prefetched: the last 64 to 127. */
         RECENT,
         OLD
     }
 
-    /** One call, which keeps its place in the queue when it is refused. */
+    /** One RPC call's entry in the queue. The call keeps its position when it is retried after a rate-limit error. */
     final class Turn {
         private final Condition isFirst = lock.newCondition();
         private final Rank rank;
@@ -65,8 +66,8 @@ final class Pacer {
     private final ReentrantLock lock = new ReentrantLock();
     private final NavigableSet<Turn> queue =
             new TreeSet<>(Comparator.<Turn, Rank>comparing(turn -> turn.rank).thenComparingLong(turn -> turn.sequence));
-    /** When the calls of the last second began that were not refused. */
-    private final Deque<Long> taken = new ArrayDeque<>();
+    /** Start times of the last second's calls that were not rate-limited, for estimating the allowed rate. */
+    private final Deque<Long> acceptedStarts = new ArrayDeque<>();
 
     private int running;
     private long turns;
@@ -85,7 +86,7 @@ final class Pacer {
         this.requests = new WaitingRequests(this::now);
     }
 
-    /** Returns the milliseconds since the start. */
+    /** Returns monotonic time in milliseconds since this object was created. */
     long now() {
         return Duration.ofNanos(clock.nanos() - origin).toMillis();
     }
@@ -103,7 +104,7 @@ final class Pacer {
         }
     }
 
-    /** Puts a call into the queue. The caller must {@link #await} it. */
+    /** Queues an RPC call. The caller must then pass the result to {@link #await}. */
     Turn enqueue(Rank rank) {
         lock.lock();
         try {
@@ -115,7 +116,10 @@ final class Pacer {
         }
     }
 
-    /** Waits until a call may go; false if it is given up. Otherwise {@link #ended} or {@link #refused} must follow. */
+    /**
+     * Waits until the rate limiter lets a queued call start; false if the call was dropped. After true, the caller must
+     * report the outcome with {@link #onCompleted} or {@link #onRateLimited}.
+     */
     boolean await(Turn turn) throws InterruptedException {
         lock.lock();
         try {
@@ -145,15 +149,15 @@ final class Pacer {
             lock.lock();
         }
         requests.expire();
-        boolean isForNobody = requests.areGivenUp();
-        drop(turn -> turn.rank == Rank.URGENT ? now() - turn.queuedAt >= WaitingRequests.MAX_WAIT_MILLIS : isForNobody);
+        boolean isAbandoned = requests.shouldCancelBackgroundWork();
+        drop(turn -> turn.rank == Rank.URGENT ? now() - turn.queuedAt >= WaitingRequests.MAX_WAIT_MILLIS : isAbandoned);
     }
 
     private void start(Turn turn) {
         if (mustSlow) {
-            // Only now have the calls ended that were under way at the refusal.
+            // Measure the accepted rate after the backoff, when the calls in flight at the rate-limit error have ended.
             long count =
-                    taken.stream().filter(at -> at > refusedAt - SECOND_MILLIS).count();
+                    acceptedStarts.stream().filter(at -> at > refusedAt - SECOND_MILLIS).count();
             double measured = MIN_SLOWING * SECOND_MILLIS / Math.max(1, count);
             double maxGap = Math.max(MAX_SLOWING * gap(), MAX_FIRST_GAP_MILLIS);
             gapMillis = Math.min(Math.clamp(measured, MIN_SLOWING * gap(), maxGap), MAX_GAP_MILLIS);
@@ -166,20 +170,23 @@ final class Pacer {
         nextAt = now() + Math.round(gap());
     }
 
-    /** The gap between calls shrinks with time, since the limit may have been somebody else's doing. */
+    /**
+     * Returns the current delay between calls, in milliseconds. It decays over time, since another user of the RPC
+     * provider may have triggered the rate limit.
+     */
     private double gap() {
         return gapMillis / Math.pow(2, (now() - gapSetAt) / GAP_HALF_LIFE_MILLIS);
     }
 
-    /** Ends a call that the upstream has not refused for its rate limit. */
-    void ended(Turn turn) {
+    /** Records that a call has ended with anything but a rate-limit error, and frees its concurrency slot. */
+    void onCompleted(Turn turn) {
         lock.lock();
         try {
             running--;
             refusalsInARow = turn.pausesAtStart == pauses ? 0 : refusalsInARow;
-            taken.addLast(turn.startedAt);
-            while (taken.getFirst() <= turn.startedAt - SECOND_MILLIS) {
-                taken.removeFirst();
+            acceptedStarts.addLast(turn.startedAt);
+            while (acceptedStarts.getFirst() <= turn.startedAt - SECOND_MILLIS) {
+                acceptedStarts.removeFirst();
             }
             wakeFirst();
         } finally {
@@ -188,17 +195,17 @@ final class Pacer {
     }
 
     /**
-     * Pauses all calls, and puts this one back into the queue.
+     * Handles a rate-limit error: pauses all calls, and requeues this one.
      *
-     * @param retryAfterMillis what the upstream asks for, or 0
+     * @param retryAfterMillis the response's Retry-After, or 0
      */
-    void refused(Turn turn, long retryAfterMillis) {
+    void onRateLimited(Turn turn, long retryAfterMillis) {
         lock.lock();
         try {
             running--;
             queue.add(turn);
             long pause = Math.min(retryAfterMillis, MAX_PAUSE_MILLIS);
-            // Calls that were under way together count as one refusal.
+            // Rate-limit errors of calls that were in flight together raise the backoff only once.
             if (turn.pausesAtStart == pauses) {
                 pauses++;
                 refusedAt = now();
@@ -216,9 +223,9 @@ final class Pacer {
         }
     }
 
-    private void drop(Predicate<Turn> goes) {
+    private void drop(Predicate<Turn> shouldDrop) {
         for (Turn turn : List.copyOf(queue)) {
-            if (goes.test(turn)) {
+            if (shouldDrop.test(turn)) {
                 queue.remove(turn);
                 turn.isFirst.signal();
             }
@@ -231,7 +238,7 @@ final class Pacer {
         }
     }
 
-    /** Gives up all calls that wait, and all later ones. */
+    /** Fails all queued and future calls. */
     void close() {
         lock.lock();
         try {

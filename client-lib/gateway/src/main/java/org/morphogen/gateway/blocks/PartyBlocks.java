@@ -23,20 +23,23 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The newest blocks with their receipts, from the parties. Every block is fetched and verified when it comes, while the wallet is
- * in use. Older ones come only as a suffix of the chain, whose length follows from the request. A block that could not be had
- * is asked for again on a clock, never by a request: so a party that spoils blocks does not see who needs them. Under cover
- * traffic, requests get only what is followed. Thread-safe.
+ * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is
+ * active, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N
+ * blocks, where N depends only on the request. Failed fetches are retried by a timer, never by a request, so a server
+ * that corrupts a block cannot see who needs it. With cover traffic on, requests get only prefetched blocks.
+ * Thread-safe.
  */
 public final class PartyBlocks {
-    /** The latest block, and those before it from which fees are suggested. */
-    private static final int FOLLOWED = Tips.BLOCKS + 1;
-    /** Some 100 MB of memory on mainnet. */
+    /** Minimum number of blocks to prefetch: the latest one, plus the gas price oracle's sample. */
+    private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
+    /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
     static final int MAX_SUFFIX = 256;
-    /** So many are kept until a longer suffix is asked for. One poll of a filter tells no more. */
-    private static final int MIN_KEPT = 128;
-    /** The latest block of a request may be so far behind the newest one, while a burst holds it. */
-    private static final int SLACK = 8;
+    /** Number of recent blocks to cache until a request needs more. Enough for one eth_getFilterChanges response. */
+    private static final int MIN_CACHED_BLOCKS = 128;
+    /**
+     * Extra blocks to retain, because a request's {@code latest} may lag the head while it is pinned for PIR lookups.
+     */
+    private static final int EVICTION_SLACK_BLOCKS = 8;
 
     private static final Duration FIRST_RETRY = Duration.ofSeconds(4);
     private static final int MAX_DOUBLINGS = 4;
@@ -50,22 +53,22 @@ public final class PartyBlocks {
 
     private final Map<Bytes32, BlockReceipts> blocks = new HashMap<>();
     private final Map<Bytes32, Attempt> attempts = new HashMap<>();
-    /** The last range in which an own transaction was searched. */
+    /** Caches the last range of old blocks that was searched for a transaction that the user sent. */
     private final Recent<Bytes32, BlockReceipts> searched = new Recent<>(BlockRange.ALIGNED);
 
-    /** The oldest block that is wanted in this spell of use. */
+    /** The lowest block number wanted for prefetching since the wallet last became active. */
     private long first = Long.MAX_VALUE;
 
-    private int kept = MIN_KEPT;
-    /** The oldest block that {@link #follow} has last looked at. */
+    private int retainedBlocks = MIN_CACHED_BLOCKS;
+    /** The oldest block number in the prefetch window, as of the window's last update. */
     private long oldestFollowed = Long.MAX_VALUE;
-    /** When the following thread may look for headers again that it could not have. */
+    /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
     private OptionalLong headersDue = OptionalLong.empty();
 
-    /** The last attempt to fetch a block that is not at hand. */
+    /** The retry state of a block whose fetch is in flight or has failed. */
     private record Attempt(long number, int count, long retryNanos, CompletableFuture<Void> end) {}
 
-    /** @param upstream is asked for a block that neither party sends */
+    /** @param upstream the fallback RPC provider, for blocks that neither PIR server delivers */
     public PartyBlocks(
             PartyHistory parties,
             HeaderChain chain,
@@ -81,9 +84,9 @@ public final class PartyBlocks {
         this.reach = reach(searchBlocks);
     }
 
-    /** Returns the length of the longest suffix. */
+    /** Returns the maximum number of recent blocks that a request may fetch from the PIR servers. */
     public static int reach(int searchBlocks) {
-        return Math.clamp(searchBlocks, FOLLOWED, MAX_SUFFIX);
+        return Math.clamp(searchBlocks, MIN_FOLLOWED_BLOCKS, MAX_SUFFIX);
     }
 
     int reach() {
@@ -95,8 +98,9 @@ public final class PartyBlocks {
     }
 
     /**
-     * Begins to fetch the blocks that are due, and returns when that will have ended. It never waits for a block, or a request
-     * would ask for the next one first. One thread calls this, on a clock, while the wallet is in use.
+     * Starts prefetching new blocks and retrying failed ones; the future completes when that is done. One thread calls
+     * this periodically while the wallet is active. It never waits for a block: a wallet request could then be the
+     * first to fetch the next block, which the PIR servers would notice.
      */
     public CompletableFuture<Void> follow(BlockInfo latest) throws InterruptedException {
         if (headersDue.stream().anyMatch(due -> clock.nanos() - due < 0)) {
@@ -104,41 +108,43 @@ public final class PartyBlocks {
         }
         headersDue = OptionalLong.of(clock.nanos() + FIRST_RETRY.toNanos());
         long from = advanceTo(latest);
-        if (chain.isCovered()) {
+        if (chain.hasCoverTraffic()) {
             chain.fetchFromParties(latest, from);
         }
         List<BlockHeader> headers = chain.headers(latest, new BlockRange(from, latest.number()));
         headersDue = OptionalLong.empty();
         evict(headers);
-        return start(headers, true);
+        return startFetches(headers, true);
     }
 
-    /** Notes that the wallet is not in use. The blocks that come meanwhile are not fetched afterwards. */
+    /** Resets the prefetch window because the wallet is idle. Blocks produced while it is idle are not backfilled. */
     public synchronized void rest() {
         first = Long.MAX_VALUE;
     }
 
-    /** Returns the oldest of the blocks that are fetched whether or not a request needs them. */
+    /** Returns the number of the oldest block that is prefetched regardless of any request. */
     synchronized long followedFrom(BlockInfo latest) {
-        return chain.isCovered() ? oldestFollowed : advanceTo(latest);
+        return chain.hasCoverTraffic() ? oldestFollowed : advanceTo(latest);
     }
 
     private synchronized long advanceTo(BlockInfo latest) {
-        first = Math.min(first, latest.number() - FOLLOWED + 1);
-        oldestFollowed = Math.max(0, Math.max(first, latest.number() - kept + 1));
+        first = Math.min(first, latest.number() - MIN_FOLLOWED_BLOCKS + 1);
+        oldestFollowed = Math.max(0, Math.max(first, latest.number() - retainedBlocks + 1));
         return oldestFollowed;
     }
 
-    /** Returns the first block of the longest suffix. */
+    /**
+     * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+     */
     synchronized long firstOfSuffix(BlockInfo latest) {
-        return Math.max(chain.isCovered() ? oldestFollowed : 0, latest.number() - reach + 1);
+        return Math.max(chain.hasCoverTraffic() ? oldestFollowed : 0, latest.number() - reach + 1);
     }
 
     private synchronized void evict(List<BlockHeader> followed) {
-        long oldest = followed.getLast().block().number() - kept - SLACK;
+        long oldest = followed.getLast().block().number() - retainedBlocks - EVICTION_SLACK_BLOCKS;
         blocks.values().removeIf(one -> one.block().number() < oldest);
         attempts.values().removeIf(one -> one.number() < oldest);
-        // Reorgs without end would leave ever more blocks at the same heights.
+        // Bound the cache: endless reorgs would otherwise pile up blocks at the same heights.
         if (blocks.size() + attempts.size() > MAX_SUFFIX + BlockRange.ALIGNED) {
             Set<Bytes32> hashes =
                     followed.stream().map(one -> one.block().hash()).collect(Collectors.toSet());
@@ -147,33 +153,36 @@ public final class PartyBlocks {
         }
     }
 
-    /** Returns whether a block is in the longest suffix, or followed. */
-    boolean reaches(BlockInfo latest, long number) {
-        return (!chain.isCovered() && latest.number() - number < reach) || number >= followedFrom(latest);
+    /** Returns whether a block is prefetched, or recent enough for a request to fetch it from the PIR servers. */
+    boolean isInReach(BlockInfo latest, long number) {
+        return (!chain.hasCoverTraffic() && latest.number() - number < reach) || number >= followedFrom(latest);
     }
 
-    /** Returns blocks that it {@link #reaches}, oldest first. */
+    /** Returns the wanted blocks with their receipts, oldest first. {@link #isInReach} must be true for all of them. */
     List<BlockReceipts> get(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, wanted);
-        if (!chain.isCovered()) {
+        if (!chain.hasCoverTraffic()) {
             long from = widenTo(latest, wanted.first());
-            var _ = start(chain.headers(latest, new BlockRange(from, latest.number())), false);
+            var _ = startFetches(chain.headers(latest, new BlockRange(from, latest.number())), false);
         }
         List<BlockReceipts> found = new ArrayList<>();
         for (BlockHeader header : headers) {
             SharedFetches.await(endOfAttempt(header));
-            found.add(atHand(header).orElseThrow(() -> notSent(header, "They are asked again in the background.")));
+            found.add(cached(header).orElseThrow(() -> notSent(header, "They are asked again in the background.")));
         }
         return found;
     }
 
-    /** Follows the shortest suffix that has a block, unless that is followed already. Returns the oldest that is followed. */
+    /**
+     * Extends the prefetch window to include block {@code number}, rounding up to 64, 128 or 256 blocks to hide which
+     * one is wanted. Returns the window's first block.
+     */
     private synchronized long widenTo(BlockInfo latest, long number) {
         if (number < followedFrom(latest)) {
             int depth = Math.toIntExact(latest.number() - number + 1);
             int suffix = Math.min(reach, Math.max(BlockRange.ALIGNED, IntMath.ceilingPowerOfTwo(depth)));
             first = Math.min(first, latest.number() - suffix + 1);
-            kept = Math.max(kept, suffix);
+            retainedBlocks = Math.max(retainedBlocks, suffix);
         }
         return followedFrom(latest);
     }
@@ -183,17 +192,20 @@ public final class PartyBlocks {
         return attempt == null ? CompletableFuture.completedFuture(null) : attempt.end();
     }
 
-    private synchronized Optional<BlockReceipts> atHand(BlockHeader header) {
+    private synchronized Optional<BlockReceipts> cached(BlockHeader header) {
         return Optional.ofNullable(blocks.get(header.block().hash()));
     }
 
-    /** Returns the blocks that are at hand, on the chain or not. */
-    synchronized List<BlockReceipts> atHand() {
+    /** Returns the cached blocks from the PIR servers, canonical or not. Makes no network request. */
+    synchronized List<BlockReceipts> cached() {
         return List.copyOf(blocks.values());
     }
 
-    /** Fetches those of these blocks that were never tried, on a thread that no caller can interrupt. */
-    private synchronized CompletableFuture<Void> start(List<BlockHeader> headers, boolean retries) {
+    /**
+     * Starts fetching the blocks that were never attempted and, if {@code retries} is set, those due for a retry. Uses
+     * its own thread, so that no caller can interrupt the fetch.
+     */
+    private synchronized CompletableFuture<Void> startFetches(List<BlockHeader> headers, boolean retries) {
         long now = clock.nanos();
         CompletableFuture<Void> end = new CompletableFuture<>();
         List<BlockHeader> due = new ArrayList<>();
@@ -229,17 +241,17 @@ public final class PartyBlocks {
     }
 
     private void fetch(List<BlockHeader> headers, Consumer<BlockReceipts> keep) throws InterruptedException {
-        List<BlockHeader> lacking = new CopyOnWriteArrayList<>(headers);
+        List<BlockHeader> missing = new CopyOnWriteArrayList<>(headers);
         parties.fetchBlocks(headers, (header, rlp) -> {
             try {
                 keep.accept(BlockReceipts.ofRlp(header, rlp, blobPrices));
-                return lacking.remove(header);
+                return missing.remove(header);
             } catch (IllegalArgumentException | RlpException e) {
                 return false;
             }
         });
         if (upstream.isPresent()) {
-            var _ = Upstream.forAll(lacking, header -> {
+            var _ = Upstream.forAll(missing, header -> {
                 try {
                     keep.accept(upstream.get().singleWithReceipts(header));
                     return true;
@@ -251,17 +263,17 @@ public final class PartyBlocks {
     }
 
     /**
-     * Returns blocks of one aligned range that is older than any suffix, for a transaction that was pending when the wallet was
-     * last in use. The parties see that range.
+     * Fetches blocks that are too old for the prefetch window, to find a transaction that was pending when the wallet
+     * went idle. The PIR servers learn the aligned 64-block range that contains {@code wanted}.
      */
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));
         Map<Bytes32, BlockReceipts> found = new ConcurrentHashMap<>(searched.entries());
-        List<BlockHeader> lacking = headers.stream()
+        List<BlockHeader> missing = headers.stream()
                 .filter(one -> !found.containsKey(one.block().hash()))
                 .toList();
         fetch(
-                lacking,
+                missing,
                 block -> found.put(
                         block.block().hash(), searched.add(block.block().hash(), block)));
         return headers.stream()

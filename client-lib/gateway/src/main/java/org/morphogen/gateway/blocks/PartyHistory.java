@@ -5,17 +5,25 @@ import java.util.function.BiPredicate;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.StatedChain;
 
-/** What the parties serve of the chain's last blocks, to everybody alike. */
+/** Recent headers, blocks and receipts, which the two PIR servers (parties) serve as plain downloads. */
 public interface PartyHistory {
-    /** Parties keep headers, bodies and receipts of so many blocks. */
+    /** Number of recent blocks for which the PIR servers store headers, bodies and receipts. */
     int MAX_BLOCKS = 8192;
 
-    /** Returns what the parties state of the chain; nothing while they are not there. Asks nobody. */
+    /**
+     * Returns the chain metadata that the PIR servers last reported, such as the finalized block; blank until they are
+     * connected. Makes no network request.
+     */
     StatedChain chain();
 
-    /** Fetches up to so many headers before this one, newest first, as far as the parties have them. */
+    /**
+     * Fetches up to {@code count} ancestor headers of {@code child}, newest first, as far as the PIR servers have them.
+     */
     List<BlockHeader> ancestors(BlockHeader child, int count);
 
-    /** Hands the RLP of blocks with their receipts to a verifier, from one coordinator after another until it accepts. */
-    void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts);
+    /**
+     * Downloads each block with its receipts as RLP, trying one server after another until {@code tryAccept} returns
+     * true.
+     */
+    void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> tryAccept);
 }

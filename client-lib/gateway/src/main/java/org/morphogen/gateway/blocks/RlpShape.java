@@ -15,19 +15,19 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpReader;
 
 /**
- * Converts between a value's JSON and its RLP. What is given out is decoded from the RLP that was hashed, so nothing passes
- * that the hash does not cover. Fails with IllegalArgumentException or RlpException for malformed input.
+ * A schema that converts a value between JSON-RPC and RLP. Responses are decoded from the hash-verified RLP, so no
+ * unverified field reaches the wallet. Throws IllegalArgumentException or RlpException for malformed input.
  */
 sealed interface RlpShape {
     byte[] encode(JsonNode value);
 
     JsonNode decode(RlpReader from);
 
-    /** One RLP string. */
+    /** A JSON value that is encoded as a single RLP string. */
     enum Scalar implements RlpShape {
         NUMBER,
         BYTES,
-        /** An address, or null where a contract is created. */
+        /** A transaction's {@code to} field: an address, or null for a contract creation. */
         RECIPIENT;
 
         @Override
@@ -50,7 +50,7 @@ sealed interface RlpShape {
         }
     }
 
-    /** A JSON array. */
+    /** A JSON array that is encoded as an RLP list. */
     record ListOf(RlpShape item) implements RlpShape {
         @Override
         public byte[] encode(JsonNode value) {
@@ -67,14 +67,16 @@ sealed interface RlpShape {
         }
     }
 
-    /** A JSON object, whose members RLP lists in the order of their names. */
+    /** A JSON object that is encoded as an RLP list of its fields, in the order of {@code names}. */
     record Struct(List<String> names, Function<String, RlpShape> shapes) implements RlpShape {
-        /** @param names separated by spaces; those without a shape are numbers */
+        /**
+         * @param names the field names in RLP order, separated by spaces. Fields absent from {@code shapes} are numbers
+         */
         static Struct of(String names, Map<String, RlpShape> shapes) {
             return new Struct(List.of(names.split(" ", -1)), name -> shapes.getOrDefault(name, Scalar.NUMBER));
         }
 
-        /** Returns the shape of the first members alone. */
+        /** Returns the schema of only the first {@code count} fields. */
         Struct first(int count) {
             return new Struct(names.subList(0, count), shapes);
         }

@@ -11,7 +11,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.hash.Keccak256;
 
-/** The addresses that belong to keys and signatures. */
+/** Derives Ethereum addresses from secp256k1 keys and signatures. */
 public final class Secp256k1 {
     private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256k1");
     private static final byte EVEN_Y = 2;
@@ -25,7 +25,7 @@ public final class Secp256k1 {
         return addressOf(CURVE.getG().multiply(key));
     }
 
-    /** Returns who has signed a hash; fails with IllegalArgumentException if nobody can have. */
+    /** Recovers the signer's address (ecrecover); throws IllegalArgumentException for an invalid signature. */
     static String signer(Bytes32 hash, boolean oddY, BigInteger r, BigInteger s) {
         BigInteger order = CURVE.getN();
         if (r.signum() == 0 || s.signum() == 0 || r.max(s).compareTo(order) >= 0) {
@@ -46,7 +46,7 @@ public final class Secp256k1 {
         return addressOfHash(Arrays.copyOfRange(encoded, 1, encoded.length));
     }
 
-    /** Returns the address that is the end of the hash of these bytes. */
+    /** Returns the last 20 bytes of keccak256(bytes) as an address. */
     static String addressOfHash(byte[] bytes) {
         return Hex.of(Arrays.copyOfRange(Keccak256.of(bytes).bytes(), Bytes32.LENGTH - ADDRESS_BYTES, Bytes32.LENGTH));
     }

@@ -7,16 +7,21 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Lets all who want something while it is fetched share that fetch, and its failure. Thread-safe. */
+/**
+ * Deduplicates concurrent fetches (single-flight): callers with the same key share one result or failure. Thread-safe.
+ */
 public final class SharedFetches<K, V> {
     private final Map<K, CompletableFuture<V>> running = new HashMap<>();
 
-    /** Something that may wait for the upstream. */
+    /** A task that may block on the upstream RPC provider. */
     public interface Work<V> {
         V run() throws InterruptedException;
     }
 
-    /** The fetch has a thread of its own, so a caller that leaves does not end it for the others. */
+    /**
+     * Joins the in-flight fetch for this key, or starts one. The fetch has its own thread, so interrupting one caller
+     * does not cancel it for the others.
+     */
     V once(K key, Work<V> fetch) throws InterruptedException {
         CompletableFuture<V> shared;
         synchronized (this) {
@@ -37,7 +42,7 @@ public final class SharedFetches<K, V> {
         var _ = running.remove(key);
     }
 
-    /** Begins work on a thread of its own. */
+    /** Starts a task on a new virtual thread. */
     public static <V> CompletableFuture<V> begin(Work<V> work) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -50,7 +55,7 @@ public final class SharedFetches<K, V> {
                 Thread.ofVirtual().name("upstream-fetch")::start);
     }
 
-    /** Returns the result of such work, or throws what it has thrown. */
+    /** Waits for a future and returns its result, or rethrows its unchecked exception. */
     static <V> V await(CompletableFuture<V> work) throws InterruptedException {
         try {
             return work.get();

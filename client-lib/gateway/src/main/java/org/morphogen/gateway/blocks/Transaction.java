@@ -23,12 +23,12 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
 
-/** A signed transaction, kept as the bytes that are hashed. Immutable. */
+/** A signed transaction, stored in its canonical (EIP-2718) encoding. Immutable. */
 public final class Transaction {
-    private static final String NOBODY = "0x" + "0".repeat(40);
+    private static final String ZERO_ADDRESS = "0x" + "0".repeat(40);
     private static final int BLOB_TYPE = 3;
     private static final int SIGNATURE_FIELDS = 3;
-    /** The least v of a legacy transaction that names its chain (EIP-155). */
+    /** The smallest {@code v} of a replay-protected legacy transaction (EIP-155). */
     private static final BigInteger FIRST_PROTECTED_V = BigInteger.valueOf(35);
 
     private static final Map<String, RlpShape> SHAPES = Map.of(
@@ -60,7 +60,7 @@ public final class Transaction {
     private final byte[] rlp;
     private final Bytes32 hash;
     private final BigInteger nonce;
-    private final Supplier<String> sender = Suppliers.memoize(this::signerOrNobody);
+    private final Supplier<String> sender = Suppliers.memoize(this::senderOrZeroAddress);
 
     private Transaction(int type, byte[] rlp) {
         this.type = type;
@@ -77,7 +77,7 @@ public final class Transaction {
         return TYPES.get(type);
     }
 
-    /** Encodes a transaction that a node has sent. Its hash and sender are computed, whatever the node says. */
+    /** Rebuilds a transaction from its JSON-RPC form. Hash and sender are recomputed, not taken from the JSON. */
     static Transaction of(JsonNode json) {
         int type = json.hasNonNull("type") ? Hex.number(json.path("type")).intValue() : 0;
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
@@ -86,7 +86,7 @@ public final class Transaction {
         return new Transaction(type, shapeOf(type).encode(fields));
     }
 
-    /** Reads the bytes that a block's trie holds. */
+    /** Decodes a transaction from its EIP-2718 encoding, as stored in the transactions trie. */
     static Transaction ofRaw(byte[] raw) {
         return new Transaction(typeOf(raw), untyped(raw));
     }
@@ -100,14 +100,17 @@ public final class Transaction {
         return typeOf(raw) == 0 ? raw : Arrays.copyOfRange(raw, 1, raw.length);
     }
 
-    /** Reads what a wallet sends; empty if that is no signed transaction of a known type. Blobs are dropped. */
+    /**
+     * Parses the payload of eth_sendRawTransaction, dropping any blob sidecar; empty unless it is a signed transaction
+     * of a known type.
+     */
     public static Optional<Transaction> parse(byte[] raw) {
         try {
             int type = typeOf(raw);
             byte[] rlp = untyped(raw);
             RlpReader inside = new RlpReader(rlp).list();
             Transaction parsed = new Transaction(type, type == BLOB_TYPE && inside.nextIsList() ? inside.item() : rlp);
-            return Optional.of(parsed).filter(signed -> !signed.sender().equals(NOBODY));
+            return Optional.of(parsed).filter(signed -> !signed.sender().equals(ZERO_ADDRESS));
         } catch (RlpException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -130,7 +133,7 @@ public final class Transaction {
         return type == BLOB_TYPE;
     }
 
-    /** Returns what it pays for each unit of gas beyond a base fee (EIP-1559). */
+    /** Returns the effective priority fee per gas at this base fee (EIP-1559). */
     BigInteger tip(BigInteger baseFee) {
         Struct shape = shapeOf(type);
         ObjectNode prices = shape.first(shape.names().indexOf("gas")).decode(new RlpReader(rlp));
@@ -141,27 +144,27 @@ public final class Transaction {
                         .min(Hex.number(prices.path("maxPriorityFeePerGas")));
     }
 
-    /** Returns whether the chain can have only one of the two: they have the same sender and nonce. */
+    /** Returns whether both transactions have the same sender and nonce, so that at most one can be mined. */
     public boolean conflictsWith(Transaction other) {
         return nonce.equals(other.nonce) && sender().equals(other.sender());
     }
 
-    /** Returns the bytes that are hashed. */
+    /** Returns the EIP-2718 encoding, whose keccak256 is the transaction hash. */
     public byte[] raw() {
         return typed(rlp);
     }
 
-    /** Returns the bytes that stand in a block's list. */
-    byte[] inBlock() {
+    /** Returns the encoding used in a block body, where a typed transaction is wrapped in an RLP string. */
+    byte[] blockBodyEncoding() {
         return type == 0 ? raw() : Rlp.string(raw());
     }
 
-    /** Puts this transaction's type before some RLP, unless it is a legacy one. */
+    /** Prepends this transaction's EIP-2718 type byte to a payload. Legacy transactions have none. */
     byte[] typed(byte[] bytes) {
         return Bytes.concat(type == 0 ? new byte[0] : new byte[] {(byte) type}, bytes);
     }
 
-    /** Returns the JSON of a transaction that is in no block. */
+    /** Returns the transaction in JSON-RPC form as if pending, with null block fields. */
     public ObjectNode json() {
         ObjectNode json = signed();
         json.put("type", Hex.of(type)).put("hash", hash.toString()).put("from", sender());
@@ -172,7 +175,7 @@ public final class Transaction {
         return json;
     }
 
-    /** Returns the fields of the RLP, and the chain that a legacy signature names. */
+    /** Returns the decoded RLP fields, plus the chainId that a legacy transaction encodes in {@code v} (EIP-155). */
     private ObjectNode signed() {
         ObjectNode fields = shapeOf(type).decode(new RlpReader(rlp));
         if (type == 0 && Hex.number(fields.path("v")).compareTo(FIRST_PROTECTED_V) >= 0) {
@@ -185,12 +188,15 @@ public final class Transaction {
         return fields;
     }
 
-    /** Development chains have transactions of impersonated accounts. geth reports those as from the zero address. */
-    private String signerOrNobody() {
+    /**
+     * Recovers the sender. For an invalid signature, as of a devnet's impersonated accounts, returns the zero address
+     * like geth.
+     */
+    private String senderOrZeroAddress() {
         try {
             return recoverSender();
         } catch (IllegalArgumentException e) {
-            return NOBODY;
+            return ZERO_ADDRESS;
         }
     }
 
@@ -210,13 +216,13 @@ public final class Transaction {
                 Keccak256.of(typed(message)), oddY, Hex.number(fields.path("r")), Hex.number(fields.path("s")));
     }
 
-    /** Returns the address of the contract that it would create. */
-    String created() {
+    /** Returns the CREATE address for this transaction's sender and nonce. */
+    String contractAddress() {
         byte[] from = HexFormat.of().parseHex(sender().substring(2));
         return Secp256k1.addressOfHash(Rlp.list(Rlp.string(from), Rlp.number(nonce.toByteArray())));
     }
 
-    /** Omits everything, since it may be the user's. */
+    /** Hides all fields, so that the user's transactions cannot leak into logs. */
     @Override
     public String toString() {
         return "Transaction[hidden]";

@@ -27,15 +27,20 @@ import org.morphogen.rlp.RlpException;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The execution client that has blocks and receipts. Nothing that it sends is believed. Thread-safe. */
+/**
+ * A client for the upstream: an untrusted RPC provider whose blocks and receipts are verified before use. Thread-safe.
+ */
 public final class Upstream {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
-    /** The parties may have so many blocks first. */
-    private static final int NEAR_HEAD = 8;
+    /** Maximum number of blocks by which the upstream RPC provider is expected to lag the PIR servers. */
+    private static final int MAX_LAG_BLOCKS = 8;
 
     private static final int MAX_HEADERS = 8 * BlockRange.ALIGNED;
-    /** An empty log costs 379 gas and takes some 365 bytes of JSON, and a fifth of the gas may be refunded (EIP-3529). */
+    /**
+     * Upper bound on the size of a block's receipts as JSON, per gas used. An empty log costs 379 gas and takes about
+     * 365 bytes, and a fifth of the gas may be refunded (EIP-3529).
+     */
     private static final double RECEIPT_BYTES_PER_GAS = 1.5;
 
     private final Node node;
@@ -44,26 +49,27 @@ public final class Upstream {
     private final MonotonicClock clock;
     private final Pacer pacer;
     private final AtomicLong newest = new AtomicLong();
-    /** So that a range of headers that has failed in part, or that two want, is not fetched again. */
+    /** Caches fetched headers by number, so that a retried or overlapping range does not download them again. */
     private final Recent<Long, BlockHeader> headers = new Recent<>(MAX_HEADERS);
 
     private final SharedFetches<String, Optional<BlockHeader>> fetchingHeaders = new SharedFetches<>();
 
-    /** Answers JSON-RPC; fails with a MorphogenException, which may have the facts that {@link UpstreamFailure} names. */
+    /** A JSON-RPC endpoint. Calls throw MorphogenException, with details under the keys in {@link UpstreamFailure}. */
     public interface Node {
         JsonNode call(String method, Object... parameters);
 
         /**
-         * Returns what a reader makes of a call's result. A node that bounds memory counts the result until then.
+         * Makes a JSON-RPC call and applies {@code reader} to the result. An implementation with a memory budget
+         * charges the response to it until {@code reader} returns.
          *
-         * @param expectedBytes how long an honest reply can be, if that is known and may exceed the usual limit; else 0
+         * @param expectedBytes maximum size of an honest response, if that may exceed the default limit; else 0
          */
         default <T> T read(Function<JsonNode, T> reader, long expectedBytes, String method, Object... parameters) {
             return reader.apply(call(method, parameters));
         }
     }
 
-    /** Something to do for each of several blocks. */
+    /** A blocking function that fetches data for one block. */
     interface Fetch<T, R> {
         R apply(T block) throws InterruptedException;
     }
@@ -78,7 +84,7 @@ public final class Upstream {
         this(node, timeout, chainId, MonotonicClock.SYSTEM);
     }
 
-    /** @param timeout how long to wait for a block that the parties have first */
+    /** @param timeout how long to wait for the RPC provider to get a block that the PIR servers already have */
     public Upstream(Node node, Duration timeout, long chainId, MonotonicClock clock) {
         this.node = node;
         this.timeout = timeout;
@@ -91,32 +97,35 @@ public final class Upstream {
         return chainId;
     }
 
-    /** Returns the milliseconds since the start. */
+    /** Returns monotonic time in milliseconds since this object was created. */
     long now() {
         return pacer.now();
     }
 
-    /** Says where the chain ends. That decides which calls go first, and which blocks are waited for. */
+    /** Records the chain head. Calls for blocks near it get priority, and wait if the RPC provider lacks the block. */
     public void setNewest(BlockInfo block) {
         newest.set(block.number());
     }
 
-    /** Returns whether a block is in an aligned range that may still be followed. */
-    boolean isNew(long number) {
+    /**
+     * Returns whether a block is recent enough to be prefetched: its aligned 64-block range overlaps the last 64
+     * blocks, or lies just ahead of them.
+     */
+    boolean isRecent(long number) {
         long range = Math.floorDiv(number, BlockRange.ALIGNED);
         long oldest = Math.floorDiv(newest.get() - BlockRange.ALIGNED + 1, BlockRange.ALIGNED);
         return oldest <= range && range <= oldest + 2;
     }
 
     private boolean isNearHead(long number) {
-        return number > newest.get() - NEAR_HEAD;
+        return number > newest.get() - MAX_LAG_BLOCKS;
     }
 
     private Pacer.Rank rankOf(long number) {
         if (isNearHead(number)) {
             return Pacer.Rank.URGENT;
         }
-        return isNew(number) ? Pacer.Rank.RECENT : Pacer.Rank.OLD;
+        return isRecent(number) ? Pacer.Rank.RECENT : Pacer.Rank.OLD;
     }
 
     public WaitingRequests requests() {
@@ -127,21 +136,24 @@ public final class Upstream {
         return pacer.hasRunningCalls();
     }
 
-    /** Returns a result that the caller must check. The call goes before those for older blocks. */
+    /** Makes a JSON-RPC call at the highest priority. The result is unverified: the caller must check it. */
     public JsonNode call(String method, Object... parameters) throws InterruptedException {
         return read(Function.identity(), Call.of(Pacer.Rank.URGENT, method, parameters));
     }
 
-    /** Returns what a reader makes of the result of eth_getLogs. */
+    /** Calls eth_getLogs at the lowest priority, and applies {@code reader} to the unverified result. */
     public <T> T logs(Function<JsonNode, T> reader, Map<String, String> filter) throws InterruptedException {
         return read(reader, Call.of(Pacer.Rank.OLD, "eth_getLogs", new TreeMap<>(filter)));
     }
 
-    /** The reader runs within the call's turn, so that no more results are in memory than there are turns. */
+    /**
+     * Makes a rate-limited call. {@code reader} runs before the concurrency slot is freed, which bounds the number of
+     * responses in memory.
+     */
     private <T> T read(Function<JsonNode, T> reader, Call call) throws InterruptedException {
         Pacer.Turn turn = pacer.enqueue(call.rank());
         while (pacer.await(turn)) {
-            boolean isRefused = false;
+            boolean isRateLimited = false;
             try {
                 return node.read(
                         reader,
@@ -153,23 +165,23 @@ public final class Upstream {
                 if (failure != UpstreamFailure.RATE_LIMIT) {
                     throw failure.error(String.valueOf(e.getMessage()));
                 }
-                isRefused = true;
-                pacer.refused(turn, Long.parseLong(e.facts().getOrDefault(UpstreamFailure.RETRY_AFTER, "0")));
+                isRateLimited = true;
+                pacer.onRateLimited(turn, Long.parseLong(e.facts().getOrDefault(UpstreamFailure.RETRY_AFTER, "0")));
             } finally {
-                if (!isRefused) {
-                    pacer.ended(turn);
+                if (!isRateLimited) {
+                    pacer.onCompleted(turn);
                 }
             }
         }
         throw late();
     }
 
-    /** Returns the error for a request that the rate limit has held up for too long. */
+    /** Returns the error for a request that has timed out waiting for the upstream RPC provider's rate limit. */
     static RpcError late() {
         return UpstreamFailure.RATE_LIMIT.error("It refuses calls as too many.");
     }
 
-    /** Returns what the node says is the header with this number. Only its hash can tell whether it is. */
+    /** Fetches a header by number. It may not be canonical: the caller must compare its hash with a trusted one. */
     Optional<BlockHeader> header(long number) throws InterruptedException {
         return fetchingHeaders.once(Hex.of(number), () -> {
             Optional<BlockHeader> known = headers.find(number);
@@ -177,7 +189,8 @@ public final class Upstream {
             try {
                 return known.isPresent() ? known : read(HeaderJson::parse, call).map(one -> headers.add(number, one));
             } catch (RpcError e) {
-                // Newer headers of the range may be there. Who needs this one asks by its hash, and hears why.
+                // One pruned header must not fail the whole range. A caller that needs it refetches it by hash, and
+                // gets the error then.
                 if (UpstreamFailure.PRUNED.caused(e)) {
                     return Optional.empty();
                 }
@@ -186,43 +199,43 @@ public final class Upstream {
         });
     }
 
-    /** Returns the header with this hash; empty if the node says that there is none. */
+    /** Fetches and verifies the header with this hash; empty if the RPC provider does not have it. */
     Optional<BlockHeader> header(Bytes32 hash) throws InterruptedException {
         return header(hash, false);
     }
 
-    /** Returns the header of a block that the node may get soon. */
+    /** Fetches a header by hash, polling until the timeout if the RPC provider does not have the block yet. */
     Optional<BlockHeader> awaitHeader(Bytes32 hash) throws InterruptedException {
         return header(hash, true);
     }
 
-    private Optional<BlockHeader> header(Bytes32 hash, boolean mayCome) throws InterruptedException {
+    private Optional<BlockHeader> header(Bytes32 hash, boolean retryIfNull) throws InterruptedException {
         Call call = Call.of(Pacer.Rank.URGENT, "eth_getBlockByHash", hash.toString(), false);
-        return fetchingHeaders.once(hash + " " + mayCome, () -> {
+        return fetchingHeaders.once(hash + " " + retryIfNull, () -> {
             Optional<BlockHeader> known = headers.all().stream()
                     .filter(one -> one.block().hash().equals(hash))
                     .findFirst();
             return known.isPresent()
                     ? known
-                    : find(sent -> verified(hash, sent), call, mayCome)
+                    : find(sent -> verified(hash, sent), call, retryIfNull)
                             .map(one -> headers.add(one.block().number(), one));
         });
     }
 
-    /** Fails unless the node has the parties' latest block, or gets it soon. */
+    /** Throws unless the RPC provider has this block, or gets it before the timeout. */
     public void requireBlock(BlockInfo latest) throws InterruptedException {
         if (awaitHeader(latest.hash()).isEmpty()) {
-            throw lacks(latest.number());
+            throw missingBlockError(latest.number());
         }
     }
 
-    /** Returns the number of the block that the node calls finalized, if it names one. */
+    /** Returns the number of the RPC provider's {@code finalized} block, if it has one. */
     public Optional<Long> finalized() throws InterruptedException {
         try {
             return HeaderJson.parse(call("eth_getBlockByNumber", "finalized", false))
                     .map(header -> header.block().number());
         } catch (RpcError e) {
-            // On a chain without finality, nodes answer with an error.
+            // On a chain without finality, execution clients answer the `finalized` tag with an error.
             if (UpstreamFailure.BEHIND.caused(e) || UpstreamFailure.OTHER.caused(e)) {
                 return Optional.empty();
             }
@@ -244,7 +257,7 @@ public final class Upstream {
             return find(sent -> new VerifiedBlock(header, sent), call, isNearHead(number))
                     .orElseThrow(() -> rankOf(number) == Pacer.Rank.OLD
                             ? UpstreamFailure.PRUNED.error("It does not have block " + number + ".")
-                            : lacks(number));
+                            : missingBlockError(number));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("block " + number, String.valueOf(e.getMessage()));
         }
@@ -261,9 +274,9 @@ public final class Upstream {
                 "eth_getBlockReceipts",
                 List.of(block.hash().toString()));
         Function<JsonNode, BlockReceipts> verifier = sent -> {
-            // Besu answers so for receipts that it lacks.
+            // Besu returns an empty array, not null, for receipts that it does not have.
             if (sent.isArray() && sent.isEmpty() && !block.transactions().isEmpty() && !isNearHead(number)) {
-                throw lacksReceipts(number);
+                throw missingReceiptsError(number);
             }
             return new BlockReceipts(block, sent, new BlobPrices(chainId));
         };
@@ -271,16 +284,19 @@ public final class Upstream {
             Optional<BlockReceipts> found = find(verifier, call, isNearHead(number));
             return found.isEmpty() && block.transactions().isEmpty()
                     ? verifier.apply(JsonNodeFactory.instance.arrayNode())
-                    : found.orElseThrow(() -> lacksReceipts(number));
+                    : found.orElseThrow(() -> missingReceiptsError(number));
         } catch (IllegalArgumentException | RlpException e) {
             throw unusable("the receipts of block " + number, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Returns the verified result; empty if it is null, and stays so for a while if it may still come. */
-    private <T> Optional<T> find(Function<JsonNode, T> verifier, Call call, boolean mayCome)
+    /**
+     * Makes a call and verifies its result; empty if that is null. With {@code retryIfNull}, first polls until the
+     * timeout.
+     */
+    private <T> Optional<T> find(Function<JsonNode, T> verifier, Call call, boolean retryIfNull)
             throws InterruptedException {
-        Duration left = mayCome ? timeout : Duration.ZERO;
+        Duration left = retryIfNull ? timeout : Duration.ZERO;
         for (Duration pause = FIRST_PAUSE; ; pause = Comparators.min(pause.multipliedBy(2), MAX_PAUSE)) {
             Optional<T> found =
                     read(sent -> sent.isNull() ? Optional.empty() : Optional.of(verifier.apply(sent)), call);
@@ -292,17 +308,17 @@ public final class Upstream {
         }
     }
 
-    /** Gives up the calls that wait, and all later ones. */
+    /** Fails all queued and future calls. */
     public void close() {
         pacer.close();
     }
 
-    static RpcError lacks(long number) {
+    static RpcError missingBlockError(long number) {
         return UpstreamFailure.BEHIND.error(
                 "It does not have block " + number + " of the parties' chain; an old one may have been pruned.");
     }
 
-    private RpcError lacksReceipts(long number) {
+    private RpcError missingReceiptsError(long number) {
         return (isNearHead(number) ? UpstreamFailure.BEHIND : UpstreamFailure.PRUNED)
                 .error("It does not have the receipts of block " + number + ".");
     }
@@ -312,7 +328,7 @@ public final class Upstream {
                 + ". Name another one; if the chain has had a fork, upgrade Morphogen.");
     }
 
-    /** Fetches something for all these blocks side by side. A failure stops none of the others. */
+    /** Runs {@code fetch} for all blocks concurrently. A failure is thrown only after every fetch has finished. */
     static <T, R> List<R> forAll(List<T> blocks, Fetch<T, R> fetch) throws InterruptedException {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<R> all = new ArrayList<>();

@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.rpc.RpcError;
 
-/** Why the upstream has given no result, and what the user can do. Providers agree on few codes, so their words count too. */
+/**
+ * Classifies failures of the upstream RPC provider, with advice for the user. Providers share few error codes, so the
+ * message text is matched too.
+ */
 public enum UpstreamFailure {
     RATE_LIMIT("Its rate limit holds the request up. Ask again: what has been fetched is kept."),
     PRUNED("It has pruned that part of the history. Name one that keeps it."),
@@ -18,17 +21,20 @@ public enum UpstreamFailure {
     UNREACHABLE("Check that it runs and can be reached."),
     OTHER("Ask again, or name another one.");
 
-    /** A fact of a node's failure: the HTTP status of its reply. */
+    /** Key in {@link MorphogenException#facts}: the HTTP status of the failed response. */
     public static final String STATUS = "status";
-    /** A fact: the code of its JSON-RPC error. */
+    /** Key in {@link MorphogenException#facts}: the JSON-RPC error code. */
     public static final String CODE = "code";
-    /** A fact: the message of that error. */
+    /** Key in {@link MorphogenException#facts}: the JSON-RPC error message. */
     public static final String WORDS = "words";
-    /** A fact: the milliseconds that Retry-After asks for. */
+    /** Key in {@link MorphogenException#facts}: the Retry-After header, in milliseconds. */
     public static final String RETRY_AFTER = "retryAfterMillis";
-    /** A fact: the name of the failure, if no reply was read. */
+    /**
+     * Key in {@link MorphogenException#facts}: the name of this enum's constant, such as TIMEOUT, if no response was
+     * read.
+     */
     public static final String KIND = "kind";
-    /** A fact that is there if the request has certainly not left this machine. */
+    /** Key in {@link MorphogenException#facts}: present if the request has certainly not left this machine. */
     public static final String UNSENT = "unsent";
 
     private static final Pattern RATE_WORDS =
@@ -78,7 +84,7 @@ public enum UpstreamFailure {
         } else if (status.equals("413")) {
             return TOO_LARGE;
         } else if (code.equals("-32005")) {
-            // "Limit exceeded" (EIP-1474) does not say which.
+            // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so guess by the method.
             return isSearch ? TOO_LARGE : RATE_LIMIT;
         } else if (code.matches("-32601|-32004|4200")
                 || METHOD_WORDS.matcher(words).find()) {
@@ -92,12 +98,18 @@ public enum UpstreamFailure {
         return code.isEmpty() ? UNREACHABLE : OTHER;
     }
 
-    /** Returns the error for a wallet: a sentence on what has happened, and the advice. */
+    /**
+     * Builds the JSON-RPC error for the wallet: the description {@code what}, followed by the advice for this kind of
+     * failure.
+     */
     public RpcError error(String what) {
         return RpcError.failed("--upstream: " + what + " " + advice);
     }
 
-    /** Returns whether {@link #error} has made this one. So no advice may end with another. */
+    /**
+     * Returns whether an error is of this kind. It is recognized by the advice that ends its message, so no kind's
+     * advice may be a suffix of another's.
+     */
     public boolean caused(RpcError error) {
         return error.text().endsWith(advice);
     }

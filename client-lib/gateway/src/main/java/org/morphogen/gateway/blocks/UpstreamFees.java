@@ -12,17 +12,23 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The upstream's word on fees, for blocks that the parties do not serve. It cannot be proved, so headers bound it. */
+/**
+ * Fee data from the upstream RPC provider, for blocks that the PIR servers do not serve. It cannot be verified, so it
+ * is clamped to bounds derived from verified headers.
+ */
 record UpstreamFees(Upstream upstream) {
-    /** A tip may always be so high, 5 gwei; else twice the base fee. */
-    private static final BigInteger USUAL_TIP = BigInteger.valueOf(5_000_000_000L);
+    /** Priority fees reported by the RPC provider are capped at the larger of this (5 gwei) and twice the base fee. */
+    private static final BigInteger MIN_TIP_CAP = BigInteger.valueOf(5_000_000_000L);
 
     /** Answers eth_maxPriorityFeePerGas. */
     BigInteger tip(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_maxPriorityFeePerGas")).min(maxTip(latest));
     }
 
-    /** Answers eth_gasPrice. An upstream that is ahead may know a lower base fee, at which estimates would fail here. */
+    /**
+     * Answers eth_gasPrice, with at least the base fee of {@code latest}. An RPC provider that is a block ahead may
+     * suggest less, which would make local gas estimates fail.
+     */
     BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_gasPrice"))
                 .max(HeaderJson.baseFee(latest))
@@ -34,7 +40,7 @@ record UpstreamFees(Upstream upstream) {
         return number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest));
     }
 
-    /** Adds the rewards and the blobs of these blocks to an answer of eth_feeHistory. */
+    /** Adds the RPC provider's {@code reward} and blob fields for these blocks to an eth_feeHistory result. */
     void complete(ObjectNode history, List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
         JsonNode sent = history(headers, percentiles);
         for (int i = 0; i < headers.size() && !percentiles.isEmpty(); i++) {
@@ -46,7 +52,7 @@ record UpstreamFees(Upstream upstream) {
         addBlobs(history, headers, sent);
     }
 
-    /** The parties may have the last block a moment before the upstream does. */
+    /** Calls eth_feeHistory. If the RPC provider does not have the last block yet, waits for it and retries once. */
     private JsonNode history(List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
         BlockInfo last = headers.getLast().block();
         Object[] parameters = {Hex.of(headers.size()), Hex.of(last.number()), percentiles};
@@ -61,7 +67,9 @@ record UpstreamFees(Upstream upstream) {
         }
     }
 
-    /** The prices are left out if one of them does not fit its header. */
+    /**
+     * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its header.
+     */
     private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
         if (!sent.hasNonNull("baseFeePerBlobGas")) {
             return;
@@ -99,6 +107,6 @@ record UpstreamFees(Upstream upstream) {
     }
 
     private static BigInteger maxTip(BlockHeader header) {
-        return USUAL_TIP.max(HeaderJson.baseFee(header).shiftLeft(1));
+        return MIN_TIP_CAP.max(HeaderJson.baseFee(header).shiftLeft(1));
     }
 }

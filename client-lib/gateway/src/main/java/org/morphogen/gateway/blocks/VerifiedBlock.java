@@ -25,14 +25,17 @@ public final class VerifiedBlock {
     private static final Struct WITHDRAWAL =
             Struct.of("index validatorIndex address amount", Map.of("address", Scalar.BYTES));
 
-    /** More than a gigagas pays for. Millions of tiny items would fill the memory before the root refutes them. */
+    /**
+     * Maximum number of items in an RLP list: more transactions than a gigagas block holds. Without it, a forged block
+     * with millions of tiny items could exhaust memory before its trie root is checked.
+     */
     private static final int MAX_ITEMS = 1 << 17;
 
     private final BlockHeader header;
     private final List<Transaction> transactions;
     private final Optional<byte[]> withdrawals;
 
-    /** Verifies what a node has sent; fails with IllegalArgumentException unless it is this header's block. */
+    /** Verifies a JSON-RPC block's body against the header's roots; throws IllegalArgumentException on a mismatch. */
     VerifiedBlock(BlockHeader header, JsonNode sent) {
         this(
                 header,
@@ -40,7 +43,7 @@ public final class VerifiedBlock {
                 sent.path("withdrawals").valueStream().map(WITHDRAWAL::encode).toList());
     }
 
-    /** Verifies the items of a block's RLP likewise; may also fail with RlpException. */
+    /** Verifies an RLP-encoded block against the header; throws IllegalArgumentException or RlpException if invalid. */
     static VerifiedBlock ofRlp(BlockHeader header, RlpReader items) {
         if (!Arrays.equals(items.item(), header.rlp())) {
             throw new IllegalArgumentException("it has another header");
@@ -49,19 +52,19 @@ public final class VerifiedBlock {
         for (RlpReader listed = items.list(); listed.hasNext() && raw.size() < MAX_ITEMS; ) {
             raw.add(listed.nextIsList() ? listed.item() : listed.string());
         }
-        // First, since a forged nonce of megabytes would take minutes to read.
+        // Check the root before decoding transactions: a forged nonce of megabytes would take minutes to parse.
         requireRoot(HeaderJson.of(header), "transactions", raw);
         items.list().expectEnd();
-        List<byte[]> paid = new ArrayList<>();
+        List<byte[]> encodedWithdrawals = new ArrayList<>();
         if (items.hasNext()) {
-            for (RlpReader listed = items.list(); listed.hasNext() && paid.size() < MAX_ITEMS; ) {
-                paid.add(listed.item());
+            for (RlpReader listed = items.list(); listed.hasNext() && encodedWithdrawals.size() < MAX_ITEMS; ) {
+                encodedWithdrawals.add(listed.item());
             }
         }
-        return new VerifiedBlock(header, raw.stream().map(Transaction::ofRaw).toList(), paid);
+        return new VerifiedBlock(header, raw.stream().map(Transaction::ofRaw).toList(), encodedWithdrawals);
     }
 
-    private VerifiedBlock(BlockHeader header, List<Transaction> transactions, List<byte[]> paid) {
+    private VerifiedBlock(BlockHeader header, List<Transaction> transactions, List<byte[]> encodedWithdrawals) {
         ObjectNode fields = HeaderJson.of(header);
         this.header = header;
         this.transactions = transactions;
@@ -70,8 +73,8 @@ public final class VerifiedBlock {
                 "transactions",
                 transactions.stream().map(Transaction::raw).toList());
         this.withdrawals =
-                Optional.of(Rlp.list(paid.toArray(byte[][]::new))).filter(_ -> fields.has("withdrawalsRoot"));
-        withdrawals.ifPresent(_ -> requireRoot(fields, "withdrawals", paid));
+                Optional.of(Rlp.list(encodedWithdrawals.toArray(byte[][]::new))).filter(_ -> fields.has("withdrawalsRoot"));
+        withdrawals.ifPresent(_ -> requireRoot(fields, "withdrawals", encodedWithdrawals));
         if (!Hex.hash(fields.path("sha3Uncles")).equals(Keccak256.of(Rlp.list()))) {
             throw new IllegalArgumentException("blocks with uncles are not read");
         }
@@ -99,13 +102,13 @@ public final class VerifiedBlock {
         return transactions;
     }
 
-    /** Returns the block as nodes do, with whole transactions or their hashes. */
-    public ObjectNode json(boolean whole) {
+    /** Returns the block in the format of eth_getBlockByNumber, with full transactions or only their hashes. */
+    public ObjectNode json(boolean fullTransactions) {
         ObjectNode json = HeaderJson.of(header).put("size", Hex.of(size()));
         ArrayNode listed = json.putArray("transactions");
         for (int i = 0; i < transactions.size(); i++) {
             listed.add(
-                    whole
+                    fullTransactions
                             ? transaction(i)
                             : TextNode.valueOf(transactions.get(i).hash().toString()));
         }
@@ -115,16 +118,16 @@ public final class VerifiedBlock {
     }
 
     private int size() {
-        int listed = transactions.stream().mapToInt(one -> one.inBlock().length).sum();
+        int listed = transactions.stream().mapToInt(one -> one.blockBodyEncoding().length).sum();
         return Rlp.listBytes(header.rlp().length
                 + Rlp.listBytes(listed)
                 + Rlp.listBytes(0)
                 + withdrawals.map(rlp -> rlp.length).orElse(0));
     }
 
-    /** Returns a transaction as nodes do, with the price that it has paid. */
+    /** Returns a mined transaction in JSON-RPC form, with the effective gas price as its gasPrice. */
     public ObjectNode transaction(int index) {
-        ObjectNode json = located(transactions.get(index).json(), index);
+        ObjectNode json = withBlockPosition(transactions.get(index).json(), index);
         if (json.has("maxFeePerGas")) {
             BigInteger baseFee = HeaderJson.baseFee(header);
             json.put("gasPrice", Hex.of(baseFee.add(transactions.get(index).tip(baseFee))));
@@ -132,8 +135,8 @@ public final class VerifiedBlock {
         return json;
     }
 
-    /** Adds where a transaction, or a log of it, stands. */
-    ObjectNode located(ObjectNode json, int index) {
+    /** Adds the block's hash, number and timestamp and the transaction index to the JSON of a transaction or log. */
+    ObjectNode withBlockPosition(ObjectNode json, int index) {
         return json.put("blockHash", hash().toString())
                 .put("blockNumber", Hex.of(number()))
                 .put("blockTimestamp", Hex.of(header.time().getEpochSecond()))

@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The wallet's requests that may wait for the upstream. One that its rate limit holds up for too long is left to go on in the
- * background, so that asking again makes progress. Thread-safe.
+ * Tracks wallet requests that wait for the upstream RPC provider. A request that the rate limit delays too long times
+ * out, but its work continues in the background, so that a retry makes progress. Thread-safe.
  */
 public final class WaitingRequests {
-    /** Less than the 30 s after which most wallets stop listening. */
+    /** Timeout of a rate-limited request: below the 30 s after which most wallets give up. */
     static final long MAX_WAIT_MILLIS = 24_000;
 
     private static final long MAX_BACKGROUND_MILLIS = 120_000;
@@ -20,9 +20,11 @@ public final class WaitingRequests {
 
     private record Wait(long since, CompletableFuture<?> work, CompletableFuture<Boolean> isInTime) {}
 
-    /** A request's work, which goes on unless it has ended in time. */
+    /**
+     * The result of waiting for a request's task. If {@code isInTime} is false, the task continues in the background.
+     */
     public record Outcome<T>(CompletableFuture<T> work, boolean isInTime) {
-        /** Returns the result, or throws what the work has thrown, or that it is late. */
+        /** Returns the task's result or rethrows its exception. Throws a rate-limit error if the wait has timed out. */
         public T get() throws InterruptedException {
             if (!isInTime) {
                 throw Upstream.late();
@@ -40,12 +42,15 @@ public final class WaitingRequests {
         this.millis = millis;
     }
 
-    /** Begins a request's work, or takes it up again, and waits until it has ended or the rate limit has made it late. */
+    /**
+     * Starts or rejoins a request's task, and waits until it finishes or times out behind the RPC provider's rate
+     * limit.
+     */
     public <T> Outcome<T> await(Supplier<CompletableFuture<T>> begin) throws InterruptedException {
         CompletableFuture<T> work;
         CompletableFuture<Boolean> isInTime;
         Wait wait;
-        // The work must not come to a pause before its wait is known.
+        // Start and register the task atomically, so that a rate-limit backoff cannot miss it when checking timeouts.
         synchronized (this) {
             long since = millis.getAsLong();
             work = begin.get();
@@ -68,7 +73,7 @@ public final class WaitingRequests {
         }
     }
 
-    /** Ends the waits that have lasted too long. Called only while the rate limit holds calls up. */
+    /** Times out the requests that have waited too long. Called only while the rate limiter is delaying calls. */
     synchronized void expire() {
         for (Wait wait : List.copyOf(waits)) {
             if (millis.getAsLong() - wait.since() >= MAX_WAIT_MILLIS) {
@@ -78,8 +83,11 @@ public final class WaitingRequests {
         }
     }
 
-    /** Returns whether the work in the background must end: there is too much, or nobody has asked again. */
-    synchronized boolean areGivenUp() {
+    /**
+     * Returns whether to cancel the background tasks of timed-out requests: there are too many, or the wallet has
+     * stopped retrying.
+     */
+    synchronized boolean shouldCancelBackgroundWork() {
         return hasBackgroundWork()
                 && (inBackground.size() > MAX_IN_BACKGROUND
                         || (waits.isEmpty() && millis.getAsLong() - lastLeftAt > MAX_BACKGROUND_MILLIS));

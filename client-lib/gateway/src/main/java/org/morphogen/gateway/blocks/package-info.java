@@ -1,4 +1,4 @@
-/** Headers, blocks and receipts, each verified against a hash before anything of it is used. */
+/** Fetches headers, blocks and receipts, and verifies each against a block hash before use. */
 @NullMarked
 package org.morphogen.gateway.blocks;
 

@@ -18,15 +18,18 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The one latest block: the newest that both parties have and the sources of headers vouch for. While a burst holds it, it stands
- * still, and no request for it waits for anything that a party controls: else the block or the length of the next burst would
- * tell in which wave a call has ended. Cover traffic holds it all the time. Thread-safe.
+ * Tracks the wallet's {@code latest} block: the newest that both PIR servers (parties) have and every trusted header
+ * source confirms. During a burst of PIR lookups, {@code latest} is pinned ("held"), and requests for it wait for
+ * nothing that a server controls. Otherwise the next burst's block or length would reveal at which point of this burst
+ * a call finished. With cover traffic on, it is always pinned. Thread-safe.
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
-    /** A light client needs time to install and sync. */
+    /** How long after startup requests wait for the first head block. A light client needs time to install and sync. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(50);
-    /** A light client is a block or two behind the parties. */
+    /**
+     * Blocks by which the trusted header source may lag the PIR servers without a warning. Light clients lag by 1 or 2.
+     */
     private static final int USUAL_LAG = 5;
 
     private final Parties parties;
@@ -35,16 +38,16 @@ public final class ChainHead {
     private final HeadPoller poller;
     private final Freshness freshness;
     private final Duration timeout;
-    private final boolean isCovered;
+    private final boolean hasCoverTraffic;
     private final InstantSource clock;
 
     private HeadPoller.Result live =
             new HeadPoller.Result(Optional.empty(), 0, Optional.of("The gateway has no block yet."));
     private Optional<Head> lastGood = Optional.empty();
     private Optional<Head> held = Optional.empty();
-    /** The block that a source of headers has replaced, with the reason; at most one. */
-    private Map<BlockInfo, String> refuted = Map.of();
-    /** Until when requests wait for a head, if there is none. */
+    /** The head block, if any, that a trusted header source says is not canonical, with the error message. */
+    private Map<BlockInfo, String> conflict = Map.of();
+    /** While no head block is known, requests wait for one until this deadline, and then fail. */
     private Instant waitUntil;
 
     public ChainHead(
@@ -53,31 +56,34 @@ public final class ChainHead {
         this.trust = trust;
         this.chain = chain;
         this.freshness = Freshness.of(trust, settings);
-        this.isCovered = settings.cover().isPresent();
+        this.hasCoverTraffic = settings.cover().isPresent();
         this.poller = new HeadPoller(parties, trust, chain, freshness, settings.refresh(), clock);
         this.timeout = settings.timeout();
         this.clock = clock;
         this.waitUntil = clock.instant().plus(START_TIMEOUT);
     }
 
-    /** Looks for a new block. One thread calls this, on a clock, so that its requests tell nobody what the user does. */
+    /**
+     * Polls for a new head block. One thread calls this on a timer, so that the traffic is independent of user
+     * activity.
+     */
     public void poll() throws InterruptedException {
         poller.poll().ifPresent(this::publish);
     }
 
     /**
-     * Asks the sources of headers how far they are, and whether they still have the head. Another thread calls this, on a clock:
-     * the parties can stall a poll, and a burst can hold a head that no poll looks at.
+     * Asks the trusted header sources for their height, and whether our head is still canonical. Runs on its own timer
+     * thread, because the PIR servers can stall {@link #poll}, which also does not recheck a pinned head.
      */
     public void checkSources() throws InterruptedException {
         Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
         try {
             trust.check(newest, chain);
-            clearRefutation();
+            clearConflict();
         } catch (HeaderTrust.Conflict e) {
-            refute(newest.orElseThrow(), String.valueOf(e.getMessage()));
+            recordConflict(newest.orElseThrow(), String.valueOf(e.getMessage()));
         } catch (RpcError e) {
-            // The poll reports a source that does not answer.
+            // An unreachable header source is ignored here, because poll() reports it.
         }
     }
 
@@ -85,20 +91,20 @@ public final class ChainHead {
         return held.or(() -> lastGood);
     }
 
-    private synchronized void clearRefutation() {
-        refuted = Map.of();
+    private synchronized void clearConflict() {
+        conflict = Map.of();
     }
 
-    private synchronized void refute(BlockInfo block, String why) {
-        refuted = Map.of(block, why);
-        if (live.head().flatMap(this::refutation).isPresent()) {
+    private synchronized void recordConflict(BlockInfo block, String why) {
+        conflict = Map.of(block, why);
+        if (live.head().flatMap(this::conflictReason).isPresent()) {
             publish(new HeadPoller.Result(Optional.empty(), 0, Optional.of(why)));
         }
     }
 
-    /** Returns why no block of a head counts, if a source of headers has replaced its newest one. */
-    synchronized Optional<String> refutation(Head head) {
-        return Optional.ofNullable(refuted.get(head.newest()));
+    /** Returns an error message if a trusted header source says that this head's newest block is not canonical. */
+    synchronized Optional<String> conflictReason(Head head) {
+        return Optional.ofNullable(conflict.get(head.newest()));
     }
 
     private synchronized void publish(HeadPoller.Result result) {
@@ -112,12 +118,15 @@ public final class ChainHead {
         notifyAll();
     }
 
-    /** Lets the latest block stand still. A party cannot get around that by hiding its view just now. */
+    /**
+     * Pins {@code latest} until {@link #release}. It uses the last successfully polled head, so a PIR server cannot
+     * prevent the pinning by failing a poll.
+     */
     public synchronized void hold() {
         held = lastGood;
     }
 
-    /** Lets it stand still at a newer head. */
+    /** Pins {@code latest} to the given head until {@link #release}. */
     public synchronized void hold(Head head) {
         held = Optional.of(head);
         notifyAll();
@@ -128,7 +137,7 @@ public final class ChainHead {
         notifyAll();
     }
 
-    /** Returns the latest block as it would be if nothing held it. Never waits. */
+    /** Returns the latest block from the last poll, even if requests are pinned to an older one. Never blocks. */
     public synchronized Optional<BlockInfo> unheld() {
         return live.head().map(Head::latest);
     }
@@ -138,58 +147,68 @@ public final class ChainHead {
         return live.head();
     }
 
-    /** Returns the head that requests see, if there is one. Under cover traffic there is none before the first tick. */
+    /**
+     * Returns the head that requests see: the pinned one, else the last polled one. With cover traffic on, only a
+     * pinned head counts, so the result is empty until that traffic starts.
+     */
     private Optional<Head> current() {
-        return isCovered ? held : held.or(live::head);
+        return hasCoverTraffic ? held : held.or(live::head);
     }
 
-    /** Returns whether cover traffic may go on at a head although there is a newer one. */
+    /**
+     * Returns whether cover traffic may stay pinned to {@code head} despite a newer one: its block must still be
+     * served, canonical and fresh.
+     */
     public synchronized boolean mayStay(Head head, Head newest) {
         return newest.window().contains(head.latest())
-                && newest.latest().number() - head.latest().number() < Freshness.GONE_DEPTH
-                && refutation(head).isEmpty()
+                && newest.latest().number() - head.latest().number() < Freshness.STATE_WINDOW_BLOCKS
+                && conflictReason(head).isEmpty()
                 && freshness.staleness(head, clock.instant()).isEmpty();
     }
 
     /**
-     * Returns the head at which a burst is repeated, if its block is gone. That a party says so is not enough: by the number of
-     * bursts that follow, it would learn whether a call was still open.
+     * Returns the head at which to repeat a burst of PIR lookups, if headers show that {@code block} is reorged out or
+     * too old. A PIR server's claim is not enough: by counting the bursts that follow, it would learn whether a call
+     * was still pending.
      */
     public synchronized Optional<Head> replacementOf(BlockInfo block) {
         return live.head()
-                .map(now -> held.filter(head -> !isGone(head.latest(), now)).orElse(now))
-                .filter(head -> isGone(block, head));
+                .map(now -> held.filter(head -> !isReorgedOrExpired(head.latest(), now)).orElse(now))
+                .filter(head -> isReorgedOrExpired(block, head));
     }
 
-    private boolean isGone(BlockInfo block, Head head) {
+    private boolean isReorgedOrExpired(BlockInfo block, Head head) {
         BlockInfo latest = head.latest();
-        boolean isOnChain = block.equals(latest) || chain.links(latest, block) || chain.links(block, latest);
-        return !isOnChain || latest.number() - block.number() >= Freshness.GONE_DEPTH;
+        boolean isOnChain = block.equals(latest) || chain.descendsFrom(latest, block) || chain.descendsFrom(block, latest);
+        return !isOnChain || latest.number() - block.number() >= Freshness.STATE_WINDOW_BLOCKS;
     }
 
-    /** Returns the latest block however old it is. Fails if there is none, or if it is off the chain. */
+    /** Returns the latest block without checking its age. Throws if there is none, or if it is not canonical. */
     public synchronized BlockInfo latestOfAnyAge() throws InterruptedException {
         Optional<Head> last = current();
         if (last.isEmpty()) {
             return latest();
         }
-        new ChosenBlock(last.get().latest(), refutation(last.get())).requireFresh();
+        new ChosenBlock(last.get().latest(), conflictReason(last.get())).requireFresh();
         return last.get().latest();
     }
 
-    /** Returns the latest block as far as there is one, however old. Never waits. */
+    /** Returns the block that requests see as {@code latest}, if any, without checking its age. Never blocks. */
     public synchronized Optional<BlockInfo> last() {
         return current().map(Head::latest);
     }
 
-    /** Returns the latest block. Fails with the reason if there is none, or if it is too old to be called so. */
+    /** Returns the latest block. Throws if none is known, or if it is stale. */
     public BlockInfo latest() throws InterruptedException {
         ChosenBlock latest = latestToRead();
         latest.requireFresh();
         return latest.block();
     }
 
-    /** Like {@link #latest}, but returns a stale block while a burst holds it. */
+    /**
+     * Returns the latest block for a state read. If the block is stale but pinned by running PIR lookups, the error is
+     * returned with it instead of thrown, so that failing early does not change the traffic.
+     */
     synchronized ChosenBlock latestToRead() throws InterruptedException {
         Head head = await(_ -> true);
         Optional<String> staleness = staleness(head)
@@ -201,14 +220,17 @@ public final class ChainHead {
         return latest;
     }
 
-    /** Returns the head once its window satisfies a condition, or the timeout is over. Fails if there is none. */
+    /**
+     * Waits until the window of blocks with readable state satisfies the predicate, or the timeout expires, and returns
+     * the head. Throws if no head is known.
+     */
     synchronized Head await(Predicate<List<BlockInfo>> wanted) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             if (held.isPresent() && wanted.test(held.get().window())) {
                 return held.get();
             }
-            Optional<Head> head = isCovered ? held : live.head();
+            Optional<Head> head = hasCoverTraffic ? held : live.head();
             if (head.isPresent() && (wanted.test(head.get().window()) || System.nanoTime() >= end)) {
                 return head.get();
             }
@@ -219,7 +241,10 @@ public final class ChainHead {
         }
     }
 
-    /** Waits until a view of the latest block gives another one than this, but only so long. */
+    /**
+     * Waits up to {@code maxWait} for {@code view} to return a block other than {@code known}, and returns its current
+     * value.
+     */
     synchronized Optional<BlockInfo> awaitOther(
             Supplier<Optional<BlockInfo>> view, Optional<BlockInfo> known, Duration maxWait)
             throws InterruptedException {
@@ -231,12 +256,12 @@ public final class ChainHead {
     }
 
     private Optional<String> staleness(Head head) {
-        return refutation(head)
+        return conflictReason(head)
                 .or(() -> sourceLag(Freshness.MAX_LAG))
                 .or(() -> freshness.staleness(head, clock.instant()));
     }
 
-    /** Says so if the source of headers is at least so many blocks behind the parties. */
+    /** Returns a warning if the trusted header source lags the PIR servers by at least {@code blocks} blocks. */
     private Optional<String> sourceLag(int blocks) {
         return live.head()
                 .map(head -> head.newest().number())
@@ -245,7 +270,9 @@ public final class ChainHead {
                         + number + ", the parties at " + live.partiesNumber() + ".");
     }
 
-    /** Returns what is wrong, by topics that stay the same while it lasts. */
+    /**
+     * Returns messages about current problems with the chain head, keyed by a topic that is stable while each lasts.
+     */
     public SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = trust.problems();
         addOwnProblems(problems);

@@ -5,10 +5,11 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The block at which a request reads.
+ * The block at which a request reads state.
  *
- * @param staleness why the request must not be answered, although it reads. Were it refused at once while a burst runs, a party
- *     that lets the block grow old would see from the burst's length whether the request came before that moment or after
+ * @param staleness if the block is stale, the error to throw after the request has made its PIR lookups. If the request
+ *     failed at once, a PIR server could let the block go stale, and tell from the number of lookups whether the
+ *     request came before or after that moment
  */
 public record ChosenBlock(BlockInfo block, Optional<String> staleness) {
     public void requireFresh() {

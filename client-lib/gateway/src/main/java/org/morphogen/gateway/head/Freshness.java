@@ -4,25 +4,34 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides whether a block may be called the latest. Thread-safe. */
+/**
+ * Decides whether a block is fresh enough to serve as {@code latest}, by its age and its lag behind the trusted header
+ * source. Thread-safe.
+ */
 record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
-    /** How many blocks the latest one may be behind a source of headers. A source must be closer than this to the parties. */
+    /**
+     * Maximum number of blocks by which {@code latest} may lag a trusted header source. That source, in turn, must lag
+     * the PIR servers by less than this.
+     */
     static final int MAX_LAG = 8;
-    /** So many blocks behind the newest one, a block has left the usual window. */
-    static final int GONE_DEPTH = 32;
+    /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
+    static final int STATE_WINDOW_BLOCKS = 32;
 
-    /** Under cover traffic, both limits allow for the ticks in which the latest block stands still, and the one that moves it. */
+    /**
+     * Cover traffic pins {@code latest} for many of its send intervals (ticks), so it raises the limits on block age
+     * and lag.
+     */
     static Freshness of(HeaderTrust trust, HeadSettings settings) {
         Duration maxAge = settings.maxAge();
         return settings.cover()
                 .map(tick -> new Freshness(
                         trust,
                         maxAge.isZero() ? maxAge : maxAge.plus(tick.multipliedBy(HeadSettings.COVER_TICKS + 1)),
-                        MAX_LAG + GONE_DEPTH))
+                        MAX_LAG + STATE_WINDOW_BLOCKS))
                 .orElseGet(() -> new Freshness(trust, maxAge, MAX_LAG));
     }
 
-    /** Returns why a head's latest block is refused at this time, if it is. */
+    /** Returns an error message if the head's latest block is too old, or too far behind the trusted header source. */
     Optional<String> staleness(Head head, Instant now) {
         long number = head.latest().number();
         long behind = trust.newestNumber() - number;

@@ -6,11 +6,12 @@ import java.util.Optional;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The chain as the wallet sees it at one moment.
+ * A snapshot of the chain head as the wallet sees it.
  *
- * @param window the blocks whose state can be read, oldest first. The sources of headers have vouched for the last one
- * @param latest one of them
- * @param time that of the latest block; empty if only parties that are not trusted could tell it
+ * @param window the blocks whose state the PIR servers serve, oldest first. Every trusted header source has confirmed
+ *     the last one
+ * @param latest the block in the window to which the {@code latest} tag resolves
+ * @param time the timestamp of {@code latest}; empty if no trusted source provides it
  */
 public record Head(List<BlockInfo> window, BlockInfo latest, Optional<Instant> time) {
     public Head {
@@ -21,7 +22,7 @@ public record Head(List<BlockInfo> window, BlockInfo latest, Optional<Instant> t
         return window.getLast();
     }
 
-    /** Returns the same latest block in another window. */
+    /** Returns a copy with another window of readable blocks, and the same latest block. */
     Head within(List<BlockInfo> other) {
         return new Head(other, latest, time);
     }

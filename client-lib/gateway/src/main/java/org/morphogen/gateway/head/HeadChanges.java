@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Waits for one new latest block after another. Not thread-safe. */
+/** Lets a thread wait for each change of the latest block. Not thread-safe. */
 public final class HeadChanges {
     private static final Duration MAX_WAIT = Duration.ofSeconds(4);
 
@@ -14,18 +14,21 @@ public final class HeadChanges {
     private final Supplier<Optional<BlockInfo>> view;
     private Optional<BlockInfo> known = Optional.empty();
 
-    /** @param view {@link ChainHead#last} or {@link ChainHead#unheld} */
+    /**
+     * @param view selects the block to watch: {@link ChainHead#last} for the one that requests see, or
+     *     {@link ChainHead#unheld} for the newest one polled
+     */
     public HeadChanges(ChainHead head, Function<ChainHead, Optional<BlockInfo>> view) {
         this.head = head;
         this.view = () -> view.apply(head);
     }
 
-    /** Returns the latest block once it is another one than last time, or after some seconds. */
+    /** Waits a few seconds at most for the latest block to differ from the previous call's, and returns it. */
     public Optional<BlockInfo> await() throws InterruptedException {
         return await(MAX_WAIT);
     }
 
-    /** Does the same, but waits at most so long. */
+    /** Waits up to {@code maxWait} for the latest block to differ from the previous call's, and returns it. */
     public Optional<BlockInfo> await(Duration maxWait) throws InterruptedException {
         known = head.awaitOther(view, known, maxWait);
         return known;

@@ -14,13 +14,16 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Finds the head: asks the parties for their window and its headers, and the sources of headers for their word. Not thread-safe. */
+/**
+ * Finds the chain head: gets the PIR servers' recent blocks and headers, and has every trusted header source confirm
+ * them. Not thread-safe.
+ */
 final class HeadPoller {
-    /** Asks again after this time although the parties have nothing new. */
+    /** Interval at which the head is revalidated even if the PIR servers report no new block. */
     private static final Duration RECHECK = Duration.ofSeconds(4);
 
     private static final Duration RETRY = Duration.ofMillis(250);
-    /** Lists carry values over at most so many blocks. */
+    /** Maximum number of blocks across which cached state is brought up to date by per-block state diffs. */
     private static final int MAX_GAP = 64;
 
     private final Parties parties;
@@ -30,22 +33,22 @@ final class HeadPoller {
     private final Duration refresh;
     private final InstantSource clock;
 
-    private List<BlockInfo> asked = List.of();
+    private List<BlockInfo> checkedWindow = List.of();
     private Instant due = Instant.MIN;
     private Instant headersDue = Instant.MIN;
     private long firstNumber = Long.MAX_VALUE;
-    /** The head that was found last, whatever the refresh says. */
+    /** The newest head found, even if --refresh still keeps {@code latest} at an older block. */
     private Optional<Head> found = Optional.empty();
 
     private Optional<Head> chosen = Optional.empty();
-    /** Until when the refresh keeps the latest block. */
-    private Instant keptUntil = Instant.MIN;
+    /** The time until which --refresh keeps {@code latest} from advancing. */
+    private Instant refreshDue = Instant.MIN;
 
     /**
-     * What a poll has found.
+     * The result of polling for the chain head.
      *
-     * @param partiesNumber the newest block that both parties list
-     * @param failure why it has failed. What was vouched for before may stay the head all the same
+     * @param partiesNumber the newest block number that both PIR servers serve
+     * @param failure why the poll failed. A previously confirmed head may still be present
      */
     record Result(Optional<Head> head, long partiesNumber, Optional<String> failure) {}
 
@@ -64,51 +67,51 @@ final class HeadPoller {
         this.clock = clock;
     }
 
-    /** Returns nothing, and is cheap, unless the parties have a new block or some seconds have passed. */
+    /** Polls for the chain head. Returns empty cheaply, unless the PIR servers have a new block or a recheck is due. */
     Optional<Result> poll() throws InterruptedException {
         boolean isDue = !clock.instant().isBefore(due);
-        if (asked.isEmpty() && !isDue) {
+        if (checkedWindow.isEmpty() && !isDue) {
             return Optional.empty();
         }
         List<BlockInfo> window = List.of();
         try {
             window = parties.blocks();
-            return isDue || !window.equals(asked) ? Optional.of(ask(window)) : Optional.empty();
+            return isDue || !window.equals(checkedWindow) ? Optional.of(confirmHead(window)) : Optional.empty();
         } catch (MorphogenException e) {
-            asked = List.of();
-            return Optional.of(failed(List.of(), e.explain()));
+            checkedWindow = List.of();
+            return Optional.of(recordFailure(List.of(), e.explain()));
         } catch (HeaderTrust.Conflict e) {
-            return Optional.of(failed(List.of(), String.valueOf(e.getMessage())));
+            return Optional.of(recordFailure(List.of(), String.valueOf(e.getMessage())));
         } catch (RpcError e) {
-            return Optional.of(failed(window, e.text()));
+            return Optional.of(recordFailure(window, e.text()));
         }
     }
 
-    private Result ask(List<BlockInfo> window) throws HeaderTrust.Conflict, InterruptedException {
+    private Result confirmHead(List<BlockInfo> window) throws HeaderTrust.Conflict, InterruptedException {
         fetchHeaders(window);
-        asked = window;
-        Head vouched = trust.vouched(window);
-        if (!found.map(Head::latest).equals(Optional.of(vouched.latest()))) {
+        checkedWindow = window;
+        Head confirmed = trust.confirmed(window);
+        if (!found.map(Head::latest).equals(Optional.of(confirmed.latest()))) {
             firstNumber = Math.min(firstNumber, window.getFirst().number());
-            fetchAncestors(vouched.latest());
+            fetchAncestors(confirmed.latest());
         }
-        Head newest = new Head(vouched.window(), vouched.latest(), timeOf(vouched));
+        Head newest = new Head(confirmed.window(), confirmed.latest(), timeOf(confirmed));
         found = Optional.of(newest);
         choose(newest);
-        due = clock.instant().plus(vouched.window().size() < window.size() ? RETRY : RECHECK);
-        if (keptUntil.isAfter(clock.instant())) {
-            due = Comparators.min(due, keptUntil);
+        due = clock.instant().plus(confirmed.window().size() < window.size() ? RETRY : RECHECK);
+        if (refreshDue.isAfter(clock.instant())) {
+            due = Comparators.min(due, refreshDue);
         }
         return new Result(chosen, window.getLast().number(), Optional.empty());
     }
 
     private void fetchHeaders(List<BlockInfo> window) {
-        List<BlockInfo> lacking =
+        List<BlockInfo> missing =
                 window.stream().filter(block -> !hasHeader(block)).toList();
         boolean isRetry = !hasHeader(window.getLast()) && !clock.instant().isBefore(headersDue);
-        if (!lacking.isEmpty() && (isRetry || !window.equals(asked))) {
+        if (!missing.isEmpty() && (isRetry || !window.equals(checkedWindow))) {
             headersDue = clock.instant().plus(RECHECK);
-            parties.headers(lacking).forEach(chain::add);
+            parties.headers(missing).forEach(chain::add);
         }
     }
 
@@ -116,7 +119,10 @@ final class HeadPoller {
         return chain.known(block.hash()).isPresent();
     }
 
-    /** A party that leaves blocks out of its window would otherwise break the chain of lists, and so force lookups. */
+    /**
+     * Fetches missing ancestor headers. Cached state is updated by an unbroken sequence of per-block state diffs, so a
+     * PIR server could otherwise force new lookups by omitting a block.
+     */
     private void fetchAncestors(BlockInfo newest) {
         Optional<BlockHeader> child = chain.known(newest.hash());
         for (long left = Math.min(MAX_GAP - 1, newest.number() - firstNumber); left > 0 && child.isPresent(); left--) {
@@ -128,8 +134,8 @@ final class HeadPoller {
         }
     }
 
-    private Optional<Instant> timeOf(Head vouched) throws InterruptedException {
-        BlockInfo block = vouched.latest();
+    private Optional<Instant> timeOf(Head confirmed) throws InterruptedException {
+        BlockInfo block = confirmed.latest();
         try {
             Optional<BlockHeader> header = chain.header(block);
             if (header.isPresent()) {
@@ -141,9 +147,10 @@ final class HeadPoller {
             }
         }
         if (trust.hasSources()) {
-            return vouched.time();
+            return confirmed.time();
         }
-        // A party that holds the other one back can claim any time, so our own first sight of the block counts too.
+        // Without a header, the block's time is only the PIR servers' claim, and one that stalls the head could fake
+        // it. So the time is never later than when we first saw the block.
         Instant seen = found.filter(before -> before.latest().equals(block))
                 .flatMap(Head::time)
                 .orElseGet(clock::instant);
@@ -156,15 +163,18 @@ final class HeadPoller {
             return;
         }
         if (!chosen.map(Head::latest).equals(Optional.of(newest.latest()))) {
-            keptUntil = clock.instant().plus(refresh);
+            refreshDue = clock.instant().plus(refresh);
         }
         chosen = Optional.of(newest);
     }
 
-    /** The refresh keeps a block only while it is on the chain, and stays fresh until the next poll. */
+    /**
+     * Returns whether --refresh may keep the previous {@code latest} block: the interval has not expired, and the block
+     * is canonical and stays fresh until the next poll.
+     */
     private boolean mayStay(Head before, Head newest) throws InterruptedException {
         Instant now = clock.instant();
-        if (!now.isBefore(keptUntil)
+        if (!now.isBefore(refreshDue)
                 || !newest.window().contains(before.latest())
                 || freshness.staleness(before, now.plus(RECHECK)).isPresent()) {
             return false;
@@ -177,8 +187,8 @@ final class HeadPoller {
         }
     }
 
-    /** What was vouched for stays true while the parties still list it, until it is too old. */
-    private Result failed(List<BlockInfo> listed, String why) {
+    /** Records a failed poll. The previously confirmed head is retained if the PIR servers still serve its block. */
+    private Result recordFailure(List<BlockInfo> listed, String why) {
         due = clock.instant().plus(RETRY.multipliedBy(2));
         chosen = chosen.filter(head -> listed.contains(head.latest()) && listed.contains(head.newest()))
                 .map(head -> head.within(

@@ -4,17 +4,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When a block counts as the latest, and on whose word values are carried to it.
+ * Settings for choosing the {@code latest} block, and for updating cached state to it.
  *
- * @param refresh for how long "latest" stays the same block although there are newer ones, unless it grows stale
- * @param maxAge the age from which it is refused; zero for none
- * @param timeout how long a request waits for what may be there soon
- * @param trustsChangeLists whether the parties' change lists carry values although there is a source of headers
- * @param cover the time between two waves of cover traffic; empty without
+ * @param refresh how long {@code latest} stays at one block despite newer ones, unless it goes stale
+ * @param maxAge the age beyond which the latest block is rejected as stale; zero for no limit
+ * @param timeout how long a request waits for a block that is not available yet
+ * @param trustsChangeLists whether to apply the PIR servers' unproven state diffs (change lists) even if a trusted
+ *     header source is configured
+ * @param cover the interval between batches of cover traffic; empty if that is off
  */
 public record HeadSettings(
         Duration refresh, Duration maxAge, Duration timeout, boolean trustsChangeLists, Optional<Duration> cover) {
-    /** Cover traffic names the same latest block for so many ticks. */
+    /**
+     * Number of consecutive cover-traffic batches (one per tick) that query the same block before {@code latest}
+     * advances.
+     */
     public static final int COVER_TICKS = 16;
 
     public static final HeadSettings USUAL =

@@ -16,12 +16,18 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Asks the sources of headers which of the parties' blocks count. All of them must agree. Thread-safe. */
+/**
+ * Checks the PIR servers' blocks against the user's trusted header sources (execution clients or light clients), which
+ * must all agree. Thread-safe.
+ */
 public final class HeaderTrust implements HeaderChain.Anchors {
     private final List<TrustedSource> sources;
     private final Map<TrustedSource, Long> newestNumbers = new ConcurrentHashMap<>();
 
-    /** The parties are on another chain than a source, or lie. No block counts then. */
+    /**
+     * A trusted header source contradicts the PIR servers: they are on another fork, or lie. None of their blocks is
+     * used.
+     */
     static final class Conflict extends Exception {
         @Serial
         private static final long serialVersionUID = 1;
@@ -40,37 +46,40 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return !sources.isEmpty();
     }
 
-    /** Returns whose word answers are, as a part of a sentence. */
+    /** Names who is trusted for the canonical chain, as a noun phrase for messages to the user. */
     public String whose() {
         return sources.isEmpty()
                 ? "both parties, who could lie together"
                 : sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));
     }
 
-    /** Returns what the user should know of how far the sources can be trusted; a sentence each. */
+    /** Returns warnings for the user about the header sources' trust assumptions, one sentence each. */
     public List<String> caveats() {
         return sources.stream().flatMap(source -> source.caveat().stream()).toList();
     }
 
-    /** Returns why sources cannot be asked, by their names. */
+    /** Returns an error message for each unavailable header source, keyed by the source's name. */
     SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = new LinkedHashMap<>();
         sources.forEach(source -> source.problem().ifPresent(why -> problems.put(source.name(), why)));
         return problems;
     }
 
-    /** Returns the highest block at which a source was when it was last asked; 0 without one. */
+    /** Returns the highest head block number that the trusted header sources last reported; 0 if none has. */
     long newestNumber() {
         return newestNumbers.values().stream().reduce(0L, Math::max);
     }
 
-    /** Asks the sources how far they are, and fails unless all still have a block. One that fails does not hide the others. */
+    /**
+     * Refreshes each trusted header source's height, and throws unless {@code block} is canonical for all of them. An
+     * unreachable source does not stop the others from being checked.
+     */
     void check(Optional<BlockInfo> block, HeaderChain chain) throws Conflict, InterruptedException {
         Optional<RpcError> failure = Optional.empty();
         for (TrustedSource source : sources) {
             try {
                 BlockInfo newest = newestOf(source).info();
-                if (block.isPresent() && !block.get().equals(newest) && !chain.links(newest, block.get())) {
+                if (block.isPresent() && !block.get().equals(newest) && !chain.descendsFrom(newest, block.get())) {
                     var _ = require(source, block.get());
                 }
             } catch (RpcError e) {
@@ -89,37 +98,40 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Returns the window up to the newest block that all sources have, with that block's time if they tell it. Fails with an
-     * RpcError if one has none of these blocks.
+     * Truncates the PIR servers' window of blocks at the newest one that all trusted header sources have, and has them
+     * confirm it. Throws RpcError if a source is behind the whole window.
      */
-    Head vouched(List<BlockInfo> window) throws Conflict, InterruptedException {
+    Head confirmed(List<BlockInfo> window) throws Conflict, InterruptedException {
         Map<TrustedSource, TrustedSource.Block> heads = new LinkedHashMap<>();
-        List<BlockInfo> vouched = window;
+        List<BlockInfo> confirmed = window;
         for (TrustedSource source : sources) {
             TrustedSource.Block head = newestOf(source);
             heads.put(source, head);
-            vouched = vouched.stream()
+            confirmed = confirmed.stream()
                     .filter(block -> block.number() <= head.info().number())
                     .toList();
-            if (vouched.isEmpty()) {
+            if (confirmed.isEmpty()) {
                 throw lacks(
                         source,
                         "the parties' blocks; it is at block " + head.info().number());
             }
         }
-        BlockInfo newest = vouched.getLast();
+        BlockInfo newest = confirmed.getLast();
         Optional<Instant> time = Optional.empty();
         for (Map.Entry<TrustedSource, TrustedSource.Block> head : heads.entrySet()) {
             boolean isItsHead = head.getValue().info().equals(newest);
-            TrustedSource.Block told = isItsHead ? head.getValue() : require(head.getKey(), newest);
-            time = time.or(told::time);
+            TrustedSource.Block reported = isItsHead ? head.getValue() : require(head.getKey(), newest);
+            time = time.or(reported::time);
         }
-        return new Head(vouched, newest, time);
+        return new Head(confirmed, newest, time);
     }
 
-    /** Fails unless headers link a block to one that was vouched for, or else all sources have it. */
-    void requireAncestor(BlockInfo block, BlockInfo vouched, HeaderChain chain) throws Conflict, InterruptedException {
-        if (block.equals(vouched) || chain.links(vouched, block)) {
+    /**
+     * Throws unless {@code block} is canonical: cached headers link it to the {@code confirmed} block, or else every
+     * trusted header source has it.
+     */
+    void requireAncestor(BlockInfo block, BlockInfo confirmed, HeaderChain chain) throws Conflict, InterruptedException {
+        if (block.equals(confirmed) || chain.descendsFrom(confirmed, block)) {
             return;
         }
         for (TrustedSource source : sources) {
@@ -129,12 +141,12 @@ public final class HeaderTrust implements HeaderChain.Anchors {
 
     private static TrustedSource.Block require(TrustedSource source, BlockInfo block)
             throws Conflict, InterruptedException {
-        TrustedSource.Block told = source.block(Hex.of(block.number()))
+        TrustedSource.Block reported = source.block(Hex.of(block.number()))
                 .orElseThrow(() -> lacks(source, "block " + block.number() + " of the parties"));
-        if (!told.info().equals(block)) {
+        if (!reported.info().equals(block)) {
             throw new Conflict(source, block.number());
         }
-        return told;
+        return reported;
     }
 
     private static RpcError lacks(TrustedSource source, String what) {
@@ -142,7 +154,10 @@ public final class HeaderTrust implements HeaderChain.Anchors {
                 + ". Check that it is in sync, and on the parties' chain.");
     }
 
-    /** Returns the first source's block with a tag. If it knows no safe block, as Helios does not, a finalized one is safe. */
+    /**
+     * Resolves a block tag at the first trusted header source. {@code safe} falls back to {@code finalized}, since
+     * Helios lacks it.
+     */
     Optional<BlockInfo> tagged(BlockName.Tag tag) throws InterruptedException {
         Optional<TrustedSource.Block> block = sources.getFirst().block(tag.toString());
         return block.isEmpty() && tag == BlockName.Tag.SAFE
@@ -161,7 +176,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return Optional.empty();
     }
 
-    /** Returns the number of a block, if a source knows its hash. */
+    /** Returns the number of the block with this hash, if a trusted header source knows it. */
     public Optional<Long> numberOf(Bytes32 hash) {
         return sources.stream()
                 .flatMap(source -> source.numberOf(hash).stream())

@@ -13,20 +13,25 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Finds the blocks that callers name. A named block is that block or an error. Thread-safe. */
+/**
+ * Resolves JSON-RPC block parameters (tag, number or hash). An unavailable block is an error, never replaced by
+ * another. Thread-safe.
+ */
 public record NamedBlocks(
         ChainHead head, HeaderTrust trust, HeaderChain chain, PartyHistory parties, Optional<Upstream> upstream) {
-    /** A caller may know so many blocks before the parties do. */
+    /** A request for a block at most this far ahead of the head waits for it; one further ahead fails at once. */
     private static final int MAX_AHEAD = 64;
 
-    /** Returns a block whose state both parties answer for. Waits a while for one that they may get soon. */
+    /**
+     * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly if they may get it soon.
+     */
     public ChosenBlock withState(BlockName name) throws InterruptedException {
         return switch (name) {
             case BlockName.Tag tag when tag == BlockName.Tag.LATEST -> head.latestToRead();
             case BlockName.Tag tag -> {
                 ChosenBlock latest = head.latestToRead();
                 long number = number(tag, latest.block());
-                BlockInfo block = among(
+                BlockInfo block = findInWindow(
                         head.await(_ -> true), one -> one.number() == number, "The " + tag + " block, " + number + ",");
                 yield new ChosenBlock(block, latest.staleness());
             }
@@ -34,13 +39,13 @@ public record NamedBlocks(
                 Head now = head.await(window ->
                         window.getLast().number() >= number || window.getLast().number() + MAX_AHEAD < number);
                 yield new ChosenBlock(
-                        among(now, one -> one.number() == number, "header not found: block " + number),
-                        head.refutation(now));
+                        findInWindow(now, one -> one.number() == number, "header not found: block " + number),
+                        head.conflictReason(now));
             }
             case BlockName.OfHash(Bytes32 hash) -> {
-                Predicate<BlockInfo> isIt = block -> block.hash().equals(hash);
-                Head now = head.await(window -> window.stream().anyMatch(isIt) || isBefore(hash, window.getFirst()));
-                yield new ChosenBlock(among(now, isIt, "header for hash not found: the block"), head.refutation(now));
+                Predicate<BlockInfo> matches = block -> block.hash().equals(hash);
+                Head now = head.await(window -> window.stream().anyMatch(matches) || isBefore(hash, window.getFirst()));
+                yield new ChosenBlock(findInWindow(now, matches, "header for hash not found: the block"), head.conflictReason(now));
             }
         };
     }
@@ -51,13 +56,13 @@ public record NamedBlocks(
                 .isPresent();
     }
 
-    private BlockInfo among(Head now, Predicate<BlockInfo> isIt, String what) throws InterruptedException {
+    private BlockInfo findInWindow(Head now, Predicate<BlockInfo> matches, String what) throws InterruptedException {
         BlockInfo block = now.window().stream()
-                .filter(isIt)
+                .filter(matches)
                 .findFirst()
                 .orElseThrow(() -> RpcError.failed(what
-                        + (chain.isCovered()
-                                ? " is not at hand. With --cover, the latest block moves every "
+                        + (chain.hasCoverTraffic()
+                                ? " is not cached. With --cover, the latest block moves every "
                                         + HeadSettings.COVER_TICKS + " ticks, and is "
                                         + now.latest().number() + " now: ask for \"latest\"."
                                 : " is outside the parties' window. The state of blocks "
@@ -71,8 +76,10 @@ public record NamedBlocks(
         }
     }
 
-    /** Returns the number of the block with a tag. Finality cannot be proved here: it is the word of the source of headers,
-     * or else of both parties, or else of the upstream. */
+    /**
+     * Resolves a block tag to a number. Finality cannot be proved here, so {@code safe} and {@code finalized} are taken
+     * on trust: from the trusted header source, else from both PIR servers, else from the upstream RPC provider.
+     */
     public long number(BlockName.Tag tag, BlockInfo latest) throws InterruptedException {
         if (tag == BlockName.Tag.LATEST) {
             return latest.number();

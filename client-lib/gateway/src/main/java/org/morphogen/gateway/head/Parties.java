@@ -11,32 +11,40 @@ import org.morphogen.gateway.blocks.PartyHistory;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** What the wallet asks both parties. Methods fail with a MorphogenException while they do not answer. */
+/**
+ * The wallet's interface to the two PIR servers (parties). Methods throw MorphogenException if they are unreachable.
+ */
 public interface Parties extends PartyHistory {
-    /** Returns the blocks whose state both answer for, oldest first. Asks nobody, once they are connected. */
+    /** Returns the blocks whose state both PIR servers serve, oldest first. Makes no network request once connected. */
     List<BlockInfo> blocks();
 
-    /** Fetches the headers of some of these blocks, as far as the parties have them. */
+    /** Fetches the headers of these blocks, omitting any that the PIR servers do not have. */
     List<BlockHeader> headers(List<BlockInfo> blocks);
 
     /** Fetches a block's access list (EIP-7928), checked against its header. */
     Optional<byte[]> accessList(BlockHeader header);
 
-    /** Returns the digest that party 0 states for a block's change list, and party 1's. Asks nobody. */
+    /**
+     * Returns the digest that each of the two PIR servers has announced for a block's state diff (change list). Makes
+     * no network request.
+     */
     List<Optional<Bytes32>> changeListDigests(BlockInfo block);
 
-    /** Fetches a block's change list, if both parties state its digest. */
+    /** Fetches a block's state diff (change list), if both PIR servers announce the same digest for it. */
     Optional<byte[]> changeList(BlockInfo block);
 
-    /** Sends a wave; fails if an answer is missing. */
+    /** Sends a wave (a padded batch of PIR lookups) for state at this block. Throws if any response is missing. */
     ProvenWave wave(BlockInfo block, Wave wave);
 
-    /** Returns a reader that tells the parties what it reads. It is for public contracts alone. */
+    /**
+     * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for contracts configured as
+     * public.
+     */
     PlainReader inTheClear(BlockInfo block);
 
-    /** Returns how far each party is. Asks nobody. */
+    /** Returns each PIR server's last reported chain head. Makes no network request. */
     List<PartyHead> heads();
 
-    /** Returns a sentence for each party that is not all there. Asks nobody. */
+    /** Returns a message for each PIR server that is partly or wholly unavailable. Makes no network request. */
     List<String> outages();
 }

@@ -15,11 +15,13 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The client for both parties. It connects when blocks are asked for, so a gateway can start before them. Thread-safe. */
+/**
+ * The connection to both PIR servers (parties). It opens lazily, so the gateway can start before they do. Thread-safe.
+ */
 public final class PartyConnection implements Parties, AutoCloseable {
     private final Supplier<MorphogenClient> connect;
     private volatile Optional<MorphogenClient> client = Optional.empty();
-    /** As of the last poll, so that no request waits for a view. */
+    /** What the PIR servers reported at the last head poll, cached so that no wallet request waits for them. */
     private volatile StatedChain chain = StatedChain.NOTHING;
 
     private boolean isClosed;
@@ -32,7 +34,7 @@ public final class PartyConnection implements Parties, AutoCloseable {
         return client.orElseThrow(() -> FailureReason.UNAVAILABLE.because("The parties have not answered yet."));
     }
 
-    /** One thread calls this. */
+    /** Connects to the PIR servers on first use. Only the thread that polls the chain head may call this. */
     @Override
     public List<BlockInfo> blocks() {
         if (client.isEmpty()) {
@@ -65,8 +67,8 @@ public final class PartyConnection implements Parties, AutoCloseable {
     }
 
     @Override
-    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> accepts) {
-        client().fetchBlocks(headers, accepts);
+    public void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> tryAccept) {
+        client().fetchBlocks(headers, tryAccept);
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
-/** An execution client of the user's own, as a source of headers. */
+/** The user's own execution client, used as a trusted source of block headers. */
 public record TrustedNode(Upstream.Node node) implements TrustedSource {
     @Override
     public String name() {

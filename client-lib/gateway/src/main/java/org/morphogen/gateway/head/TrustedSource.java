@@ -9,18 +9,21 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** A source of headers: somebody whom the user believes about which blocks are on the chain. Thread-safe. */
+/**
+ * A header source: an execution client or light client that the user trusts to say which blocks are canonical.
+ * Thread-safe.
+ */
 public interface TrustedSource {
-    /** A block as a source tells it. */
+    /** A block as reported by a trusted header source, with its timestamp if provided. */
     record Block(BlockInfo info, Optional<Instant> time) {}
 
-    /** Returns who it is, as a part of a sentence. */
+    /** Returns this header source's name, as a noun phrase for messages to the user. */
     String name();
 
     /**
-     * Returns the source's block with a tag or a number in hex; empty if it has none.
+     * Fetches a block by tag or hex number; empty if this header source lacks it.
      *
-     * @throws RpcError with the reason, if the source does not answer
+     * @throws RpcError if the source does not respond
      */
     Optional<Block> block(String name) throws InterruptedException;
 
@@ -29,17 +32,20 @@ public interface TrustedSource {
         return Optional.empty();
     }
 
-    /** Returns what the user should know of how far this source can be trusted. */
+    /** Returns a warning for the user about this header source's trust assumptions, if it has any. */
     default Optional<String> caveat() {
         return Optional.empty();
     }
 
-    /** Returns why the source cannot be asked, if that is known without asking. */
+    /** Returns why this header source is unavailable, if that is known without a network request. */
     default Optional<String> problem() {
         return Optional.empty();
     }
 
-    /** Reads a source's answer to eth_getBlockByNumber. */
+    /**
+     * Parses a header source's result of eth_getBlockByNumber for the tag or hex number {@code name}; empty if it is
+     * null.
+     */
     static Optional<Block> read(String name, JsonNode block) {
         if (block.isNull()) {
             return Optional.empty();

@@ -6,25 +6,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Whether the wallet is in use. Lists and blocks are followed by this one clock, so that their traffic does not tell a read of
- * state from a wait for a receipt. Thread-safe.
+ * Tracks whether the wallet is active: it has made a call in the last ten minutes. Prefetching of state diffs and of
+ * blocks shares this one idle timeout, so the traffic does not reveal whether the user reads state or awaits a receipt.
+ * Thread-safe.
  */
 public final class Usage {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     private final MonotonicClock clock;
-    private final boolean isCovered;
+    private final boolean hasCoverTraffic;
     private volatile OptionalLong lastNanos = OptionalLong.empty();
 
     private final AtomicLong period = new AtomicLong();
 
-    /** @param isCovered whether there is cover traffic, under which the wallet is always in use */
-    public Usage(MonotonicClock clock, boolean isCovered) {
-        this.isCovered = isCovered;
+    /**
+     * @param hasCoverTraffic whether constant-rate cover traffic is on, in which case the wallet never counts as idle
+     */
+    public Usage(MonotonicClock clock, boolean hasCoverTraffic) {
+        this.hasCoverTraffic = hasCoverTraffic;
         this.clock = clock;
     }
 
-    /** Notes a call of the wallet. */
+    /** Records a call from the wallet, which restarts the idle timeout. */
     public synchronized void note() {
         if (!isInUse()) {
             period.incrementAndGet();
@@ -32,12 +35,12 @@ public final class Usage {
         lastNanos = OptionalLong.of(clock.nanos());
     }
 
-    /** Returns how often the wallet has come into use. */
+    /** Returns how many times the wallet has gone from idle to active. */
     public long period() {
         return period.get();
     }
 
     public boolean isInUse() {
-        return isCovered || lastNanos.stream().anyMatch(last -> clock.nanos() - last < IDLE_TIMEOUT.toNanos());
+        return hasCoverTraffic || lastNanos.stream().anyMatch(last -> clock.nanos() - last < IDLE_TIMEOUT.toNanos());
     }
 }

@@ -1,4 +1,4 @@
-/** Which block is the latest, and on whose word. */
+/** Tracks the chain head, and checks it against the header sources that the user trusts. */
 @NullMarked
 package org.morphogen.gateway.head;
 

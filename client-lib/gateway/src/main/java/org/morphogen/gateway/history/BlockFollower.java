@@ -6,8 +6,9 @@ import org.morphogen.gateway.blocks.BlockStore;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Fetches every new block with its receipts while something is open, and on to the end of the next aligned range. So the
- * upstream does not see in which block something was found. One thread follows; any may keep it going.
+ * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
+ * filter is open. It then continues to the end of the next 64-block range, so the provider cannot see which block had
+ * the match. One thread calls {@link #follow}; any may call {@link #keepFollowing}.
  */
 public final class BlockFollower {
     private final BlockStore store;
@@ -18,22 +19,24 @@ public final class BlockFollower {
         this.store = store;
     }
 
-    /** Says that something is open at this block. */
-    void keepGoing(BlockInfo latest) {
+    /**
+     * Extends block prefetching to at least 64 blocks past this one, for a pending transaction or an open log filter.
+     */
+    void keepFollowing(BlockInfo latest) {
         long end = Math.ceilDiv(latest.number() + BlockRange.ALIGNED, BlockRange.ALIGNED) * BlockRange.ALIGNED;
         until.accumulateAndGet(end, Math::max);
     }
 
-    /** Fetches the blocks that have come since the last call, if it is following. */
+    /** Fetches the blocks produced since the last call, if prefetching is active. */
     public void follow(BlockInfo latest) throws InterruptedException {
         store.retry(latest, latest.number() <= until.get());
         long last = Math.min(latest.number(), until.get());
-        // After a reorg, the same number is another block.
+        // Always include the latest height: a reorg may have replaced the block already fetched there.
         long first = Math.max(Math.min(followed + 1, latest.number()), latest.number() - BlockRange.ALIGNED);
         if (followed >= 0) {
-            // The newest come first, so a block that fails holds up no later range.
+            // Fetch the newest range first, so that a failing old block cannot hold up newer ones.
             for (BlockRange piece : new BlockRange(first, last).pieces().reversed()) {
-                var _ = store.toSearch(latest, piece);
+                var _ = store.blocksToSearch(latest, piece);
             }
         }
         followed = latest.number();

@@ -15,46 +15,52 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The blocks and logs that callers name, up to the latest block. Thread-safe. */
+/** Answers JSON-RPC queries for blocks, block receipts and logs, up to the latest block. Thread-safe. */
 public record BlockQueries(
         NamedBlocks names, ChainBlocks store, SentStore sent, HistoryLimits limits, Optional<PublicLogs> publicLogs) {
     private static final int MAX_LOGS = 10_000;
 
-    /** A block of the chain. It has a header if it may be fetched without its range. */
-    private record Place(BlockInfo latest, long number, Optional<BlockHeader> alone) {}
+    /**
+     * A block parameter resolved to a canonical number. {@code taggedHeader} is set if the parameter was a tag, which
+     * reveals nothing about the user, so that the fetch need not be hidden in a range of blocks.
+     */
+    private record ResolvedBlock(BlockInfo latest, long number, Optional<BlockHeader> taggedHeader) {}
 
-    /** Returns a block; empty if there is none so far. */
+    /** Returns the block with this tag, number or hash; empty if the chain has no such block yet. */
     public Optional<VerifiedBlock> block(BlockName name) throws InterruptedException {
-        Optional<Place> found = find(name);
+        Optional<ResolvedBlock> found = find(name);
         if (found.isEmpty()) {
             return Optional.empty();
         }
-        Place place = found.get();
+        ResolvedBlock resolved = found.get();
         return Optional.of(
-                place.alone().isPresent()
-                        ? store.tagged(place.latest(), place.alone().get())
-                        : store.block(place.latest(), place.number()));
+                resolved.taggedHeader().isPresent()
+                        ? store.tagged(resolved.latest(), resolved.taggedHeader().get())
+                        : store.block(resolved.latest(), resolved.number()));
     }
 
-    /** Returns the block of an own transaction with the hashes of its transactions, if it is kept. Asks nobody. */
+    /**
+     * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
+     * transactions and is too deep for a reorg. Makes no network request.
+     */
     public Optional<JsonNode> ownBlock(Bytes32 hash) {
         return sent.settledBlock(hash);
     }
 
-    /** Returns a block with its receipts; empty if there is none so far. */
+    /** Returns the block with this tag, number or hash, with its receipts; empty if the chain has no such block yet. */
     public Optional<BlockReceipts> receipts(BlockName name) throws InterruptedException {
-        Optional<Place> found = find(name);
+        Optional<ResolvedBlock> found = find(name);
         if (found.isEmpty()) {
             return Optional.empty();
         }
-        Place place = found.get();
+        ResolvedBlock resolved = found.get();
         return Optional.of(
-                place.alone().isPresent()
-                        ? store.taggedWithReceipts(place.latest(), place.alone().get())
-                        : store.one(place.latest(), place.number()));
+                resolved.taggedHeader().isPresent()
+                        ? store.taggedWithReceipts(resolved.latest(), resolved.taggedHeader().get())
+                        : store.blockWithReceipts(resolved.latest(), resolved.number()));
     }
 
-    private Optional<Place> find(BlockName name) throws InterruptedException {
+    private Optional<ResolvedBlock> find(BlockName name) throws InterruptedException {
         BlockInfo latest = name instanceof BlockName.Tag
                 ? names.head().latest()
                 : names.head().latestOfAnyAge();
@@ -62,48 +68,52 @@ public record BlockQueries(
             case BlockName.Tag tag -> {
                 long number = names.number(tag, latest);
                 BlockHeader header = number == latest.number() ? names.header(latest) : header(latest, number);
-                yield Optional.of(new Place(latest, number, Optional.of(header)));
+                yield Optional.of(new ResolvedBlock(latest, number, Optional.of(header)));
             }
             case BlockName.OfNumber(long number) -> {
                 if (number > latest.number()) {
-                    yield none();
+                    yield notFound();
                 }
                 requireReach(latest, number);
-                yield Optional.of(new Place(latest, number, Optional.empty()));
+                yield Optional.of(new ResolvedBlock(latest, number, Optional.empty()));
             }
             case BlockName.OfHash(Bytes32 hash) -> findByHash(latest, hash);
         };
     }
 
-    private Optional<Place> findByHash(BlockInfo latest, Bytes32 hash) throws InterruptedException {
+    private Optional<ResolvedBlock> findByHash(BlockInfo latest, Bytes32 hash) throws InterruptedException {
         Optional<Long> own = sent.numberOfBlock(hash);
         Optional<Long> number = (own.isPresent() ? own : search(latest, hash)).filter(one -> one <= latest.number());
         if (number.isEmpty()) {
-            return none();
+            return notFound();
         }
-        // The block of the user's own transaction is found however old it is.
+        // The limit on history depth does not apply to a block that contains one of the user's transactions.
         if (own.isEmpty()) {
             requireReach(latest, number.get());
         }
         store.requireSource(latest, number.get());
         boolean isOnChain =
                 names.chain().header(latest, number.get()).block().hash().equals(hash);
-        return isOnChain ? Optional.of(new Place(latest, number.get(), Optional.empty())) : none();
+        return isOnChain ? Optional.of(new ResolvedBlock(latest, number.get(), Optional.empty())) : notFound();
     }
 
-    /** Returns the number of the block with a hash; empty if the whole chain lacks it. The upstream never gets the hash. */
+    /**
+     * Returns the number of the block with this hash; empty if the whole chain lacks it. The hash is never sent to the
+     * upstream RPC provider.
+     */
     private Optional<Long> search(BlockInfo latest, Bytes32 hash) throws InterruptedException {
         if (store.areFromParties()
                 && names.chain()
                         .numberOf(hash)
                         .filter(one -> store.isFollowed(latest, one))
                         .isEmpty()) {
-            // How long a suffix is fetched must not tell where the block is.
+            // Fetch the maximum number of recent blocks, so that the amount fetched does not reveal the wanted block's
+            // position.
             var _ = store.suffix(latest);
             if (store.upstream().isEmpty()) {
                 Optional<Long> number = names.chain().numberOf(hash);
                 if (number.isEmpty() && store.firstOfSuffix(latest) > 0) {
-                    throw store.lacksUpstream();
+                    throw store.noUpstreamError();
                 }
                 return number;
             }
@@ -119,8 +129,8 @@ public record BlockQueries(
                         + " blocks (--history-blocks). It may be newer than the latest one, or older.")));
     }
 
-    /** Whether there is such a block, only a latest block that is not too old can tell. */
-    private Optional<Place> none() throws InterruptedException {
+    /** Returns "no such block", but throws if the head is stale, since the block might then exist after all. */
+    private Optional<ResolvedBlock> notFound() throws InterruptedException {
         var _ = names.head().latest();
         return Optional.empty();
     }
@@ -130,7 +140,7 @@ public record BlockQueries(
         return names.chain().header(latest, number);
     }
 
-    /** Fails unless a block can be had, and its header verified. */
+    /** Throws unless some server can supply this block, and its header can be verified within the history limit. */
     public void requireReach(BlockInfo latest, long number) throws InterruptedException {
         store.requireSource(latest, number);
         if (!names.chain().reaches(latest, number, limits.historyBlocks())) {
@@ -164,7 +174,7 @@ public record BlockQueries(
         if (range.last() > latest.number()) {
             throw RpcError.parameters("block range extends beyond current head block");
         }
-        if (publicLogs.isPresent() && publicLogs.get().answers(filter, range, latest)) {
+        if (publicLogs.isPresent() && publicLogs.get().shouldAnswer(filter, range, latest)) {
             return publicLogs.get().logs(filter, range, latest);
         }
         if (range.size() > limits.searchBlocks()) {
@@ -174,7 +184,7 @@ public record BlockQueries(
         }
         requireReach(latest, range.first());
         List<JsonNode> logs = new ArrayList<>();
-        // All blocks are fetched, however many logs there are.
+        // Keep fetching even past the result limit, so that the traffic does not reveal how many logs match.
         for (BlockRange piece : range.pieces()) {
             for (BlockReceipts block : store.withReceipts(latest, piece)) {
                 logs.addAll(logs.size() > MAX_LOGS ? List.of() : filter.select(block));

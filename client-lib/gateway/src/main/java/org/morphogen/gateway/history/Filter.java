@@ -19,12 +19,15 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
-/** What is new on the chain since a filter or a subscription was last told. Secret; thread-safe. */
+/**
+ * The state of a JSON-RPC filter or subscription, which yields the blocks or logs that are new since its last poll.
+ * Holds private user data. Thread-safe.
+ */
 public final class Filter {
-    /** The most that one poll delivers, and the deepest reorg whose logs are taken back. */
+    /** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
     private static final int MAX_BLOCKS = 2 * BlockRange.ALIGNED;
 
-    /** A poll ends with the block at which it has so many items. */
+    /** A filter poll stops after the block that brings its result to this many logs or headers. */
     private static final int MAX_ITEMS = 10_000;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -33,35 +36,40 @@ public final class Filter {
     private final HeaderChain chain;
     private final Optional<LogFilter> logs;
     private final Content content;
-    private final BiPredicate<BlockInfo, Long> reaches;
+    private final BiPredicate<BlockInfo, Long> canResumeAfter;
     private final ReentrantLock polling = new ReentrantLock();
-    private List<Told> told;
+    private List<Delivered> delivered;
 
-    /** What a filter tells of new blocks. */
+    /** Produces what a filter reports for new blocks: their hashes, headers or matching logs. */
     interface Content {
-        /** Returns the items of each of these blocks, which lie in one aligned range. */
+        /** Returns the filter's results for each of these consecutive blocks, which must not cross a multiple of 64. */
         List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
     }
 
-    /** Makes a block's items anew, so that filters share the block and keep no copies of its logs. */
+    /**
+     * Recomputes a filter's results for one block on demand, so that filters share the block instead of copying its
+     * logs.
+     */
     interface Items {
         List<JsonNode> make();
     }
 
-    private record Told(BlockInfo block, Items items) {}
+    private record Delivered(BlockInfo block, Items items) {}
 
-    /** @param reaches whether a block can be had at a latest block */
+    /**
+     * @param canResumeAfter given the latest block and a block number, whether all later blocks can still be fetched
+     */
     Filter(
             HeaderChain chain,
             BlockInfo start,
             Optional<LogFilter> logs,
-            BiPredicate<BlockInfo, Long> reaches,
+            BiPredicate<BlockInfo, Long> canResumeAfter,
             Content content) {
-        this.reaches = reaches;
+        this.canResumeAfter = canResumeAfter;
         this.logs = logs;
         this.chain = chain;
         this.content = content;
-        this.told = List.of(new Told(start, List::of));
+        this.delivered = List.of(new Delivered(start, List::of));
     }
 
     /** Returns an id for a filter or a subscription that no other caller can guess. */
@@ -69,25 +77,25 @@ public final class Filter {
         return Hex.of(new BigInteger(ID_BITS, RANDOM).setBit(ID_BITS));
     }
 
-    /** Opens a filter with one item for each block after the latest. */
+    /** Creates a filter for new blocks, which reports {@code item} applied to each new header. */
     public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item) throws InterruptedException {
         Content content = (_, headers) -> headers.stream()
                 .<Items>map(header -> () -> List.of(item.apply(header)))
                 .toList();
         NamedBlocks names = history.blocks().names();
-        return new Filter(names.chain(), names.head().latest(), Optional.empty(), history::reaches, content);
+        return new Filter(names.chain(), names.head().latest(), Optional.empty(), history::canResumeAfter, content);
     }
 
-    /** Opens a filter of the logs after the latest block. */
+    /** Creates a filter for matching logs in blocks after the current latest one. */
     public static Filter ofLogs(History history, LogFilter logs) throws InterruptedException {
         if (logs.block().isPresent()) {
             throw RpcError.parameters("A filter of new logs cannot name a block's hash.");
         }
         NamedBlocks names = history.blocks().names();
         BlockInfo start = names.head().latest();
-        history.keepGoing(start);
-        return new Filter(names.chain(), start, Optional.of(logs), history::reaches, (latest, headers) -> {
-            history.keepGoing(latest);
+        history.keepFollowing(start);
+        return new Filter(names.chain(), start, Optional.of(logs), history::canResumeAfter, (latest, headers) -> {
+            history.keepFollowing(latest);
             BlockRange range = new BlockRange(
                     headers.getFirst().block().number(),
                     headers.getLast().block().number());
@@ -97,18 +105,21 @@ public final class Filter {
         });
     }
 
-    /** Returns which logs it tells; empty if it tells blocks. */
+    /** Returns this filter's log criteria; empty for a block filter. */
     public Optional<LogFilter> logs() {
         return logs;
     }
 
-    /** Returns the logs that a reorg has removed, then what is new. After a failure, the next call returns it all. */
+    /**
+     * Polls the filter: returns the logs removed by a reorg, then the new results. After a failed fetch, the next poll
+     * returns what this one missed.
+     */
     public List<JsonNode> changes(ChainHead head) throws InterruptedException {
         polling.lockInterruptibly();
         try {
             BlockInfo latest = head.latest();
-            if (!reaches.test(latest, told.getLast().block().number())) {
-                told = List.of(new Told(latest, List::of));
+            if (!canResumeAfter.test(latest, delivered.getLast().block().number())) {
+                delivered = List.of(new Delivered(latest, List::of));
                 throw RpcError.failed(
                         "filter not found: it has missed more blocks than can be had without --upstream.");
             }
@@ -119,7 +130,7 @@ public final class Filter {
     }
 
     List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
-        List<Told> kept = new ArrayList<>(told);
+        List<Delivered> kept = new ArrayList<>(delivered);
         List<JsonNode> changes = new ArrayList<>();
         while (!kept.isEmpty() && !isOnChain(kept.getLast().block(), latest)) {
             changes.addAll(
@@ -130,7 +141,7 @@ public final class Filter {
                             .toList());
         }
         long first = kept.isEmpty()
-                ? Math.min(told.getFirst().block().number(), latest.number())
+                ? Math.min(delivered.getFirst().block().number(), latest.number())
                 : kept.getLast().block().number() + 1;
         int maxSize = changes.size() + MAX_ITEMS;
         for (BlockRange piece : new BlockRange(first, Math.min(latest.number(), first + MAX_BLOCKS - 1)).pieces()) {
@@ -138,10 +149,10 @@ public final class Filter {
             List<Items> items = content.of(latest, headers);
             for (int i = 0; i < headers.size() && changes.size() < maxSize; i++) {
                 boolean hasAny = changes.addAll(items.get(i).make());
-                kept.add(new Told(headers.get(i).block(), hasAny ? items.get(i) : List::of));
+                kept.add(new Delivered(headers.get(i).block(), hasAny ? items.get(i) : List::of));
             }
         }
-        told = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
+        delivered = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BLOCKS), kept.size()));
         return changes;
     }
 

@@ -14,7 +14,10 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
-/** All that needs blocks and receipts, from the parties or an upstream. Thread-safe. */
+/**
+ * The entry point for block, log, transaction and fee queries, which are answered from the blocks and receipts of the
+ * PIR servers or an upstream RPC provider. Thread-safe.
+ */
 public final class History {
     private final BlockQueries blocks;
     private final TransactionQueries transactions;
@@ -34,7 +37,7 @@ public final class History {
         this.blocks = new BlockQueries(
                 names, store, sent, limits, names.upstream().map(node -> new PublicLogs(node, chain, limits)));
         this.upstreamFollower = store.upstream().map(BlockFollower::new);
-        this.transactions = new TransactionQueries(blocks, this::keepGoing, sent);
+        this.transactions = new TransactionQueries(blocks, this::keepFollowing, sent);
         this.fees = new Fees(chain, store, blobPrices, names.upstream());
     }
 
@@ -50,7 +53,10 @@ public final class History {
         return fees;
     }
 
-    /** Returns this, or refuses a method if nobody has blocks. What the parties serve is known once there is a head. */
+    /**
+     * Returns this object, or rejects the JSON-RPC method if neither the PIR servers nor an RPC provider supply blocks.
+     * May wait for the first head, which shows whether the PIR servers do.
+     */
     public History require(String method) throws InterruptedException {
         if (upstreamFollower.isEmpty() && !blocks.store().areFromParties()) {
             var _ = blocks.names().head().latestOfAnyAge();
@@ -64,20 +70,29 @@ public final class History {
         return this;
     }
 
-    /** Returns whether a filter can go on after this block. Without any source of blocks, the headers at hand decide. */
-    boolean reaches(BlockInfo latest, long number) {
+    /**
+     * Returns whether a filter last polled at block {@code number} can catch up. Also true if no server supplies
+     * blocks, since cached headers may be enough.
+     */
+    boolean canResumeAfter(BlockInfo latest, long number) {
         ChainBlocks store = blocks.store();
         return store.upstream().isPresent() || !store.areFromParties() || store.isFromParties(latest, number + 1);
     }
 
-    /** Says that a transaction or a filter is open. Only the upstream's blocks are followed for that. */
-    void keepGoing(BlockInfo latest) {
+    /**
+     * Keeps prefetching blocks from the upstream RPC provider, for a pending transaction or an open log filter. Does
+     * nothing if blocks come from the PIR servers, since those blocks are prefetched anyway.
+     */
+    void keepFollowing(BlockInfo latest) {
         if (!blocks.store().areFromParties()) {
-            upstreamFollower.ifPresent(follower -> follower.keepGoing(latest));
+            upstreamFollower.ifPresent(follower -> follower.keepFollowing(latest));
         }
     }
 
-    /** Begins to fetch the parties' blocks that are due, and returns when that will have ended. Call it on a clock. */
+    /**
+     * Starts prefetching new blocks from the PIR servers if the wallet is active; the future completes when that is
+     * done. Call it periodically.
+     */
     public CompletableFuture<Void> followParties(BlockInfo latest) throws InterruptedException {
         if (usage.isInUse() && blocks.store().areFromParties()) {
             return blocks.store().parties().follow(latest);
@@ -86,7 +101,10 @@ public final class History {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Does what a new latest block calls for at the upstream, and for own transactions. One thread calls this. */
+    /**
+     * Handles a new head: prefetches blocks from the upstream RPC provider, and looks for the user's pending
+     * transactions. Calls must not overlap.
+     */
     public void follow(BlockInfo latest) throws InterruptedException {
         if (upstreamFollower.isPresent()) {
             upstreamFollower.get().follow(latest);

@@ -9,16 +9,19 @@ import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
 
 /**
- * The logs of contracts in blocks that no reorg can change, by aligned sections. Of each it has a beginning, and it forgets the
- * sections that came first. Thread-safe.
+ * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers a prefix of its
+ * section. Eviction is first in, first out. Thread-safe.
  */
 final class LogCache {
-    /** Nine days of mainnet. The upstream learns the bounds of a request no more exactly than this. */
+    /**
+     * Log queries are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC
+     * provider does not learn their exact bounds.
+     */
     static final long SECTION_BLOCKS = 1 << 16;
 
     static final long MAX_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
 
-    /** All logs of a contract from some block up to the last. */
+    /** All logs of one contract in a range of blocks that ends at block {@code last}. */
     record Page(long last, List<PublicLog> logs) {
         List<PublicLog> between(long from, long to) {
             return logs.stream()
@@ -32,7 +35,10 @@ final class LogCache {
     private final SequencedMap<Key, Page> sections = new LinkedHashMap<>();
     private long bytes;
 
-    /** Returns where the section with this block begins, as far as the contract existed. */
+    /**
+     * Returns the first block of the cache section that contains {@code number}, or the contract's deployment block if
+     * later.
+     */
     static long startOf(LogContract contract, long number) {
         return Math.max(contract.firstBlock(), number - number % SECTION_BLOCKS);
     }
@@ -41,14 +47,18 @@ final class LogCache {
         return number | (SECTION_BLOCKS - 1);
     }
 
-    /** Returns the logs from a block on, as far as its section has them. */
+    /**
+     * Returns the contract's cached logs from block {@code first} on, within one cache section; empty on a cache miss.
+     */
     synchronized Optional<Page> from(LogContract contract, long first) {
         return Optional.ofNullable(sections.get(new Key(contract, startOf(contract, first))))
                 .filter(section -> section.last() >= first)
                 .map(section -> new Page(section.last(), section.between(first, section.last())));
     }
 
-    /** Keeps the logs that a page has in these blocks, where they begin or continue a section. */
+    /**
+     * Caches the page's logs in {@code range}, but only where they start a cache section or extend one without a gap.
+     */
     synchronized void add(LogContract contract, BlockRange range, Page page) {
         for (long first = range.first(); first <= range.last(); first = endOf(first) + 1) {
             Key key = new Key(contract, startOf(contract, first));
@@ -71,7 +81,7 @@ final class LogCache {
         }
     }
 
-    /** Forgets everything if the chain no longer has all its blocks, as when a test chain begins anew. */
+    /** Clears the cache if it covers blocks above {@code latest}, as happens when a devnet is reset. */
     synchronized void forgetIfBeyond(long latest) {
         if (sections.values().stream().anyMatch(section -> section.last() > latest)) {
             sections.clear();

@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 
 /**
- * A contract whose logs the user takes on the upstream's word.
+ * A contract for which the user accepts unverified logs from the upstream RPC provider.
  *
  * @param address in lower case
- * @param firstBlock that of its deployment; it is taken to have no logs before
+ * @param firstBlock the contract's deployment block; earlier blocks are assumed to have none of its logs
  */
 public record LogContract(String address, long firstBlock) {
     private static final Pattern FORM = Pattern.compile("(0x[0-9a-f]{40})(?:@([0-9]{1,15}))?");
@@ -26,7 +26,7 @@ public record LogContract(String address, long firstBlock) {
         return all;
     }
 
-    /** Returns a sentence for each named contract, on whose word its logs rest. */
+    /** Returns a warning for each contract in --public-logs that its older logs are unverified. */
     public static List<String> caveats(HistoryLimits limits) {
         return limits.publicLogs().stream()
                 .map(one ->

@@ -15,17 +15,17 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Which logs a wallet wants. Secret.
+ * The criteria of eth_getLogs or eth_newFilter. They are private user data, and are matched locally.
  *
- * @param addresses those of one of these contracts; of any if there are none
- * @param topics for each place, those that have one of these topics there; any if there are none
- * @param block the one block, if it is named by its hash (EIP-234)
+ * @param addresses the contracts to match; empty matches any
+ * @param topics the accepted topics at each position; an empty set matches any
+ * @param block the blockHash parameter (EIP-234), if given
  */
 public record LogFilter(
         Set<String> addresses, List<Set<String>> topics, BlockName from, BlockName to, Optional<Bytes32> block) {
     private static final int MAX_TOPICS = 4;
 
-    /** Reads a filter; fails with an RpcError. */
+    /** Parses a JSON-RPC filter object; throws RpcError if it is invalid. */
     public static LogFilter of(JsonNode given) {
         JsonNode filter = Parameters.fields("filter", given);
         Optional<Bytes32> block = Optional.of(filter.path("blockHash"))
@@ -50,7 +50,10 @@ public record LogFilter(
                 block);
     }
 
-    /** Reads a value or a list of them. A null, also in the list, stands for any. */
+    /**
+     * Parses a log filter's address or topic: one value or an array. A null anywhere is a wildcard, returned as an
+     * empty set.
+     */
     private static Set<String> anyOf(JsonNode some, Function<JsonNode, String> read) {
         List<JsonNode> all = some.isArray() ? some.valueStream().toList() : List.of(some);
         return all.stream().anyMatch(Parameters::isAbsent)
@@ -58,12 +61,14 @@ public record LogFilter(
                 : all.stream().map(read).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the wanted logs of a block. */
+    /** Returns the block's logs that match this filter's addresses and topics. */
     List<JsonNode> select(BlockReceipts receipts) {
         return receipts.logs().filter(this::matches).toList();
     }
 
-    /** Returns whether a new block is within the filter's numbers. */
+    /**
+     * Returns whether a block number lies within fromBlock and toBlock. A bound given as a tag does not restrict it.
+     */
     boolean covers(long number) {
         return !(from instanceof BlockName.OfNumber(long first) && number < first)
                 && !(to instanceof BlockName.OfNumber(long last) && number > last);
@@ -80,7 +85,7 @@ public record LogFilter(
         return wanted.isEmpty() || wanted.contains(text.asText());
     }
 
-    /** Omits the filter, which is secret. */
+    /** Hides the addresses and topics, which are private user data. */
     @Override
     public String toString() {
         return "LogFilter[hidden]";

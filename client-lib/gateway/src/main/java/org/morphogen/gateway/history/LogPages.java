@@ -10,21 +10,30 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 
 /**
- * Asks the upstream for all logs of one contract, in pages that end at multiples of a power of two. Their length follows from
- * what the upstream refuses, and from how many logs the contract has. Not thread-safe.
+ * Pages through one contract's logs with eth_getLogs. Pages end at multiples of a power of two, and their size adapts
+ * to the RPC provider's limits and to the number of logs. Not thread-safe.
  */
 final class LogPages {
     private static final long MAX_BLOCKS = 1 << 20;
-    /** All of mainnet, in the pages of a provider that allows 2,000 blocks. */
+    /**
+     * Maximum number of eth_getLogs pages per request: enough for all of mainnet at a provider's limit of 2,000 blocks.
+     */
     static final int MAX_PAGES = 1 << 15;
-    /** A failure that names no limit is taken for one only down to this length. */
+    /**
+     * After a timeout or an unclassified error, eth_getLogs is retried with a smaller range, down to this many blocks.
+     */
     private static final long MIN_GUESSED_BLOCKS = 1024;
-    /** A timeout takes half a minute, so the next page is shorter than a half by this factor. */
+    /**
+     * After an eth_getLogs timeout, the halved block range is further divided by this, since each timeout costs 30 s.
+     */
     private static final long TIMEOUT_DIVISOR = 16;
-    /** A quarter of the results that most providers allow. */
+    /**
+     * The eth_getLogs block range may double after a page with fewer logs than this: a quarter of most providers'
+     * limit.
+     */
     private static final int FEW_LOGS = 2500;
-    /** Some providers cut a result off at a multiple of this, without a word. */
-    private static final int ROUND_COUNT = 1000;
+    /** Some providers silently truncate eth_getLogs results, so a log count that is a multiple of this is suspect. */
+    private static final int TRUNCATION_MULTIPLE = 1000;
 
     private final Upstream upstream;
     private final String address;
@@ -37,9 +46,9 @@ final class LogPages {
     }
 
     /**
-     * Returns the first page of these blocks.
+     * Fetches the first page of logs in {@code range}, shrinking the page until the RPC provider accepts it.
      *
-     * @param needed how many blocks the request still needs
+     * @param needed how many blocks the wallet's request still has to cover
      */
     LogCache.Page first(BlockRange range, long needed) throws InterruptedException {
         while (true) {
@@ -50,7 +59,7 @@ final class LogPages {
                 List<PublicLog> logs = upstream.logs(
                         sent -> PublicLog.allOf(sent, address, page),
                         Map.of("address", address, "fromBlock", Hex.of(page.first()), "toBlock", Hex.of(page.last())));
-                if (logs.isEmpty() || logs.size() % ROUND_COUNT != 0 || page.size() == 1) {
+                if (logs.isEmpty() || logs.size() % TRUNCATION_MULTIPLE != 0 || page.size() == 1) {
                     if (logs.size() < FEW_LOGS && (page.last() + 1) % (2 * blocks) == 0) {
                         blocks = Math.min(2 * blocks, allowedBlocks);
                     }
@@ -59,7 +68,7 @@ final class LogPages {
             } catch (RpcError e) {
                 if (!mayBeTooLong(page, e)) {
                     if (!UpstreamFailure.RATE_LIMIT.caused(e)) {
-                        forgetLimits();
+                        resetLimits();
                     }
                     throw UpstreamFailure.PRUNED.caused(e)
                             ? RpcError.failed(e.text() + " If the contract was deployed after block " + page.first()
@@ -85,8 +94,10 @@ final class LogPages {
                                 .anyMatch(one -> one.caused(error)));
     }
 
-    /** After a failure, what looked like a limit may have been that failure, or may be raised. */
-    private void forgetLimits() {
+    /**
+     * Resets the learned eth_getLogs range limit after a failure: it may have been an outage, or may since be raised.
+     */
+    private void resetLimits() {
         allowedBlocks = MAX_BLOCKS;
         blocks = MAX_BLOCKS;
     }
@@ -94,7 +105,7 @@ final class LogPages {
     private void requireFewPages(long needed) {
         long allowed = allowedBlocks;
         if (needed / allowed > MAX_PAGES) {
-            forgetLimits();
+            resetLimits();
             throw RpcError.failed("--upstream searches fewer than " + 2 * allowed
                     + " blocks at a time, too few for these logs. Name another one, or the block of the contract's"
                     + " deployment: --public-logs ADDRESS@BLOCK.");

@@ -13,9 +13,9 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * A log on the upstream's word.
+ * An unverified log from the upstream RPC provider.
  *
- * @param json the fields that geth gives, as text, which takes a fraction of a tree's memory
+ * @param json the log in geth's format, as a string, which takes far less memory than a parsed tree
  */
 record PublicLog(long number, long index, Bytes32 blockHash, String json) {
     static final Comparator<PublicLog> ORDER =
@@ -23,7 +23,10 @@ record PublicLog(long number, long index, Bytes32 blockHash, String json) {
 
     private static final int MAX_TOPICS = 4;
 
-    /** Reads the reply for a page; fails with an RpcError unless it has the shape of one. */
+    /**
+     * Parses an eth_getLogs result. Throws unless all logs are well-formed, in order, and of this address and block
+     * range.
+     */
     static List<PublicLog> allOf(JsonNode sent, String address, BlockRange page) {
         try {
             require(sent.isArray(), "they are no list");
@@ -59,7 +62,7 @@ record PublicLog(long number, long index, Bytes32 blockHash, String json) {
         for (String name : List.of("blockNumber", "transactionIndex", "logIndex")) {
             json.put(name, Hex.of(Hex.smallNumber(sent.path(name))));
         }
-        // Not every node states the time.
+        // Not every execution client includes blockTimestamp in logs.
         if (sent.hasNonNull("blockTimestamp")) {
             json.put("blockTimestamp", Hex.of(Hex.smallNumber(sent.path("blockTimestamp"))));
         }

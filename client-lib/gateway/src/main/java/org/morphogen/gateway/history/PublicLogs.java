@@ -21,13 +21,14 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Answers long requests for the logs of the contracts that the user has named, on the upstream's word. It gets an address and
- * whole sections of the chain; topics and exact bounds stay here. Thread-safe.
+ * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts that the
+ * user has opted in. The provider sees only the address and coarse block ranges; topics and exact bounds are applied
+ * locally. Thread-safe.
  */
 public final class PublicLogs {
-    /** Newer blocks are never kept, whatever the upstream calls finalized. */
+    /** Logs less than this many blocks deep are never cached, even if the RPC provider calls their blocks finalized. */
     private static final int MIN_DEPTH = 2 * BlockRange.ALIGNED;
-    /** Some 100,000 logs. An answer is copied several times before it is sent. */
+    /** Maximum size of an eth_getLogs response, about 100,000 logs. It is copied several times before it is sent. */
     private static final long MAX_ANSWER_BYTES = LogCache.MAX_BYTES / 2;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -36,11 +37,14 @@ public final class PublicLogs {
     private final HeaderChain chain;
     private final HistoryLimits limits;
     private final LogCache cache = new LogCache();
-    /** One page is fetched at a time, so that a request that is repeated meanwhile finds it in the cache. */
+    /** Serializes fetches of log pages, so that a concurrent retry of a request finds the page in the cache. */
     private final ReentrantLock fetching = new ReentrantLock(true);
 
     private final Map<LogContract, LogPages> pages = new HashMap<>();
-    /** It also fails the searches that have waited meanwhile, or a wallet's retries would pile up. */
+    /**
+     * The last timeout of the RPC provider. It also fails the log queries queued behind it, so that retries do not pile
+     * up.
+     */
     private volatile Optional<RpcError> lastTimeout = Optional.empty();
 
     public PublicLogs(Upstream upstream, HeaderChain chain, HistoryLimits limits) {
@@ -49,8 +53,11 @@ public final class PublicLogs {
         this.limits = limits;
     }
 
-    /** Returns whether a request is for named contracts alone, and reaches further back than verified blocks are searched. */
-    boolean answers(LogFilter filter, BlockRange range, BlockInfo latest) {
+    /**
+     * Returns whether to answer a query with unverified logs: it names only contracts that the user has opted in, and
+     * reaches further back than verified blocks are searched.
+     */
+    boolean shouldAnswer(LogFilter filter, BlockRange range, BlockInfo latest) {
         return !filter.addresses().isEmpty()
                 && contractsOf(filter).size() == filter.addresses().size()
                 && (range.size() > limits.searchBlocks() || latest.number() - range.first() > limits.searchBlocks());
@@ -62,7 +69,9 @@ public final class PublicLogs {
                 .toList();
     }
 
-    /** Answers such a request. All is fetched before the topics are looked at. */
+    /**
+     * Answers eth_getLogs by fetching all logs of the filter's contracts, and only then matching the topics locally.
+     */
     List<JsonNode> logs(LogFilter filter, BlockRange range, BlockInfo latest) throws InterruptedException {
         cache.forgetIfBeyond(latest.number());
         Search search = new Search(latest);
@@ -95,10 +104,10 @@ public final class PublicLogs {
                 + " blocks.");
     }
 
-    /** The work for one request. */
+    /** The progress of one eth_getLogs request across its pages. */
     private final class Search {
         private final BlockInfo latest;
-        private final long lastDeep;
+        private final long lastCacheable;
         private final List<PublicLog> found = new ArrayList<>();
         private final Optional<RpcError> timeoutBefore = lastTimeout;
         private Optional<Long> finalized = Optional.empty();
@@ -107,16 +116,17 @@ public final class PublicLogs {
 
         Search(BlockInfo latest) {
             this.latest = latest;
-            this.lastDeep = Math.floorDiv(latest.number() - MIN_DEPTH, BlockRange.ALIGNED) * BlockRange.ALIGNED - 1;
+            this.lastCacheable = Math.floorDiv(latest.number() - MIN_DEPTH, BlockRange.ALIGNED) * BlockRange.ALIGNED - 1;
         }
 
         void collect(LogContract contract, BlockRange range) throws InterruptedException {
-            long limit = range.last() > lastDeep ? latest.number() : lastDeep;
+            long limit = range.last() > lastCacheable ? latest.number() : lastCacheable;
             long end = Math.min(LogCache.endOf(range.last()), limit);
             for (long at = LogCache.startOf(contract, range.first()); at <= end; ) {
-                Optional<LogCache.Page> kept = cache.from(contract, at);
-                LogCache.Page page = kept.isPresent() ? kept.get() : fetch(contract, new BlockRange(at, limit), end);
-                // More than the cache holds could never be completed by asking again.
+                Optional<LogCache.Page> cached = cache.from(contract, at);
+                LogCache.Page page = cached.isPresent() ? cached.get() : fetch(contract, new BlockRange(at, limit), end);
+                // Reject a query whose logs exceed the cache: retries resume from the cache, so they could never
+                // complete it.
                 bytes += PublicLog.bytesOf(page.between(at, end));
                 if (bytes > LogCache.MAX_BYTES) {
                     throw tooMany(LogCache.MAX_BYTES);
@@ -129,9 +139,9 @@ public final class PublicLogs {
         private LogCache.Page fetch(LogContract contract, BlockRange range, long end) throws InterruptedException {
             fetching.lockInterruptibly();
             try {
-                Optional<LogCache.Page> kept = cache.from(contract, range.first());
-                if (kept.isPresent()) {
-                    return kept.get();
+                Optional<LogCache.Page> cached = cache.from(contract, range.first());
+                if (cached.isPresent()) {
+                    return cached.get();
                 }
                 if (!lastTimeout.equals(timeoutBefore)) {
                     throw lastTimeout.orElseThrow();
@@ -140,14 +150,14 @@ public final class PublicLogs {
                     throw UpstreamFailure.OTHER.error("These logs take more than " + LogPages.MAX_PAGES + " pages.");
                 }
                 if (finalized.isEmpty()) {
-                    // A node that lags would leave out the logs of the blocks that it lacks.
+                    // A lagging RPC provider would silently omit the logs of the blocks that it lacks.
                     upstream.requireBlock(latest);
-                    finalized = Optional.of(upstream.finalized().orElse(lastDeep));
+                    finalized = Optional.of(upstream.finalized().orElse(lastCacheable));
                 }
                 LogCache.Page page = pages.computeIfAbsent(contract, one -> new LogPages(upstream, one.address()))
-                        .first(beforeKept(contract, range), end - range.first() + 1);
+                        .first(uncachedPrefix(contract, range), end - range.first() + 1);
                 requireOnChain(page);
-                long last = Math.min(page.last(), Math.min(lastDeep, finalized.orElseThrow()));
+                long last = Math.min(page.last(), Math.min(lastCacheable, finalized.orElseThrow()));
                 cache.add(contract, new BlockRange(range.first(), last), page);
                 return page;
             } catch (RpcError e) {
@@ -160,7 +170,7 @@ public final class PublicLogs {
             }
         }
 
-        private BlockRange beforeKept(LogContract contract, BlockRange range) {
+        private BlockRange uncachedPrefix(LogContract contract, BlockRange range) {
             long last = LogCache.endOf(range.first());
             while (last < range.last() && cache.from(contract, last + 1).isEmpty()) {
                 last += LogCache.SECTION_BLOCKS;

@@ -19,34 +19,38 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Sends the user's transactions, and remembers them. Thread-safe. */
+/** Submits the user's transactions, and records them for later receipt and nonce queries. Thread-safe. */
 public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
-    /** So many blocks, some three hours, a transaction counts as pending. Nodes drop one after about that time. */
+    /**
+     * Number of blocks (about three hours) for which a sent transaction counts as pending. Mempools drop it about then.
+     */
     static final int PENDING_BLOCKS = 1024;
 
-    /** How geth, reth, Nethermind and Besu refuse a transaction that they have already. */
+    /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
     private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
-    /** Answers with a result or an error; fails with a MorphogenException if it does neither. */
+    /**
+     * A JSON-RPC endpoint that returns the whole response, result or error. Throws MorphogenException if it gets none.
+     */
     public interface Node {
         JsonNode reply(String method, Object... parameters);
     }
 
-    /** Answers eth_sendRawTransaction. A refusal has the node's own code and words. */
+    /** Answers eth_sendRawTransaction. A rejection keeps the execution client's own error code and message. */
     public JsonNode send(byte[] raw) {
         Optional<Transaction> transaction = Transaction.parse(raw);
         OptionalLong now = latest.get().stream().mapToLong(BlockInfo::number).findFirst();
-        // Before it is sent: it may be mined although no reply comes.
+        // Record the transaction before sending it: it may be mined even if no response arrives.
         boolean isNew = transaction.isPresent() && sent.add(transaction.get(), now);
         JsonNode reply = reply(raw);
-        boolean isTaken = reply.has("result");
+        boolean isAccepted = reply.has("result");
         boolean isInPool = IN_POOL.matcher(reply.at("/error/message").asText()).find();
-        if (isTaken || isInPool) {
+        if (isAccepted || isInPool) {
             transaction.ifPresent(one -> sent.accept(one, now));
         } else if (isNew) {
             transaction.ifPresent(one -> sent.refuse(one.hash()));
         }
-        if (!isTaken) {
+        if (!isAccepted) {
             throw RpcError.of(reply.path("error"));
         }
         return transaction
@@ -67,7 +71,9 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         }
     }
 
-    /** Returns the nonce that follows on an account's pending transactions. */
+    /**
+     * Returns the sender's pending nonce: the first from {@code nonce} on that none of its pending transactions uses.
+     */
     public BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
         Set<BigInteger> used = sent.all().stream()
                 .filter(one ->
@@ -81,7 +87,7 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         return next;
     }
 
-    /** Returns whether a node would still have this transaction in its pool, if it is in no block. */
+    /** Returns whether a transaction was accepted recently enough to still be in the mempool, unless it was mined. */
     static boolean isRecent(SentTransaction one, BlockInfo block) {
         long age = one.age(block);
         return one.accepted() && !one.isSettled() && age <= PENDING_BLOCKS && age >= -BlockRange.ALIGNED;

@@ -22,12 +22,21 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Looks for what became of relayed transactions, from the block at which each was sent, however long ago. Thread-safe. */
+/**
+ * Finds out whether the user's transactions were mined or replaced, by scanning all blocks since each was sent.
+ * Thread-safe.
+ */
 final class SentSearch {
-    /** The relay may lag, and take a transaction that is in a block already. */
-    private static final int EARLIER = 2;
+    /**
+     * The search for a transaction starts this many blocks before it was sent, since a lagging RPC endpoint may accept
+     * one that is already mined.
+     */
+    private static final int LOOKBACK_BLOCKS = 2;
 
-    /** No reorg since the Merge was nearly so deep, and a wallet stays in use for longer after it has seen a receipt. */
+    /**
+     * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep, and
+     * the wallet prefetches blocks for longer than this after a receipt query.
+     */
     private static final int SETTLED_DEPTH = 32;
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);
@@ -43,7 +52,10 @@ final class SentSearch {
         this.store = store;
     }
 
-    /** Searches up to the latest block. If that takes long, it goes on in the background and this call fails. */
+    /**
+     * Searches for a sent transaction up to the latest block. On a timeout this throws, and the search continues in the
+     * background.
+     */
     Optional<SentTransaction> await(Bytes32 hash) throws InterruptedException {
         FutureTask<Optional<SentTransaction>> search = new FutureTask<>(() -> advance(hash, MAX_WAIT));
         Thread.ofVirtual().name("sent-search").start(search);
@@ -57,15 +69,17 @@ final class SentSearch {
         }
     }
 
-    /** Returns whether the search for a transaction can go on in blocks that are fetched anyway. */
+    /**
+     * Returns whether the search for a sent transaction needs only prefetched blocks, and so causes no extra traffic.
+     */
     boolean needsNoFetch(SentTransaction one, BlockInfo latest) {
         long sentAt = one.sentAt().orElse(latest.number() - BlockRange.ALIGNED);
-        // After a reorg the search begins further back.
+        // If the last searched block was reorged out, the search restarts up to 64 blocks earlier.
         long first = one.searched()
-                .map(last -> store.chain().links(latest, last)
+                .map(last -> store.chain().descendsFrom(latest, last)
                         ? last.number()
-                        : Math.max(sentAt - EARLIER, last.number() - BlockRange.ALIGNED))
-                .orElse(sentAt - EARLIER);
+                        : Math.max(sentAt - LOOKBACK_BLOCKS, last.number() - BlockRange.ALIGNED))
+                .orElse(sentAt - LOOKBACK_BLOCKS);
         return store.isFollowed(latest, first);
     }
 
@@ -73,14 +87,18 @@ final class SentSearch {
         return RpcError.failed("The blocks since the transaction was sent are still being searched. Ask again.");
     }
 
-    /** Searches up to the latest block, unless another thread does that for longer than timeout lasts. */
+    /**
+     * Searches for a sent transaction up to the latest block. Throws if another thread's search for it outlasts
+     * {@code timeout}.
+     */
     Optional<SentTransaction> advance(Bytes32 hash, Duration timeout) throws InterruptedException {
         Lock lock = searching.get(hash);
         if (!lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             throw stillSearching();
         }
         try {
-            // Only now: with a block from before the wait, the other thread's progress would look like a reorg.
+            // Read the head only after the previous search has ended: against an older head, its progress would look
+            // like a reorg.
             BlockInfo latest = head.latest();
             Optional<SentTransaction> known = sent.find(hash);
             return known.isEmpty() ? known : Optional.of(advance(known.get(), latest));
@@ -92,16 +110,16 @@ final class SentSearch {
     private SentTransaction advance(SentTransaction known, BlockInfo latest) throws InterruptedException {
         SentTransaction one = known;
         if (one.sentAt().isEmpty()) {
-            long since = store.chain().isCovered()
-                    ? Math.min(store.firstOfSuffix(latest), latest.number()) + EARLIER
+            long since = store.chain().hasCoverTraffic()
+                    ? Math.min(store.firstOfSuffix(latest), latest.number()) + LOOKBACK_BLOCKS
                     : Math.max(0, latest.number() - BlockRange.ALIGNED);
             one = one.unsearched(since);
             sent.update(one, true);
         }
-        if (store.chain().isCovered() && one.outcome().isEmpty() && !needsNoFetch(one, latest)) {
+        if (store.chain().hasCoverTraffic() && one.outcome().isEmpty() && !needsNoFetch(one, latest)) {
             return searchAfterGap(one, latest);
         }
-        long first = Math.max(0, Math.min(one.sentAt().orElseThrow(), latest.number()) - EARLIER);
+        long first = Math.max(0, Math.min(one.sentAt().orElseThrow(), latest.number()) - LOOKBACK_BLOCKS);
         if (one.searched().isPresent() && isOnChain(one, one.searched().get(), latest)) {
             first = one.searched().get().number() + 1;
         } else if (one.searched().isPresent()) {
@@ -120,15 +138,18 @@ final class SentSearch {
         return one;
     }
 
-    /** Under cover traffic, searches the blocks at hand. The gap before them stays to be searched, unless they have it. */
+    /**
+     * Searches only the cached blocks for a sent transaction, because cover traffic forbids fetching the older ones
+     * that were missed. Without a match, throws and records no progress.
+     */
     private SentTransaction searchAfterGap(SentTransaction one, BlockInfo latest) throws InterruptedException {
         long number = store.suffix(latest).stream()
                 .map(BlockReceipts::block)
                 .filter(block ->
                         block.transactions().stream().anyMatch(other -> other.conflictsWith(one.transaction())))
                 .findFirst()
-                .orElseThrow(() -> HeaderChain.notAtHand(
-                        "The blocks since the transaction was sent are not all at hand, and it is in none that is."))
+                .orElseThrow(() -> HeaderChain.notCachedError(
+                        "The blocks since the transaction was sent are not all cached, and it is in none that is."))
                 .header()
                 .block()
                 .number();
@@ -142,7 +163,7 @@ final class SentSearch {
         if (!one.isSettled()) {
             return store.headerSinceSent(latest, block.number()).block().equals(block);
         }
-        // No reorg is that deep, but a test chain may have begun anew.
+        // The block is too deep for a reorg, but a devnet may have been reset, so check it against cached headers.
         return store.chain()
                 .knownFrom(latest.hash())
                 .filter(header -> header.block().number() == block.number())
@@ -154,7 +175,7 @@ final class SentSearch {
             throws InterruptedException {
         SentTransaction one = from;
         for (BlockRange piece : range.pieces()) {
-            for (VerifiedBlock block : store.sinceSent(latest, piece)) {
+            for (VerifiedBlock block : store.blocksSinceSent(latest, piece)) {
                 one = one.searched(block.header().block(), outcomeIn(block, one.transaction(), latest, piece));
                 if (one.outcome().isPresent()) {
                     sent.update(one, true);

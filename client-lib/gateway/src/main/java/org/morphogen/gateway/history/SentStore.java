@@ -20,21 +20,26 @@ import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The transactions that were relayed, in memory and in a file each. Secret; thread-safe. */
+/**
+ * Stores the transactions that the user has sent, in memory and in one file each. Holds private user data. Thread-safe.
+ */
 public final class SentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SentStore.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_TRANSACTIONS = 4096;
     private static final long MAX_FILE_BYTES = 64 << 20;
-    /** The newest transactions keep their blocks while those have so many transactions together: some 20 of mainnet. */
+    /**
+     * Size limit, in transaction hashes, of the blocks stored with the user's transactions: about 20 mainnet blocks.
+     * The oldest blocks are dropped first.
+     */
     private static final int MAX_KEPT_HASHES = 8192;
-    /** A block's other fields take the room of so many hashes. */
+    /** The storage cost of a block's header fields, as an equivalent number of transaction hashes. */
     private static final int HEADER_HASHES = 64;
 
     private final Path folder;
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
 
-    /** Reads the folder, if it is there. Files that cannot be read stay as they are. */
+    /** Loads the stored transactions from the folder, if it exists. Unreadable files are skipped and left in place. */
     public SentStore(Path folder) {
         this.folder = folder;
         if (Files.notExists(folder)) {
@@ -79,7 +84,9 @@ public final class SentStore {
         return List.copyOf(all.values());
     }
 
-    /** Returns the number of the block with this hash, if one of the transactions is in it. */
+    /**
+     * Returns the number of the block with this hash, if one of the user's transactions was mined or replaced in it.
+     */
     synchronized Optional<Long> numberOfBlock(Bytes32 hash) {
         return all.values().stream()
                 .filter(one -> one.outcome().isPresent())
@@ -89,7 +96,10 @@ public final class SentStore {
                 .findFirst();
     }
 
-    /** Returns the block with this hash, if it is kept with a transaction that is deep in the chain. */
+    /**
+     * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
+     * transactions and is too deep for a reorg. Makes no network request.
+     */
     synchronized Optional<JsonNode> settledBlock(Bytes32 hash) {
         return all.values().stream()
                 .filter(one ->
@@ -98,7 +108,7 @@ public final class SentStore {
                 .findFirst();
     }
 
-    /** Adds a transaction that is about to be sent; false if it is there. The oldest goes if there are too many. */
+    /** Records a transaction that is about to be sent; false if it is already stored. Evicts the oldest when full. */
     synchronized boolean add(Transaction transaction, OptionalLong now) {
         if (all.containsKey(transaction.hash())) {
             return false;
@@ -112,13 +122,13 @@ public final class SentStore {
         return true;
     }
 
-    /** Notes that the relay has taken a transaction, which makes it the newest. */
+    /** Marks a transaction as accepted by the RPC endpoint, so that it supersedes earlier ones with the same nonce. */
     synchronized void accept(Transaction transaction, OptionalLong now) {
         add(transaction, now);
         put(find(transaction.hash()).orElseThrow().accepted(nextSequence(), now), true);
     }
 
-    /** Forgets a transaction that the relay has refused, unless it has taken it from another request. */
+    /** Removes a transaction that the RPC endpoint has rejected, unless another submission of it was accepted. */
     synchronized void refuse(Bytes32 hash) {
         if (find(hash).filter(SentTransaction::accepted).isEmpty()) {
             remove(hash);
@@ -129,12 +139,12 @@ public final class SentStore {
         return all.values().stream().mapToLong(SentTransaction::sequence).max().orElse(0) + 1;
     }
 
-    /** Notes the progress of a search, unless the transaction was sent again or removed meanwhile. */
-    synchronized void update(SentTransaction sent, boolean isWorthKeeping) {
+    /** Saves how far the chain has been searched for a transaction, unless it was resent or removed meanwhile. */
+    synchronized void update(SentTransaction sent, boolean shouldPersist) {
         if (find(sent.transaction().hash())
                 .filter(known -> known.sequence() == sent.sequence())
                 .isPresent()) {
-            put(sent, isWorthKeeping);
+            put(sent, shouldPersist);
             if (sent.block().isPresent()) {
                 forgetOldBlocks();
             }
@@ -155,10 +165,10 @@ public final class SentStore {
         }
     }
 
-    private void put(SentTransaction sent, boolean isWorthKeeping) {
+    private void put(SentTransaction sent, boolean shouldPersist) {
         all.put(sent.transaction().hash(), sent);
         try {
-            if (isWorthKeeping && sent.sentAt().isPresent()) {
+            if (shouldPersist && sent.sentAt().isPresent()) {
                 PrivateFolder.write(file(sent.transaction().hash()), JSON.writeValueAsBytes(sent.json()));
             }
         } catch (IOException e) {

@@ -12,14 +12,14 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A transaction that went to the relay, and how far it was looked for. Secret.
+ * A transaction that the user has sent, and the progress of the search for it on chain. Holds private user data.
  *
- * @param sequence orders the transactions with one nonce
- * @param accepted false while the relay has not said that it took it
- * @param sentAt the latest block when it was first sent; empty if there was none
- * @param resentAt the one when it was last sent, or 0
- * @param searched the last block that was looked through; the one of the outcome if there is any
- * @param isSettled whether the outcome's block was seen deep in the chain
+ * @param sequence submission order, which decides among transactions with the same nonce
+ * @param accepted whether the RPC endpoint has acknowledged the transaction
+ * @param sentAt the latest block number when it was first sent, if known
+ * @param resentAt the latest block number when it was last sent, or 0
+ * @param searched the last block searched; if there is an outcome, the block in which it was mined or replaced
+ * @param isSettled whether that block has enough confirmations to be treated as final
  */
 record SentTransaction(
         Transaction transaction,
@@ -31,10 +31,10 @@ record SentTransaction(
         Optional<Outcome> outcome,
         boolean isSettled) {
     /**
-     * What wallets get for a hash. Transaction and receipt are JSON's null if there is no such transaction, as when another has used
-     * its nonce.
+     * The results of eth_getTransactionByHash and eth_getTransactionReceipt for one hash. Both are JSON null if the
+     * transaction does not exist, as when another with its nonce was mined.
      *
-     * @param block has the hashes of its transactions; MetaMask asks for it before it believes a receipt
+     * @param block the containing block, with transaction hashes only. MetaMask fetches it before accepting a receipt
      */
     record Outcome(JsonNode transaction, JsonNode receipt, Optional<JsonNode> block) {
         static final Outcome NONE = new Outcome(NullNode.getInstance(), NullNode.getInstance());
@@ -94,7 +94,7 @@ record SentTransaction(
         return outcome.flatMap(Outcome::block);
     }
 
-    /** Returns how many blocks ago it was last sent. */
+    /** Returns how many blocks ago this transaction was last sent. */
     long age(BlockInfo block) {
         return block.number() - Math.max(sentAt.orElse(block.number()), resentAt);
     }
@@ -119,7 +119,7 @@ record SentTransaction(
         return json;
     }
 
-    /** Fails with IllegalArgumentException unless this is what {@link #json} writes. */
+    /** Parses a stored record written by {@link #json}; throws IllegalArgumentException if it is malformed. */
     static SentTransaction parse(JsonNode json) {
         Optional<BlockInfo> searched = Optional.ofNullable(json.get("searched"))
                 .map(block -> new BlockInfo(

@@ -17,21 +17,27 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Finds transactions and receipts by their hashes: the user's own however old, those of others within a limit. Thread-safe. */
+/**
+ * Finds transactions and receipts by hash: at any age if this wallet sent them, otherwise only in recent blocks.
+ * Thread-safe.
+ */
 public final class TransactionQueries {
     private static final int MAX_AWAITED = 4096;
 
     private final BlockQueries blocks;
-    private final Consumer<BlockInfo> keepGoing;
+    private final Consumer<BlockInfo> keepFollowing;
     private final SentStore sent;
     private final SentSearch search;
-    /** Hashes whose receipts were asked for in vain. Secret. */
+    /** Transaction hashes for which eth_getTransactionReceipt has found nothing. Private user data. */
     private final Recent<Bytes32, Boolean> awaited = new Recent<>(MAX_AWAITED);
 
-    /** @param keepGoing hears at which block a transaction is open */
-    TransactionQueries(BlockQueries blocks, Consumer<BlockInfo> keepGoing, SentStore sent) {
+    /**
+     * @param keepFollowing called with the latest block while a transaction is pending, to keep block prefetching
+     *     active
+     */
+    TransactionQueries(BlockQueries blocks, Consumer<BlockInfo> keepFollowing, SentStore sent) {
         this.blocks = blocks;
-        this.keepGoing = keepGoing;
+        this.keepFollowing = keepFollowing;
         this.sent = sent;
         this.search = new SentSearch(sent, blocks.names().head(), blocks.store());
     }
@@ -49,42 +55,44 @@ public final class TransactionQueries {
     /** Answers eth_getTransactionByHash. */
     public JsonNode transaction(Bytes32 hash) throws InterruptedException {
         Optional<SentTransaction.Outcome> outcome = find(hash);
-        // Who has asked for the receipt waits for a transaction that was sent elsewhere, and takes null for "not yet".
+        // A caller that has already polled for the receipt awaits a transaction sent elsewhere, and reads null as "not
+        // mined yet". Other callers get an error.
         if (outcome.isEmpty() && awaited.find(hash).isEmpty()) {
             throw notFound();
         }
         return outcome.orElse(SentTransaction.Outcome.NONE).transaction();
     }
 
-    /** Looks for the transactions that are open in new blocks, and keeps the follower going for them. */
+    /** Searches new blocks for the user's pending transactions, and keeps block prefetching active while any remain. */
     public void advance(BlockInfo latest) throws InterruptedException {
         for (SentTransaction one : sent.all()) {
-            boolean isFree = !blocks.store().areFromParties() || search.needsNoFetch(one, latest);
-            if (isFree && !one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
+            boolean maySearch = !blocks.store().areFromParties() || search.needsNoFetch(one, latest);
+            if (maySearch && !one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
                 if (one.outcome().isEmpty()) {
-                    keepGoing.accept(latest);
+                    keepFollowing.accept(latest);
                 }
                 var _ = search.advance(one.transaction().hash(), Duration.ZERO);
             }
         }
     }
 
-    /** Returns what a wallet gets for a hash; empty if the transaction may be older than the search has reached. */
+    /** Looks up a transaction and its receipt; empty if it is not found but may be older than the searched blocks. */
     private Optional<SentTransaction.Outcome> find(Bytes32 hash) throws InterruptedException {
         BlockInfo latest = blocks.names().head().latest();
         Optional<SentTransaction> own = own(hash, latest);
         Optional<SentTransaction.Outcome> outcome = own.flatMap(SentTransaction::outcome);
         if (outcome.isEmpty() && own.isPresent() && blocks.store().areFromParties()) {
-            // A relay may take one that was mined before. A suffix would tell the parties that the wallet waits.
+            // The transaction may have been mined before we submitted it. Check only cached blocks: fetching more would
+            // tell the PIR servers that the wallet awaits a receipt.
             outcome = outcomeIn(
-                    blocks.store().atHand().stream()
+                    blocks.store().cached().stream()
                             .filter(one -> blocks.names()
                                     .chain()
-                                    .links(latest, one.block().header().block())),
+                                    .descendsFrom(latest, one.block().header().block())),
                     hash);
         } else if (outcome.isEmpty()
-                && own.filter(one -> isExpected(one, latest)).isEmpty()) {
-            outcome = ofOthers(hash, latest);
+                && own.filter(one -> isRecentlyAccepted(one, latest)).isEmpty()) {
+            outcome = searchRecentBlocks(hash, latest);
         }
         if (outcome.isPresent()) {
             return outcome;
@@ -99,11 +107,11 @@ public final class TransactionQueries {
     }
 
     /**
-     * Returns whether the user's transaction is looked for in new blocks alone. A relay may take one that was mined long before,
-     * or not answer. So one that does not come is searched like those of others, once the upstream has seen from the following of
-     * blocks that it does not.
+     * Returns whether the user's transaction was accepted so recently that only new blocks are searched for it.
+     * Otherwise older blocks are searched too, since it may have been mined before we submitted it. By then, continued
+     * prefetching has already shown the RPC provider that it has not appeared.
      */
-    private static boolean isExpected(SentTransaction one, BlockInfo latest) {
+    private static boolean isRecentlyAccepted(SentTransaction one, BlockInfo latest) {
         long since = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
         return one.accepted() && one.sentAt().orElse(since) >= since;
     }
@@ -111,7 +119,7 @@ public final class TransactionQueries {
     private Optional<SentTransaction> own(Bytes32 hash, BlockInfo latest) throws InterruptedException {
         Optional<SentTransaction> known = sent.find(hash);
         if (known.flatMap(SentTransaction::outcome).isEmpty()) {
-            keepGoing.accept(latest);
+            keepFollowing.accept(latest);
         }
         return known.isEmpty() ? known : search.await(hash);
     }
@@ -124,7 +132,7 @@ public final class TransactionQueries {
                                 && other.transaction().conflictsWith(one.transaction()));
     }
 
-    private Optional<SentTransaction.Outcome> ofOthers(Bytes32 hash, BlockInfo latest) throws InterruptedException {
+    private Optional<SentTransaction.Outcome> searchRecentBlocks(Bytes32 hash, BlockInfo latest) throws InterruptedException {
         long last = latest.number();
         if (blocks.store().areFromParties()) {
             Optional<SentTransaction.Outcome> outcome = outcomeIn(blocks.store().suffix(latest).stream(), hash);
@@ -134,8 +142,9 @@ public final class TransactionQueries {
             last = blocks.store().firstOfSuffix(latest) - 1;
         }
         BlockRange searched = new BlockRange(searchedFrom(latest), last);
-        for (BlockInfo block : blocks.store().findAtHand(hash)) {
-            // The newer blocks are searched in whole ranges below, whichever of them are at hand.
+        for (BlockInfo block : blocks.store().findCached(hash)) {
+            // Use a cached match only if it is older than the search range. That range is scanned below regardless of
+            // the cache.
             if (block.number() < searched.first()
                     && blocks.names()
                             .chain()
@@ -156,7 +165,7 @@ public final class TransactionQueries {
 
     private SentTransaction.Outcome outcomeIn(BlockInfo block, Bytes32 hash, BlockInfo latest)
             throws InterruptedException {
-        return outcomeIn(Stream.of(blocks.store().one(latest, block.number())), hash)
+        return outcomeIn(Stream.of(blocks.store().blockWithReceipts(latest, block.number())), hash)
                 .orElseThrow();
     }
 
@@ -168,7 +177,7 @@ public final class TransactionQueries {
                 .findFirst();
     }
 
-    /** Returns the oldest block in which a transaction of others is searched. */
+    /** Returns the oldest block to search for a transaction that this wallet did not send. */
     private long searchedFrom(BlockInfo latest) {
         long oldest = Math.max(0, latest.number() - blocks.limits().searchBlocks() + 1);
         ChainBlocks store = blocks.store();
@@ -177,10 +186,13 @@ public final class TransactionQueries {
                 : BlockRange.around(oldest, oldest).first();
     }
 
-    /** Null would mean that there is no such transaction; a wallet would call a paid one dropped. */
+    /**
+     * Returns the error for a transaction outside the searched blocks. Answering null could make a wallet show a mined
+     * transaction as dropped.
+     */
     private RpcError notFound() {
-        String searched = blocks.store().chain().isCovered()
-                ? "the blocks that --cover has at hand"
+        String searched = blocks.store().chain().hasCoverTraffic()
+                ? "the blocks that --cover has cached"
                 : "the last " + searchedCount() + " blocks (--search-blocks; more than 256 need --upstream)";
         return RpcError.failed("The transaction is not in " + searched
                 + ", and was not sent through this gateway. It may be pending, or older."

@@ -1,4 +1,7 @@
-/** Finds transactions, receipts and logs in verified blocks, so that the upstream does not learn what is looked for. */
+/**
+ * Searches verified blocks locally for transactions, receipts and logs, so that no server learns what the user looks
+ * for.
+ */
 @NullMarked
 package org.morphogen.gateway.history;
 

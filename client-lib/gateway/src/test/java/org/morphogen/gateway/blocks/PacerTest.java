@@ -29,7 +29,7 @@ class PacerTest {
         Pacer pacer = new Pacer(clock);
         Pacer.Turn old = pacer.enqueue(Pacer.Rank.OLD);
         assertThat(pacer.await(old)).isTrue();
-        pacer.refused(old, 0);
+        pacer.onRateLimited(old, 0);
         Pacer.Turn recent = pacer.enqueue(Pacer.Rank.RECENT);
         Pacer.Turn urgent = pacer.enqueue(Pacer.Rank.URGENT);
 

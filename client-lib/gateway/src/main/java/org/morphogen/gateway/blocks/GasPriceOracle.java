@@ -7,49 +7,52 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What transactions have paid beyond the base fee, summed up by the methods and defaults of geth's gas price oracle. */
-final class Tips {
-    /** A suggestion comes from so many of the newest blocks. */
+/** Suggests priority fees (tips) from recent blocks, with the algorithm and defaults of geth's gas price oracle. */
+final class GasPriceOracle {
+    /** Number of recent blocks sampled for a priority fee suggestion. */
     static final int BLOCKS = 20;
 
-    private static final int LOWEST_OF_A_BLOCK = 3;
+    private static final int SAMPLES_PER_BLOCK = 3;
     private static final int PERCENTILE = 60;
-    private static final BigInteger MIN_COUNTED = BigInteger.TWO;
-    /** The least that geth puts into a block. It stands for a block without tips. */
-    private static final BigInteger IDLE_TIP = BigInteger.valueOf(1_000_000);
+    private static final BigInteger MIN_SAMPLED_TIP = BigInteger.TWO;
+    /** The priority fee assumed for a block with no usable sample: geth's minimum for inclusion, in wei. */
+    private static final BigInteger DEFAULT_TIP = BigInteger.valueOf(1_000_000);
 
     private static final BigInteger MAX_TIP = BigInteger.valueOf(500_000_000_000L);
 
     private record Paid(int index, BigInteger tip) {}
 
-    private Tips() {}
+    private GasPriceOracle() {}
 
-    /** Returns the tip to suggest after these blocks. */
-    static BigInteger suggested(List<BlockReceipts> blocks) {
+    /** Returns the suggested priority fee: the 60th percentile of these blocks' lowest tips, at most 500 gwei. */
+    static BigInteger suggestedTip(List<BlockReceipts> blocks) {
         List<BigInteger> tips = blocks.stream()
-                .flatMap(one -> lowest(one.block()).stream())
+                .flatMap(one -> lowestTips(one.block()).stream())
                 .sorted()
                 .toList();
         return tips.isEmpty()
-                ? IDLE_TIP
+                ? DEFAULT_TIP
                 : tips.get((tips.size() - 1) * PERCENTILE / 100).min(MAX_TIP);
     }
 
-    /** What a block's builder pays to itself says nothing of the market. */
-    private static List<BigInteger> lowest(VerifiedBlock block) {
+    /** Samples a block's lowest tips. Skips the fee recipient's own transactions, which do not reflect the market. */
+    private static List<BigInteger> lowestTips(VerifiedBlock block) {
         String builder = HeaderJson.of(block.header()).path("miner").asText();
-        List<BigInteger> lowest = ascending(block).stream()
-                .filter(paid -> paid.tip().compareTo(MIN_COUNTED) >= 0
+        List<BigInteger> lowestTips = sortedByTip(block).stream()
+                .filter(paid -> paid.tip().compareTo(MIN_SAMPLED_TIP) >= 0
                         && !block.transactions().get(paid.index()).sender().equals(builder))
-                .limit(LOWEST_OF_A_BLOCK)
+                .limit(SAMPLES_PER_BLOCK)
                 .map(Paid::tip)
                 .toList();
-        return lowest.isEmpty() ? List.of(IDLE_TIP) : lowest;
+        return lowestTips.isEmpty() ? List.of(DEFAULT_TIP) : lowestTips;
     }
 
-    /** Returns the tips at ascending percentiles of a block's gas, as eth_feeHistory has them. */
+    /**
+     * Returns a block's {@code reward} entry for eth_feeHistory: the tips at ascending percentiles, weighted by gas
+     * used.
+     */
     static List<BigInteger> rewards(BlockReceipts block, List<Double> percentiles) {
-        List<Paid> paid = ascending(block.block());
+        List<Paid> paid = sortedByTip(block.block());
         if (paid.isEmpty()) {
             return Collections.nCopies(percentiles.size(), BigInteger.ZERO);
         }
@@ -67,7 +70,7 @@ final class Tips {
         return rewards;
     }
 
-    private static List<Paid> ascending(VerifiedBlock block) {
+    private static List<Paid> sortedByTip(VerifiedBlock block) {
         BigInteger baseFee = HeaderJson.baseFee(block.header());
         return IntStream.range(0, block.transactions().size())
                 .mapToObj(i ->

@@ -11,29 +11,33 @@ import org.morphogen.gateway.cache.Recent;
 import org.morphogen.hash.Bytes32;
 
 /**
- * The upstream's blocks that are at hand, by aligned ranges. Whole ranges go, since a request for part of one would tell which
- * part is wanted. New ones stay: fetching them again when a transaction is found there would tell that moment. Thread-safe.
+ * Caches blocks from the upstream RPC provider, in aligned ranges of 64. Only whole ranges are evicted, since
+ * refetching part of one would reveal which part the user wants. Recent ranges are never evicted: refetching one when a
+ * transaction is found in it would reveal that moment. Thread-safe.
  */
-final class KeptBlocks {
-    /** On mainnet, a block with its receipts takes about a byte for so much gas. */
+final class BlockCache {
+    /** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */
     private static final int GAS_PER_BYTE = 64;
 
     private static final long MAX_OLD_BYTES = Runtime.getRuntime().maxMemory() / 3;
-    /** Leaves room for the blocks of other branches. */
+    /** Maximum number of cached blocks per range of 64 block numbers, with room for reorged blocks. */
     private static final int MAX_IN_RANGE = 2 * BlockRange.ALIGNED;
 
     private record Entry(VerifiedBlock block, Optional<BlockReceipts> receipts, long bytes) {}
 
-    /** By their first blocks, in the order in which they came. */
+    /** Cached block ranges, keyed by their first block number, in insertion order. */
     private final Map<Long, Recent<Bytes32, Entry>> ranges = new LinkedHashMap<>();
 
     private final int maxOldRanges;
-    private final LongPredicate isNew;
+    private final LongPredicate isRecent;
 
-    /** @param searchBlocks so many stay together, wherever they begin, and while a new range gets old */
-    KeptBlocks(int searchBlocks, LongPredicate isNew) {
+    /**
+     * @param searchBlocks number of consecutive blocks that the cache should hold at once, at any alignment and while
+     *     the head advances
+     */
+    BlockCache(int searchBlocks, LongPredicate isRecent) {
         this.maxOldRanges = Math.ceilDiv(searchBlocks, BlockRange.ALIGNED) + 2;
-        this.isNew = isNew;
+        this.isRecent = isRecent;
     }
 
     Optional<VerifiedBlock> body(BlockHeader header) {
@@ -57,7 +61,7 @@ final class KeptBlocks {
         ranges.computeIfAbsent(growing, _ -> new Recent<>(MAX_IN_RANGE))
                 .add(block.hash(), new Entry(block, receipts, gas / GAS_PER_BYTE));
         List<Long> old =
-                ranges.keySet().stream().filter(first -> !isNew.test(first)).toList();
+                ranges.keySet().stream().filter(first -> !isRecent.test(first)).toList();
         long bytes = old.stream().mapToLong(this::bytesOf).sum();
         int count = old.size();
         for (long first : old) {

@@ -5,10 +5,10 @@ import { ALIGNED, around } from './block-range.js';
 import type { BlockReceipts } from './block-receipts.js';
 import type { VerifiedBlock } from './verified-block.js';
 
-/** On mainnet, a block with its receipts takes about a byte for so much gas. */
+/** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */
 const GAS_PER_BYTE = 64;
 const MAX_OLD_BYTES = 320 << 20;
-/** Leaves room for the blocks of other branches. */
+/** Maximum number of cached blocks per range of 64 block numbers, with room for reorged blocks. */
 const MAX_IN_RANGE = 2 * ALIGNED;
 
 interface Entry {
@@ -17,18 +17,22 @@ interface Entry {
 }
 
 /**
- * The upstream's blocks that are at hand, by aligned ranges. Whole ranges go, since a request for part of one would tell
- * which part is wanted. New ones stay: fetching them again when a transaction is found there would tell that moment.
+ * Caches blocks from the upstream RPC provider, in aligned ranges of 64. Only whole ranges are evicted, since
+ * refetching part of one would reveal which part the user wants. Recent ranges are never evicted: refetching one when a
+ * transaction is found in it would reveal that moment.
  */
-export class KeptBlocks {
-  /** By their first blocks, in the order in which they came. */
+export class BlockCache {
+  /** Cached block ranges, keyed by their first block number, in insertion order. */
   private readonly ranges = new Map<number, Recent<Hex, Entry>>();
   private readonly maxOldRanges: number;
 
-  /** @param searchBlocks so many stay together, wherever they begin, and while a new range gets old */
+  /**
+   * @param searchBlocks number of consecutive blocks that the cache should hold at once, at any alignment and while the
+   *   head advances
+   */
   constructor(
     searchBlocks: number,
-    private readonly isNew: (number: number) => boolean,
+    private readonly isRecent: (number: number) => boolean,
   ) {
     this.maxOldRanges = Math.ceil(searchBlocks / ALIGNED) + 2;
   }
@@ -43,7 +47,7 @@ export class KeptBlocks {
     const range = this.ranges.get(growing) ?? new Recent<Hex, Entry>(MAX_IN_RANGE);
     range.set(hash, entry);
     this.ranges.set(growing, range);
-    const old = [...this.ranges].filter(([first]) => !this.isNew(first));
+    const old = [...this.ranges].filter(([first]) => !this.isRecent(first));
     let bytes = old.reduce((sum, [, one]) => sum + bytesOf(one), 0);
     let count = old.length;
     for (const [first, one] of old) {
