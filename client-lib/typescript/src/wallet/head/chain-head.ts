@@ -4,9 +4,9 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import { type Clock, sleep } from '../clock.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type ChosenBlock, requireFresh } from './chosen-block.js';
-import { Freshness, STATE_WINDOW_BLOCKS, MAX_LAG } from './freshness.js';
+import { Freshness, STATE_WINDOW_BLOCKS } from './freshness.js';
 import { HeadPoller, type PollResult } from './head-poller.js';
-import { type Head, isSame } from './head.js';
+import { type Head, isSame, MAX_LAG } from './head.js';
 import { type HeaderTrust, isConflict } from './header-trust.js';
 import type { Parties } from './parties.js';
 

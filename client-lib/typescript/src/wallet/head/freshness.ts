@@ -1,12 +1,7 @@
 import { invalid } from '../rpc/rpc-error.js';
-import type { Head } from './head.js';
+import { type Head, MAX_LAG } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
-/**
- * Maximum number of blocks by which `latest` may lag a trusted header source. That source, in turn, must lag the PIR
- * servers by less than this.
- */
-export const MAX_LAG = 8;
 /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
 export const STATE_WINDOW_BLOCKS = 32;
 /** Number of consecutive cover-traffic batches (one per tick) that query the same block before `latest` advances. */

@@ -1,5 +1,11 @@
 import type { Block } from '../../read/account.js';
 
+/**
+ * Maximum number of blocks by which `latest` may lag a trusted header source. That source, in turn, must lag the PIR
+ * servers by less than this.
+ */
+export const MAX_LAG = 8;
+
 /** A snapshot of the chain head as the wallet sees it. */
 export interface Head {
   /**

@@ -7,8 +7,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import { within } from '../clock.js';
 import { quantity } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
-import { MAX_LAG } from './freshness.js';
-import { type Head, isSame } from './head.js';
+import { type Head, isSame, MAX_LAG } from './head.js';
 import { SOURCE_TIMEOUT_MILLIS, TrustedNode } from './trusted-node.js';
 
 /** Thrown when a trusted header source that is queried by block hash says that the block is not on its chain. */

@@ -9,27 +9,12 @@ import type { VerifiedBlock } from '../blocks/verified-block.js';
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { type BlockName, isHash } from '../rpc/block-name.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
-import type { LogContract } from './log-contract.js';
+import type { HistoryLimits } from './history-limits.js';
 import type { LogFilter } from './log-filter.js';
 import type { PublicLogs } from './public-logs.js';
 import type { SentStore } from './sent-store.js';
 
 const MAX_LOGS = 10_000;
-
-/** Limits on how much chain history is fetched. */
-export interface HistoryLimits {
-  /** Maximum number of blocks to search for a transaction that this wallet did not send, or for one eth_getLogs. */
-  readonly searchBlocks: number;
-  /** Maximum depth to which blocks are verified by parent hashes, without a trusted header source. */
-  readonly historyBlocks: number;
-  /**
-   * Whether a transaction that is not found yields null instead of an error, although it may just be older than the
-   * searched blocks.
-   */
-  readonly nullReceipts: boolean;
-  /** The contracts whose older logs are taken from the upstream RPC provider, unverified. */
-  readonly publicLogs: readonly LogContract[];
-}
 
 /**
  * A block parameter resolved to a canonical number. `taggedHeader` is set if the parameter was a tag, which reveals

@@ -6,7 +6,7 @@ import type { Json } from '../blocks/rlp-shape.js';
 import type { Upstream } from '../blocks/upstream.js';
 import { isCausedBy, upstreamError } from '../blocks/upstream-failure.js';
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
-import type { HistoryLimits } from './block-queries.js';
+import type { HistoryLimits } from './history-limits.js';
 import { between, endOf, LogCache, MAX_CACHE_BYTES, type Page, SECTION_BLOCKS, startOf } from './log-cache.js';
 import type { LogContract } from './log-contract.js';
 import type { LogFilter } from './log-filter.js';
