@@ -100,7 +100,17 @@ export class PartyBlocks {
 
   /** Returns the number of the oldest block that is prefetched regardless of any request. */
   followedFrom(latest: Block): number {
-    return this.chain.hasCoverTraffic ? this.oldestFollowed : this.advanceTo(latest);
+    return this.chain.hasCoverTraffic ? this.oldestFollowed : this.windowStart(latest);
+  }
+
+  /**
+   * Makes the blocks that `followedFrom` reports at this head part of the prefetch window. Call it before
+   * relying on them: if the head moved first, reading them would cause a fetch that the PIR servers could notice.
+   */
+  anchorWindow(latest: Block): void {
+    if (!this.chain.hasCoverTraffic) {
+      this.advanceTo(latest);
+    }
   }
 
   /**
@@ -164,9 +174,13 @@ export class PartyBlocks {
     return this.chain.headers(latest, { first, last: latest.number });
   }
 
-  private advanceTo({ number }: Block): number {
-    this.first = Math.min(this.first, number - MIN_FOLLOWED_BLOCKS + 1);
-    return (this.oldestFollowed = Math.max(0, this.first, number - this.retainedBlocks + 1));
+  private windowStart({ number }: Block): number {
+    return Math.max(0, Math.min(this.first, number - MIN_FOLLOWED_BLOCKS + 1), number - this.retainedBlocks + 1);
+  }
+
+  private advanceTo(latest: Block): number {
+    this.first = Math.min(this.first, latest.number - MIN_FOLLOWED_BLOCKS + 1);
+    return (this.oldestFollowed = this.windowStart(latest));
   }
 
   /**
@@ -179,7 +193,7 @@ export class PartyBlocks {
       this.first = Math.min(this.first, latest.number - suffix + 1);
       this.retainedBlocks = Math.max(this.retainedBlocks, suffix);
     }
-    return this.followedFrom(latest);
+    return this.advanceTo(latest);
   }
 
   private evict(followed: readonly BlockHeader[]): void {

@@ -163,6 +163,9 @@ export class BlockQueries {
    */
   private async search(latest: Block, hash: Hex): Promise<number | undefined> {
     const { store, names } = this;
+    if (store.areFromParties) {
+      store.parties.anchorWindow(latest);
+    }
     const known = names.chain.numberOf(hash);
     if (store.areFromParties && (known === undefined || !store.isFollowed(latest, known))) {
       // Fetch the maximum number of recent blocks, so that the amount fetched does not reveal the wanted block's

@@ -53,6 +53,9 @@ export class TransactionQueries {
   /** Searches new blocks for the user's pending transactions, and keeps block prefetching active while any remain. */
   advance(latest: Block): void {
     for (const one of this.sent.all()) {
+      if (this.blocks.store.areFromParties) {
+        this.blocks.store.parties.anchorWindow(latest);
+      }
       const maySearch = !this.blocks.store.areFromParties || this.search.needsNoFetch(one, latest);
       if (maySearch && !one.isSettled && ageOf(one, latest) <= PENDING_BLOCKS) {
         if (one.outcome === undefined) {

@@ -124,12 +124,27 @@ public final class PartyBlocks {
 
     /** Returns the number of the oldest block that is prefetched regardless of any request. */
     synchronized long followedFrom(BlockInfo latest) {
-        return chain.hasCoverTraffic() ? oldestFollowed : advanceTo(latest);
+        return chain.hasCoverTraffic() ? oldestFollowed : windowStart(latest);
+    }
+
+    /**
+     * Makes the blocks that {@link #followedFrom} reports at this head part of the prefetch window. Call it before
+     * relying on them: if the head moved first, reading them would cause a fetch that the PIR servers could notice.
+     */
+    public synchronized void anchorWindow(BlockInfo latest) {
+        if (!chain.hasCoverTraffic()) {
+            var _ = advanceTo(latest);
+        }
+    }
+
+    private synchronized long windowStart(BlockInfo latest) {
+        long wanted = Math.min(first, latest.number() - MIN_FOLLOWED_BLOCKS + 1);
+        return Math.max(0, Math.max(wanted, latest.number() - retainedBlocks + 1));
     }
 
     private synchronized long advanceTo(BlockInfo latest) {
         first = Math.min(first, latest.number() - MIN_FOLLOWED_BLOCKS + 1);
-        oldestFollowed = Math.max(0, Math.max(first, latest.number() - retainedBlocks + 1));
+        oldestFollowed = windowStart(latest);
         return oldestFollowed;
     }
 
@@ -184,7 +199,7 @@ public final class PartyBlocks {
             first = Math.min(first, latest.number() - suffix + 1);
             retainedBlocks = Math.max(retainedBlocks, suffix);
         }
-        return followedFrom(latest);
+        return advanceTo(latest);
     }
 
     private synchronized CompletableFuture<Void> endOfAttempt(BlockHeader header) {

@@ -75,6 +75,7 @@ public final class WaitingRequests {
 
     /** Times out the requests that have waited too long. Called only while the rate limiter is delaying calls. */
     synchronized void expire() {
+        inBackground.removeIf(CompletableFuture::isDone);
         for (Wait wait : List.copyOf(waits)) {
             if (millis.getAsLong() - wait.since() >= MAX_WAIT_MILLIS) {
                 leave(wait);
@@ -89,12 +90,15 @@ public final class WaitingRequests {
      */
     synchronized boolean shouldCancelBackgroundWork() {
         return hasBackgroundWork()
-                && (inBackground.size() > MAX_IN_BACKGROUND
+                && (backgroundCount() > MAX_IN_BACKGROUND
                         || (waits.isEmpty() && millis.getAsLong() - lastLeftAt > MAX_BACKGROUND_MILLIS));
     }
 
     public synchronized boolean hasBackgroundWork() {
-        inBackground.removeIf(CompletableFuture::isDone);
-        return !inBackground.isEmpty();
+        return backgroundCount() > 0;
+    }
+
+    private long backgroundCount() {
+        return inBackground.stream().filter(work -> !work.isDone()).count();
     }
 }

@@ -102,6 +102,9 @@ public record BlockQueries(
      * upstream RPC provider.
      */
     private Optional<Long> search(BlockInfo latest, Bytes32 hash) throws InterruptedException {
+        if (store.areFromParties()) {
+            store.parties().anchorWindow(latest);
+        }
         if (store.areFromParties()
                 && names.chain()
                         .numberOf(hash)

@@ -66,6 +66,9 @@ public final class TransactionQueries {
     /** Searches new blocks for the user's pending transactions, and keeps block prefetching active while any remain. */
     public void advance(BlockInfo latest) throws InterruptedException {
         for (SentTransaction one : sent.all()) {
+            if (blocks.store().areFromParties()) {
+                blocks.store().parties().anchorWindow(latest);
+            }
             boolean maySearch = !blocks.store().areFromParties() || search.needsNoFetch(one, latest);
             if (maySearch && !one.isSettled() && one.age(latest) <= Relay.PENDING_BLOCKS) {
                 if (one.outcome().isEmpty()) {
