@@ -1,11 +1,11 @@
 // The EVM in the gateway's child process. Each line of input and output is a JSON object:
 //   in    {"chainId", "fork"}                                  first; answered by {"ready": true}
 //   in    {"id", "method", "params", "header", "ancestors", "found"}    a request; "warmUp" has addresses as params
-//   out   {"id", "lacks", "needed"}                            answered by {"id", "found"}
-//   in    {"id"}                                               gives a request up, at any time; it ends with an error
-//   out   {"id"}                                               a sign of life, of a request that runs or waits for its turn
-//   out   {"id", "read", "result"} or {"id", "read", "error"}  its end; without "read" if it has not run to its end
-// The process ends with its input.
+//   out   {"id", "lacks", "needed"}                            asks for missing state; answered by {"id", "found"}
+//   in    {"id"}                                               aborts a request, at any time; it ends with an error
+//   out   {"id"}                                               heartbeat of a running or queued request
+//   out   {"id", "read", "result"} or {"id", "read", "error"}  the response; no "read" if execution did not finish
+// The process exits when stdin closes.
 import { createInterface } from 'node:readline';
 import { readHeader } from '../src/view/block-header.js';
 import { type CallState, Evm, type EvmMethod, type EvmSettings } from '../src/wallet/evm/evm.js';

@@ -1,8 +1,10 @@
-/** The time, in milliseconds. Tests put in one that they advance themselves. */
+/** A source of time in milliseconds. Tests inject a fake one. */
 export interface Clock {
-  /** Monotonic, since any origin: a change of the system's time must not move a wave. */
+  /**
+   * Monotonic time from an arbitrary origin, so that a change of the system clock does not shift scheduled PIR lookups.
+   */
   now(): number;
-  /** Since 1970, for the age of blocks and for what is stored. */
+  /** Unix time, for the age of blocks and for persisted timestamps. */
   wallTime(): number;
   /** Runs a task later, and returns a function that cancels it. */
   after(millis: number, task: () => void): () => void;
@@ -17,12 +19,12 @@ export const SYSTEM_CLOCK: Clock = {
   },
 };
 
-/** Resolves after a time of the system's clock. */
+/** Resolves after a delay in real time. */
 export function sleep(millis: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, millis));
 }
 
-/** Resolves as a promise does, but fails with an error if that takes too long. */
+/** Settles like `promise`, but rejects with `late()` after a timeout. */
 export function within<T>(millis: number, promise: Promise<T>, late: () => Error): Promise<T> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const timeout = new Promise<never>((_, reject) => (timer = setTimeout(() => reject(late()), millis)));

@@ -1,6 +1,9 @@
 const { setImmediate } = globalThis as { setImmediate?: (task: () => void) => unknown };
 
-/** Runs a task after the events that wait. Browsers have no setImmediate, and slow down the timers of a hidden page. */
+/**
+ * Runs a task after the event loop's pending events. Browsers lack setImmediate and throttle timers in hidden tabs, so
+ * a MessageChannel is used there.
+ */
 export function afterPendingEvents(task: () => void): void {
   if (setImmediate !== undefined) {
     setImmediate(task);

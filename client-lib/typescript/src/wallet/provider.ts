@@ -13,17 +13,17 @@ import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
 
 /**
- * An EIP-1193 provider that answers as a node would. Beside the events of EIP-1193 it has `problem`, with a
- * MorphogenError that the user should be shown: a party has sent a wrong answer, also if no request has failed for it.
- * And it has `publicContracts`, with a ListProgress, while the list of public contracts is read; and `suspectContract`, with a
- * SuspectContract that the user should be shown.
+ * An EIP-1193 provider that answers as an execution client would. It emits three additional events. `problem` has a
+ * MorphogenError to show to the user: a PIR server sent a wrong answer, even if no request failed. `publicContracts`
+ * has a ListProgress while public contracts are prefetched. `suspectContract` has a SuspectContract to show to the
+ * user.
  */
 export interface WalletProvider extends Requests, Events {
-  /** A read of state stops when the signal fires. */
+  /** Sends an EIP-1193 request. The signal aborts state reads. */
   request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
-  /** For reads without JSON-RPC. They go out as they are, not in bursts or cover traffic. */
+  /** The underlying PIR client. Its reads are sent directly, without the provider's padded bursts or cover traffic. */
   readonly client: Client;
-  /** Ends the back-off after a wrong seal. Call this only because the user decides so. */
+  /** Ends the backoff that follows a corrupt PIR response. Call only at the user's request. */
   resume(): void;
   /** Stops following the chain, and closes all connections. */
   close(): void;
@@ -31,12 +31,15 @@ export interface WalletProvider extends Requests, Events {
 
 type Listener = (...args: any[]) => void;
 
-/** New blocks are looked for on a clock, so the requests for headers tell nobody what the user does. */
+/**
+ * The polling interval for new blocks. It is fixed, so that header requests reveal nothing about the user's activity.
+ */
 const TICK_MILLIS = 500;
 const TIMEOUT_MILLIS = 12_000;
 
 /**
- * Connects to both parties, and returns a provider that runs contracts here and believes no upstream.
+ * Connects to both PIR servers (parties), and returns a provider that executes calls locally and does not trust the
+ * upstream RPC provider.
  *
  * @example
  * const ethereum = await connectProvider({ parties: [['https://a.example'], ['https://b.example']] });
@@ -56,7 +59,10 @@ export async function connectProvider(settings: WalletSettings): Promise<WalletP
 class Provider implements WalletProvider {
   private readonly fallback: (Requests & Partial<Events>) | undefined;
   private readonly node: WalletNode;
-  /** Of this provider's own events. Accounts and chains are the wallet's, and so are the events about them. */
+  /**
+   * Listeners for the events that this provider emits. Others, such as accountsChanged, are registered on the
+   * `fallback` wallet.
+   */
   private readonly listeners = new Map<string, Set<Listener>>([
     ['message', new Set()],
     ['problem', new Set()],
@@ -73,7 +79,7 @@ class Provider implements WalletProvider {
     const peers: Peers = {
       parties: { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) },
       headers: settings.headers,
-      // It would see when the wallet asks for history.
+      // Cover traffic rules out an upstream RPC provider, which would see when the wallet requests old blocks.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
       evm: new Evm({
@@ -96,12 +102,12 @@ class Provider implements WalletProvider {
       SYSTEM_CLOCK,
     );
     this.timer = setInterval(() => void this.node.tick(), TICK_MILLIS);
-    // In Node.js, it must not keep a program running whose connections are closed.
+    // In Node.js, the timer must not keep the process alive.
     (this.timer as unknown as { unref?: () => void }).unref?.();
     void this.node.tick();
   }
 
-  // Libraries call these without their object.
+  // An arrow function, like `on` and `removeListener`, because client libraries call these unbound.
   readonly request = (
     { method, params }: { method: string; params?: unknown },
     options?: { signal?: AbortSignal | undefined },
@@ -136,7 +142,7 @@ class Provider implements WalletProvider {
     this.client.close();
   }
 
-  /** A listener that throws disturbs no other. */
+  /** Calls each listener in its own microtask, so that one that throws does not affect the others. */
   private emit(event: string, value: object): void {
     this.listeners.get(event)!.forEach((listener) => queueMicrotask(() => listener(value)));
   }

@@ -11,23 +11,31 @@ import { logContractsOf } from './history/log-contract.js';
 const MAX_COVER_SECONDS = 60;
 
 export interface WalletSettings extends Settings {
-  /** The chain that the parties follow; 1, mainnet, unless you say otherwise. */
+  /** The id of the chain that the PIR servers follow. Default: 1 (mainnet). */
   readonly chainId?: number | undefined;
-  /** A wallet, or a node or its URL. It gets the user's transactions and what is to be signed, and tells the accounts. */
+  /**
+   * A wallet, or an execution client or its URL. It handles the methods for accounts, signing and sending transactions.
+   */
   readonly fallback?: (Requests & Partial<Events>) | string | undefined;
-  /** Has the blocks and receipts that the parties do not give, none of which is believed; `fallback` unless you say otherwise. */
+  /** An untrusted RPC provider for the blocks and receipts that the PIR servers do not serve. Default: `fallback`. */
   readonly upstream?: Requests | string | undefined;
-  /** With `headers`: whether the parties' change lists spare lookups, although both together could forge one. No unless you say so. */
+  /**
+   * With a trusted source of `headers`: whether to update cached state from the PIR servers' change lists (state diffs)
+   * instead of new lookups, although the two servers together could forge one. Default: false.
+   */
   readonly trustChangeLists?: boolean | undefined;
-  /** Further methods that `fallback` gets, with all that they tell. */
+  /** Additional JSON-RPC methods to forward to `fallback`, which then sees their parameters. */
   readonly forward?: readonly string[] | undefined;
-  /** Refuses a latest block that is older: 120 unless you say otherwise. 0, no limit, is for test chains. */
+  /** Maximum age of the latest block before requests fail. Default: 120. Use 0 (no limit) for test chains. */
   readonly maxAgeSeconds?: number | undefined;
-  /** Blocks searched for logs, or for a transaction that was sent elsewhere: 256 unless you say otherwise. */
+  /** Maximum number of blocks searched for logs, or for a transaction not sent through this provider. Default: 256. */
   readonly searchBlocks?: number | undefined;
-  /** How far back blocks are verified by their parents' hashes: 8192 unless you say otherwise. */
+  /** Maximum depth to which old blocks are verified by following parent hashes. Default: 8192. */
   readonly historyBlocks?: number | undefined;
-  /** Whether a transaction that is not found is null, and not an error, although it may only be older: no unless you say so. */
+  /**
+   * Whether to return null instead of an error for a transaction that is not found, although it may just be older than
+   * the searched blocks. Default: false.
+   */
   readonly nullReceipts?: boolean | undefined;
   /**
    * Contracts, such as shielded pools, whose older logs are taken from the upstream unverified: `ADDRESS`, or
@@ -35,19 +43,23 @@ export interface WalletSettings extends Settings {
    */
   readonly publicLogs?: readonly string[] | undefined;
   /**
-   * Contracts whose code is read in the clear, which is much faster: `'none'`, `'default'`, a list's text, a parsed Token
-   * List, or an array of addresses or of those. `'default'`, which has mainnet's alone, unless you say otherwise. The
-   * parties see the list, so give all users the same.
+   * Contracts whose code is read without PIR, which is much faster: `'none'`, `'default'`, a token list as text or
+   * parsed JSON, or an array of addresses or of those. Default: `'default'`, which covers only mainnet. The PIR servers
+   * see this list of public contracts, so give all users the same one.
    */
   readonly publicContracts?: PublicContracts | undefined;
-  /** Whether `notes` keep code, and which leaves were read, so that a page opens fast: yes unless you say otherwise. */
+  /**
+   * Whether to persist contract code, and which accounts and slots were read, in the `notes` store, so that a page
+   * loads faster next time. Default: true.
+   */
   readonly remember?: boolean | undefined;
   /**
-   * Sends one wave of lookups in this time, from 1 to 60, whatever the wallet does, so that the parties do not see when it
-   * reads. Each takes some megabytes, reads are slow, and there is no upstream. Off unless you say so.
+   * Enables cover traffic: one fixed-size batch of PIR lookups at this interval (1 to 60), whatever the wallet does, so
+   * that the servers do not see when it reads. Each batch takes a few megabytes, reads are slow, and `upstream` is
+   * unavailable. Default: off.
    */
   readonly coverSeconds?: number | undefined;
-  /** Whose rules calls run by; unless you say so, the newest fork that fits a block's header and time. */
+  /** The hard fork whose rules the EVM applies. Default: the newest that matches a block's header and timestamp. */
   readonly fork?: Fork | undefined;
 }
 
@@ -79,7 +91,10 @@ export function requireValid(settings: WalletSettings): void {
   contractListOf(settings.publicContracts, chainId);
 }
 
-/** Who writes the gateway's names for these would go without the protection, and never notice. */
+/**
+ * Rejects `cover` and `proxy`, which are flags of the gateway but not provider settings. Ignoring them would silently
+ * leave the user unprotected.
+ */
 function requireNoFlagNames(settings: object): void {
   const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as the README shows." };
   for (const [name, instead] of Object.entries(advice)) {

@@ -33,7 +33,7 @@ import { type SuspectContract, SuspectContracts } from './state/suspect-contract
 
 const SENDING = /^eth_send(Raw)?Transaction$/;
 
-/** Whom the wallet asks, and whom it tells. */
+/** The wallet's external dependencies (PIR servers, Ethereum nodes, EVM and storage), and its event callbacks. */
 export interface Peers {
   readonly parties: PartiesWithPlainReads;
   readonly headers: Headers | undefined;
@@ -47,7 +47,9 @@ export interface Peers {
   readonly warn: (suspect: SuspectContract) => void;
 }
 
-/** All that answers a wallet, put together. It has no connection of its own, and does not poll by itself. */
+/**
+ * Wires together the components that answer a wallet's JSON-RPC calls. Owns no connection, and does not poll by itself.
+ */
 export class WalletNode {
   readonly state: PrivateState;
   private readonly head: ChainHead;
@@ -56,7 +58,7 @@ export class WalletNode {
   private readonly usage: Usage;
   private readonly subscriptions: Subscriptions;
   private readonly relay: Relay | undefined;
-  /** The methods whose call does not count as use. */
+  /** Methods such as eth_chainId, which do not mark the wallet as active and so start no block fetching. */
   private readonly ownMethods: Readonly<Record<string, Method>>;
   private readonly methods: Readonly<Record<string, Method>>;
   private isFollowingBlocks = false;
@@ -81,7 +83,8 @@ export class WalletNode {
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
-    // At once, also if a request has caused the poll: the delay would show whether that request needs the block.
+    // Fetch new blocks right after every head poll, even one caused by a request: otherwise the timing would reveal
+    // whether that request needs the block.
     head.onPolled = () => this.followParties();
     const kept = { notes, chainId, remembers: remember };
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
@@ -127,7 +130,10 @@ export class WalletNode {
     }
   }
 
-  /** Follows the chain. Call it on a clock. Whoever needs what fails here hears why when asking for it. */
+  /**
+   * Polls the chain's head and fetches new blocks. Call periodically. Failures are reported later, to the requests that
+   * need the data.
+   */
   async tick(): Promise<void> {
     this.state.tick();
     if (this.subscriptions.areOpen) {
@@ -139,14 +145,15 @@ export class WalletNode {
     void this.state.follow();
     if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
-      // The upstream would see a burst if no blocks were fetched while it lasts.
+      // Ignore that "latest" is pinned during a burst of PIR lookups: if block fetches paused meanwhile, the upstream
+      // RPC provider would see the burst.
       await this.history.follow(unheld).catch(() => {});
       await this.subscriptions.notify();
       this.isFollowingBlocks = false;
     }
   }
 
-  /** Ends the back-off, because the user says so. */
+  /** Ends the backoff that follows a corrupt PIR response. Call only at the user's request. */
   resume(): void {
     this.state.resume();
   }
@@ -160,14 +167,18 @@ export class WalletNode {
     const wasInUse = this.usage.isInUse;
     this.usage.note();
     if (!wasInUse) {
-      // A page's timers may have slept through the time in which it was not.
+      // Tell the block fetcher that the wallet was idle: a browser may have suspended the timers that would have
+      // noticed.
       this.history.blocks.store.parties.rest();
       this.followParties();
       void this.state.follow();
     }
   }
 
-  /** The parties would see a burst's end if no blocks were fetched while it lasts. Whoever needs a block hears of a failure. */
+  /**
+   * Fetches new blocks from the PIR servers, even while a burst of lookups pins `latest`: a pause would show them when
+   * the burst ends. Failures are reported to the requests that need the block.
+   */
   private followParties(): void {
     const { unheld } = this.head;
     if (unheld !== undefined) {

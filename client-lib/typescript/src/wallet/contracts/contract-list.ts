@@ -5,13 +5,13 @@ import { ListEntries, MAX_CONTRACTS } from './list-entries.js';
 import { MAINNET_CONTRACTS } from './mainnet-contracts.js';
 import { readText } from './text-list.js';
 
-/** An entry of a Token List. Without `chainId` it counts on every chain. */
+/** An entry of a Token List. Without `chainId`, it applies to every chain. */
 export interface ListedToken {
   readonly address: string;
   readonly chainId?: number | bigint | string | undefined;
 }
 
-/** `'default'`, an address, a list's text, or a list's parsed JSON. */
+/** A source of contract addresses: `'default'`, one address, or a token list as text or parsed JSON. */
 export type ContractSource =
   | string
   | ListedToken
@@ -19,7 +19,7 @@ export type ContractSource =
   | { readonly tokens: readonly ListedToken[] }
   | { readonly [address: string]: object };
 
-/** `'none'`, one source, or the union of several. */
+/** The contracts to read without PIR: `'none'`, one source of addresses, or the union of several. */
 export type PublicContracts = ContractSource | readonly ContractSource[];
 
 const SETTING = 'publicContracts';
@@ -28,8 +28,8 @@ const MAX_CHARS = 8 << 20;
 const FILE_NAME = /^[^\n#]{1,200}\.(?:json|txt|csv)$/i;
 
 /**
- * Reads the setting `publicContracts`. The addresses are in lower case, distinct and ascending, so that the parties
- * cannot tell from which sources the list was made.
+ * Parses the setting `publicContracts`. The addresses are in lower case, distinct and sorted, so that the PIR servers
+ * cannot tell which sources they came from.
  */
 export function contractListOf(setting: PublicContracts | undefined, chainId: number): readonly Hex[] {
   const isArray = Array.isArray(setting);
@@ -40,7 +40,7 @@ export function contractListOf(setting: PublicContracts | undefined, chainId: nu
     }
     return [];
   }
-  // Tokens that stand in the setting itself are one list, of which only some need be on this chain.
+  // Tokens given inline in the setting count as one token list, so only some of them need to be on this chain.
   const loose = new ListEntries(SETTING, chainId);
   const listed = sources.flatMap((source, i) => {
     if (!isToken(source)) {

@@ -9,7 +9,7 @@ export function parseJson(text: string, entries: ListEntries): object {
   try {
     return JSON.parse(text) as object;
   } catch (error) {
-    // Not every engine says where.
+    // Not every JavaScript engine reports the position of a syntax error.
     const position = /at position (\d+)/.exec(String(error))?.[1];
     throw entries.refusal(
       'is not valid JSON. If it is cut off, download it again; comments and last commas must go.',
@@ -22,7 +22,7 @@ export function readJson(list: object, entries: ListEntries): void {
   tokensOf(list, entries).forEach((token, i) => addToken(token, i, entries));
 }
 
-/** Whether a value is one entry, and not a list. */
+/** Whether a value is a single token (an address, or an object with one) rather than a token list. */
 export function isToken(value: unknown): boolean {
   return typeof value === 'string' ? isAddress(value) : field(value, ADDRESS_FIELDS) !== undefined;
 }

@@ -3,36 +3,39 @@ import type { Hex } from '../../hex.js';
 import { parseAddress } from '../../read/address.js';
 
 export const MAX_CONTRACTS = 5000;
-/** The first that a list has counts: beside "contract", "address" would be a holder. */
+/** Names of the address field, by priority: if an entry also has "contract", its "address" is a token holder. */
 export const ADDRESS_FIELDS: readonly string[] = ['contractaddress', 'tokenaddress', 'contract', 'address'];
 export const CHAIN_FIELDS: readonly string[] = ['chainid', 'networkid', 'chain', 'network'];
 
 const CHAIN = /^(?:(?:eip155:)?(\d{1,20})(?:\.0+)?|(0x[0-9a-fA-F]{1,16}))$/;
-/** What lists write for ether itself. */
+/** Pseudo-addresses that token lists use for native ether. */
 const PLACEHOLDER = /^0x(?:0+|e+)$/;
 
 export function isAddress(text: string): boolean {
   return /^(?:0x)?[0-9a-f]{40}$/i.test(text);
 }
 
-/** Returns the place of the first of these fields among the names, however they are spelled. */
+/** Returns the index in `names` of the first of `fields` that occurs there, ignoring case and punctuation. */
 export function findField(fields: readonly string[], names: readonly string[]): number | undefined {
   const plain = names.map((name) => name.toLowerCase().replace(/[^a-z0-9]/g, ''));
   return fields.map((field) => plain.indexOf(field)).find((place) => place >= 0);
 }
 
-/** Collects the contracts that one list has for a chain. A refusal never quotes the list, which may be a wrong file with secrets. */
+/**
+ * Collects one chain's contract addresses from one token list. Errors never quote the input, which may be a wrong file
+ * that holds secrets.
+ */
 export class ListEntries {
   private readonly contracts = new Set<Hex>();
   private hasOtherChains = false;
 
-  /** @param source what messages call the list */
+  /** @param source the token list's name in error messages */
   constructor(
     private readonly source: string,
     private readonly chainId: number,
   ) {}
 
-  /** Adds an entry, unless it names another chain. Its place is such as "line 3". */
+  /** Adds a contract, unless it belongs to another chain. `place` locates it in error messages, such as "line 3". */
   add(place: string, address: string, chain?: string): void {
     if (chain !== undefined && !this.isThisChain(place, address, chain)) {
       this.hasOtherChains = true;
@@ -49,7 +52,7 @@ export class ListEntries {
 
   private isThisChain(place: string, address: string, chain: string): boolean {
     const id = CHAIN.exec(chain);
-    // Chains without an EVM go by names, and their addresses have other forms.
+    // A non-numeric chain is accepted only for non-EVM chains, recognised by their different address format.
     if (id === null && isAddress(address)) {
       throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
     }
@@ -67,7 +70,7 @@ export class ListEntries {
     }
   }
 
-  /** Returns what was added; fails if that is nothing. */
+  /** Returns the collected addresses; throws if there are none. */
   addresses(): Hex[] {
     if (this.contracts.size === 0) {
       throw this.refusal(

@@ -1,6 +1,6 @@
 import { ADDRESS_FIELDS, CHAIN_FIELDS, findField, type ListEntries } from './list-entries.js';
 
-/** Spaces and quotes, also those that editors and web pages put in, as a part of a character class. */
+/** The body of a regex character class that matches spaces and quotes, including invisible and typographic ones. */
 export const PADDING = ' \\t\\x1a\\u00a0\\u200b-\\u200f\\u2018-\\u201e"\'`';
 
 const MAX_HEADER_LINE = 32;
@@ -8,7 +8,7 @@ const SEPARATORS = [',', ';', '\t', '|'];
 const PAD = new RegExp(`[${PADDING}]`, 'g');
 const COMMENT = /^[ \t"]*(?:#(?![,;\t|"])|\/\/)/;
 
-/** Reads a table with a column of addresses, and perhaps one of chains. */
+/** Parses a CSV token list with an address column and an optional chain id column. */
 export class TableList {
   /** @param firstRow the index of the line below the header */
   private constructor(
@@ -18,7 +18,7 @@ export class TableList {
     readonly header: readonly string[],
   ) {}
 
-  /** Looks for a header above the first address. */
+  /** Looks for a CSV header in the lines above the first address. */
   static find(lines: readonly string[]): TableList | undefined {
     for (const [i, line] of lines.slice(0, MAX_HEADER_LINE).entries()) {
       if (COMMENT.test(line)) {
@@ -75,7 +75,7 @@ export class TableList {
   }
 }
 
-/** Cuts a row into cells as RFC 4180 says. They lose all padding, which neither addresses nor ids have. */
+/** Splits a CSV row into cells (RFC 4180), and strips all spaces and quotes: addresses and chain ids have none. */
 class Row {
   isQuoted = false;
   private mayOpen = true;

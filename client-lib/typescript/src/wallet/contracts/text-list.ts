@@ -4,7 +4,7 @@ import { PADDING, TableList } from './table-list.js';
 
 const WORD = new RegExp(`[^,;|${PADDING}]+`, 'g');
 
-/** Reads plain addresses with comments, or hands a text with a header to `TableList`. */
+/** Parses a text of addresses with optional comments. CSV with a header is delegated to `TableList`. */
 export function readText(text: string, entries: ListEntries): void {
   if (text.trimStart().startsWith('<')) {
     throw entries.refusal('is a web page, not a list. Download the raw file.');

@@ -16,7 +16,7 @@ import { EnoughGuesses } from './reads.js';
 import type { AccessList, Authorization, Message } from './request.js';
 import { InvalidMessage } from './validation.js';
 
-/** How far below the top of the stack an instruction has the address that it accesses. */
+/** By opcode, the stack position (1 is the top) of the address that it accesses. */
 const ADDRESS_DEPTHS: Readonly<Partial<Record<number, number>>> = {
   0x31: 1, // BALANCE
   0x3b: 1, // EXTCODESIZE
@@ -31,7 +31,10 @@ const ADDRESS_DEPTHS: Readonly<Partial<Record<number, number>>> = {
 const SLOAD = 0x54;
 const SSTORE = 0x55;
 
-/** Answers eth_createAccessList. A list changes the gas, and so maybe the path: it runs until the list stays as it is. */
+/**
+ * Answers eth_createAccessList. An access list changes gas costs, and so possibly the execution path, so the call is
+ * repeated until the access list is stable.
+ */
 export async function createAccessList(
   machine: Machine,
   message: Message,
@@ -79,7 +82,7 @@ function listOf(accessed: ReadonlyMap<Hex, Set<Hex>>): AccessList {
   return [...accessed.keys()].sort().map((address) => ({ address, storageKeys: [...accessed.get(address)!].sort() }));
 }
 
-/** Returns the accounts that need no entry. */
+/** Returns the accounts that are warm without an access list entry: sender, recipient and EIP-7702 authorities. */
 function alwaysWarm(machine: Machine, { from, to, nonce, authorizations = [] }: Message, chainId: number): Set<Hex> {
   const created = (): Hex =>
     bytesToHex(generateAddress(hexToBytes(from), bigIntToBytes(nonce ?? machine.state().held(from)?.nonce ?? 0n)));

@@ -1,12 +1,15 @@
 import type { Outcome } from './machine.js';
 import { MAX_TRANSACTION_GAS } from './validation.js';
 
-/** The gas of a simulated block. From Amsterdam on, execution and new state each have the block's limit (EIP-8037). */
+/**
+ * Gas accounting for a simulated block. From Amsterdam on, execution gas and state gas each have the block's gas limit
+ * (EIP-8037).
+ */
 export class BlockGas {
   private execution = 0n;
   private state = 0n;
 
-  /** @param capsExecution whether a transaction can spend only a part of its gas on execution */
+  /** @param capsExecution whether a transaction's execution gas is capped (EIP-7825), regardless of its gas limit */
   constructor(
     private readonly limit: bigint,
     private readonly capsExecution: boolean,
@@ -16,7 +19,7 @@ export class BlockGas {
     return this.execution > this.state ? this.execution : this.state;
   }
 
-  /** The most that the next call may have. */
+  /** The maximum gas limit of the block's next call. */
   get available(): bigint {
     const executionFits = this.capsExecution && this.limit - this.execution >= MAX_TRANSACTION_GAS;
     return this.limit - (executionFits ? this.state : this.used);

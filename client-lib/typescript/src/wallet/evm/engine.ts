@@ -15,7 +15,7 @@ import type { RunState } from './state.js';
 const MAX_TRANSIENT_WRITES = 65_536;
 const WITHOUT_GAS_LIMIT = { ...paramsTx, 7825: { maxTransactionGasLimit: Number.MAX_SAFE_INTEGER } };
 
-/** Nobody reads a run's block access list, and the library would copy all of it at each frame. */
+/** A no-op block access list. It is never read here, and ethereumjs would copy a real one at every call frame. */
 const NO_ACCESS_LIST = new Proxy({}, { get: () => ignore });
 
 function ignore(): void {}
@@ -24,7 +24,7 @@ export function rulesOf(fork: Fork, chainId: number): Common {
   return createCustomCommon({ chainId }, Mainnet, { hardfork: fork, customCrypto: { kzg: POINT_EVALUATION } });
 }
 
-/** Stands around each frame. */
+/** Middleware that wraps the execution of each call frame. */
 export type Around = (call: EVMRunCallOpts, run: () => Promise<EVMResult>) => Promise<EVMResult>;
 
 export interface EvmOptions {
@@ -35,7 +35,10 @@ export interface EvmOptions {
   readonly around?: Around;
 }
 
-/** Makes the library's objects for one fork. Building them takes milliseconds, so each run gets a copy of a pattern. */
+/**
+ * Creates ethereumjs EVM and VM instances for one fork. Building them takes milliseconds, so each execution gets a
+ * shallow copy of a template.
+ */
 export class Engine {
   private readonly opcodes: Opcode[];
 
@@ -43,7 +46,7 @@ export class Engine {
     fork: Fork,
     private readonly evm: EVM,
     private readonly vm: VM,
-    /** For transactions: with the fork's limit on their gas, and without. */
+    /** The chain rules for creating transactions, with and without the per-transaction gas cap (EIP-7825). */
     readonly rules: Readonly<Record<'limited' | 'unlimited', Common>>,
   ) {
     this.opcodes = evm['_opcodeMap'];
@@ -60,7 +63,7 @@ export class Engine {
       const evm = await createEVM({ common });
       return createVM({ common, evm, stateManager: evm.stateManager });
     };
-    // A transaction would copy its rules, and build their parameters anew.
+    // Disable copy() and updateParams(): ethereumjs would otherwise copy and rebuild the rules for every transaction.
     const settled = ({ common }: VM, params: typeof paramsTx): Common => {
       const rules = common.copy();
       rules.updateParams(params);
@@ -79,7 +82,8 @@ export class Engine {
       return { hash: () => hash };
     };
     const context = { opcodes, meter, watch };
-    // Whatever a frame's first instruction is, the library finds this one, which runs them all.
+    // Every opcode maps to this handler, so ethereumjs's first step runs the whole frame in our faster interpreter
+    // loop.
     const wholeFrame = {
       opcodeInfo: { feeBigInt: 0n, dynamicGas: false, isAsync: true, isInvalid: false },
       opHandler: (frame: Frame, common: Common) => runFrame(frame, common, context),
@@ -114,12 +118,12 @@ function copyOf<T extends object>(pattern: T, own: object): T {
   return Object.assign(Object.create(Object.getPrototypeOf(pattern) as object) as T, pattern, own);
 }
 
-/** The library does not export these classes. */
+/** Creates a new instance of an object's class, for classes that ethereumjs does not export. */
 function another<T extends object>(one: T, ...parameters: unknown[]): T {
   return new (one.constructor as new (...all: unknown[]) => T)(...parameters);
 }
 
-/** The gas would pay for half a million writes, each of which the library keeps in some 400 bytes. */
+/** Limits transient storage writes. The gas cap alone would allow half a million, at about 400 bytes of memory each. */
 function withBound(storage: EVM['transientStorage']): EVM['transientStorage'] {
   const put = storage.put.bind(storage);
   let writes = 0;
@@ -132,7 +136,7 @@ function withBound(storage: EVM['transientStorage']): EVM['transientStorage'] {
   return storage;
 }
 
-/** The journal keeps a kilobyte for each frame that has ended, even if it has nothing to undo. */
+/** Frees memory: ethereumjs's journal keeps a kilobyte for each finished call frame, even with nothing to undo. */
 function dropEmptyEntries({ journal }: EVM, from: number): void {
   const entries = journal['journalDiff'] as [height: number, changes: { size: number }[]][];
   if (entries.slice(from).every(([, changes]) => changes.every(({ size }) => size === 0))) {

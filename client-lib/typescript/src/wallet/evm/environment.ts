@@ -8,18 +8,18 @@ import { blobFraction, blobPrice, type Fork, isAtLeast } from './forks.js';
 import type { BlockOverrides, Message } from './request.js';
 import type { ChainState } from './state.js';
 
-/** The contract that keeps the hashes of so many blocks (EIP-2935). */
+/** The system contract that stores the last HISTORY_BLOCKS block hashes (EIP-2935). */
 export const HISTORY: Hex = '0x0000f90827f1c53a10cb7a02335b175320002935';
 export const HISTORY_BLOCKS = 8191;
 
-/** The block after which a call runs. */
+/** The block on whose post-state a call executes. */
 export interface CallBlock {
   readonly header: BlockHeader;
-  /** Hashes of the blocks before, newest first, as far as they are at hand. */
+  /** The hashes of the ancestor blocks that are cached, newest first. */
   readonly ancestors: readonly Hex[];
 }
 
-/** What a call can learn of its block. */
+/** The block context that the EVM exposes to a call, with the request's block overrides applied. */
 export class Environment {
   readonly gasLimit: bigint;
   readonly baseFee: bigint;
@@ -40,7 +40,9 @@ export class Environment {
     return isAtLeast(this.fork, fork);
   }
 
-  /** Returns as much of a block as the EVM reads. A call that offers no fee sees no base fee. */
+  /**
+   * Returns a stub block with the header fields that the EVM reads. A call with a zero fee cap sees a zero base fee.
+   */
   blockFor({ feeCap, blobFeeCap }: Partial<Message> = {}): NonNullable<RunTxOpts['block']> {
     const { overrides } = this;
     const { number = 0, timestamp = 0, difficulty = 0, mixHash = 0, slotNumber = 0, miner } = this.block.header.fields;
@@ -59,7 +61,10 @@ export class Environment {
     return { header } as unknown as NonNullable<RunTxOpts['block']>;
   }
 
-  /** Returns a block's hash without asking anybody for that block, which would tell that a call wants it. */
+  /**
+   * Implements BLOCKHASH from cached headers or the EIP-2935 contract. It never fetches the block, which would reveal
+   * that a call needs it.
+   */
   hashOf(number: number, reads: ChainState): Hex {
     const { header, ancestors } = this.block;
     const age = header.number - number;

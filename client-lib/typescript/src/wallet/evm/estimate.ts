@@ -11,7 +11,7 @@ import { InvalidMessage, MAX_TRANSACTION_GAS } from './validation.js';
 
 const TRANSFER_GAS = 21_000n;
 const CALL_STIPEND = 2300n;
-/** The search ends when the limit that succeeds is within this many thousandths of one that fails. */
+/** The binary search for a gas limit stops when its bounds differ by less than this, in thousandths. */
 const TOLERANCE = 15n;
 
 const least = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
@@ -45,7 +45,7 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
     await probe(likely);
   }
   while (tooLittle + 1n < enough && (enough - tooLittle) * 1000n >= enough * TOLERANCE) {
-    // Most transactions need far less than the middle.
+    // Bias the binary search downwards: most transactions need far less gas than the midpoint.
     await probe(least((tooLittle + enough) / 2n, tooLittle * 2n));
   }
   return quantity(enough);
@@ -63,7 +63,7 @@ function unlessInvalid(error: unknown): undefined {
   throw error;
 }
 
-/** Returns the most that the caller, the block, the fork and the sender's funds allow. */
+/** Returns the highest gas limit that the request, the block, the fork and the sender's balance allow. */
 function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, blobFeeCap = 0n }: Message): bigint {
   const { environment } = machine;
   const limits = [GAS_CAP, gas >= TRANSFER_GAS ? gas : environment.gasLimit];
@@ -81,7 +81,7 @@ function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, b
   return least(...limits);
 }
 
-/** Returns nothing if the gas does not even pay for the transaction as such. */
+/** Executes the message with this gas limit. Returns undefined if that is below the intrinsic gas. */
 async function tried(machine: Machine, message: Message, gas: bigint): Promise<Outcome | undefined> {
   const outcome = await machine.run(message, gas).catch((error: unknown) => {
     if (error instanceof InvalidMessage && !error.lacksGas) {

@@ -18,7 +18,7 @@ import { readSimulation } from './simulation-request.js';
 import { TimeSlices, Turns } from './time-slices.js';
 import { WarmUps } from './warm-up.js';
 
-/** Reads a request, and returns what makes one attempt at it. */
+/** Parses a JSON-RPC method's parameters, and returns a function that makes one attempt to execute it. */
 type Method = (
   parameters: readonly unknown[],
   chainId: number,
@@ -46,7 +46,10 @@ const METHODS = {
   eth_simulateV1: simulate,
 } as const;
 
-/** About one slice of time: enough for a signature, and too little for a pairing. */
+/**
+ * Gas limit for a precompile while this thread must send cover traffic on time. It is about one time slice: enough for
+ * ecrecover, too little for a pairing.
+ */
 const MAX_PRECOMPILE_GAS_UNDER_COVER = 10_000n;
 
 export type EvmMethod = keyof typeof METHODS;
@@ -54,27 +57,36 @@ export type EvmMethod = keyof typeof METHODS;
 export interface EvmSettings {
   readonly chainId: number;
   readonly fork?: Fork | undefined;
-  /** Whether this thread also sends cover traffic, whose ticks a contract could delay by a long precompile. */
+  /**
+   * Whether this thread also sends constant-rate cover traffic, which a contract could delay with a slow precompile.
+   */
   readonly sendsCover?: boolean;
-  /** The clock by which requests take turns, in milliseconds. */
+  /** The clock for time-slicing concurrent requests, in milliseconds. */
   readonly now?: () => number;
 }
 
-/** The state at a call's block. */
+/** Supplies the EVM with the accounts, slots and code ("leaves") of a call's block. */
 export interface CallState {
-  /** The leaves with which the call begins. */
+  /** The prefetched accounts and slots with which execution starts. */
   readonly first: Found;
-  /** When it fires, the call fails at its next slice, and `done` hears nothing. */
+  /** Aborts the call at its next time slice; `done` is then not called. */
   readonly signal?: AbortSignal | undefined;
-  /** Returns the first `needed` of these leaves, at least one, and any others that are known by then. */
+  /**
+   * Fetches missing state: waits for the first `needed` entries (at least one), and also returns any others available
+   * by then.
+   */
   read(lacks: readonly Leaf[], needed: number): Promise<Found>;
-  /** Hears what the call has read in the end, without the accounts and slots that a warm-up has served. */
+  /**
+   * Called when execution has finished, with the state that it read, except accounts and slots prefetched for public
+   * contracts.
+   */
   done(read: readonly Leaf[]): void;
 }
 
 /**
- * Runs calls on proven state. An attempt never waits for a leaf: it runs ahead on guesses and names all that it lacked.
- * Once what it needs of that is read, the call begins anew. Only an attempt without a guess gives a result or an error.
+ * Executes calls on verified state. An attempt never blocks on missing state: it continues speculatively on guessed
+ * values, and records all that is missing. After that is fetched, the call restarts. Only an attempt without guesses
+ * yields a result or an error.
  */
 export class Evm {
   private readonly remembered = new RememberedLeaves();
@@ -87,7 +99,7 @@ export class Evm {
     }
   }
 
-  /** Answers as a node would. Fails with a ProviderError, or as reading does. */
+  /** Answers a JSON-RPC method as an execution client would. Throws a ProviderError, or any error of `state.read`. */
   async answer(
     method: EvmMethod,
     parameters: readonly unknown[],
@@ -126,10 +138,10 @@ export class Evm {
   }
 
   /**
-   * Runs `balanceOf` and `decimals` of public contracts, and returns the leaves that each has read, its account first.
-   * Calls have their codes afterwards.
+   * Runs `balanceOf` and `decimals` on public contracts, and returns the state that each one read, its own account
+   * first. Their code is cached for later calls.
    *
-   * @param read returns all of these leaves; what it is asked depends on nothing that a call has done
+   * @param read must return all the requested state; these requests never depend on the user's calls
    */
   async warmUp(
     contracts: readonly Hex[],
@@ -137,7 +149,7 @@ export class Evm {
     read: (lacks: readonly Leaf[]) => Promise<Found>,
   ): Promise<Record<Hex, Leaf[]>> {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
-    // Which ancestors are at hand depends on the wallet's use.
+    // Pass no ancestor hashes: which ones are cached depends on the user's activity, and must not affect non-PIR reads.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
     const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns().first());
     const leaves = await warmUps.run(contracts, read);
@@ -156,7 +168,10 @@ export class Evm {
   }
 }
 
-/** The library's own errors may name what the call has read. */
+/**
+ * Converts an execution failure for the caller. Messages of ethereumjs are dropped, since they may reveal what the call
+ * read.
+ */
 function explained(error: unknown, sendsCover: boolean): ProviderError {
   if (error instanceof PrecompileTooLong) {
     return failed(

@@ -1,4 +1,4 @@
-// Says how a run has failed in geth's codes and words, since libraries match on them.
+// Translates execution failures into geth's error codes and messages, which client libraries match on.
 import { EVMError, type ExecResult } from '@ethereumjs/evm';
 import { bytesToBigInt, bytesToHex } from '@ethereumjs/util';
 import { CODE, failed, ProviderError } from '../rpc/rpc-error.js';
@@ -35,12 +35,15 @@ const RETURNDATACOPY = 0x3e;
 const INVALID = 0xfe;
 const WORD = 32;
 
-/** Returns what ends the running frame alone when it is thrown. The library's class is no Error, so it has no stack to build. */
+/**
+ * Returns an exception that halts only the current call frame. EVMError does not extend Error, so it costs no stack
+ * trace.
+ */
 export function endOfFrame(why: EVMError['error']): Error {
   return new EVMError(why) as unknown as Error;
 }
 
-/** Returns why the execution has ended early, if it has. */
+/** Returns geth's message for a revert or an exceptional halt; undefined on success. */
 export function haltOf({ exceptionError, runState }: ExecResult): string | undefined {
   const error: string | undefined = exceptionError?.error;
   if (error === 'invalid opcode') {
@@ -60,7 +63,7 @@ export function haltOf({ exceptionError, runState }: ExecResult): string | undef
   return error === undefined ? undefined : (HALTS[error] ?? error);
 }
 
-/** Returns the error for a call that has ended early. */
+/** Returns the JSON-RPC error for a call that reverted or halted exceptionally. */
 export function errorOf(halt: string, returned: Uint8Array): ProviderError {
   if (halt !== REVERTED) {
     return failed(halt);

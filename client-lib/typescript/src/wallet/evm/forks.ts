@@ -20,19 +20,22 @@ export const FORKS = Object.keys(FIELD_COUNTS) as readonly Fork[];
 
 type Schedule = Readonly<Partial<Record<Fork, number>> & Record<'bpo1' | 'bpo2', number>>;
 
-/** When forks came on mainnet, Sepolia and Hoodi, by chain id. The header tells those that are not listed. */
+/**
+ * Fork activation timestamps of mainnet, Sepolia and Hoodi, by chain id. Other forks are inferred from the header's
+ * fields.
+ */
 export const SCHEDULES: Readonly<Partial<Record<number, Schedule>>> = {
   1: { osaka: 1764798551, bpo1: 1765290071, bpo2: 1767747671 },
   11155111: { osaka: 1760427360, bpo1: 1761017184, bpo2: 1761607008, amsterdam: 1791294816 },
   560048: { osaka: 1761677592, bpo1: 1762365720, bpo2: 1762955544, amsterdam: 1797361944 },
 };
 
-/** How slowly the price of blobs follows their excess, from each fork on that has changed it (EIP-4844, EIP-7892). */
+/** BLOB_BASE_FEE_UPDATE_FRACTION, for each fork that changed it (EIP-4844, EIP-7892). */
 export const BLOB_FRACTIONS = { cancun: 3338477n, prague: 5007716n, bpo1: 8346193n, bpo2: 11684671n } as const;
 
 /**
- * Returns the fork by whose rules calls run at a block: the one that the user has set, else the newest that fits the
- * header's fields and has come by the block's time.
+ * Returns the hard fork of a block: the one that the user has set, or else the newest that matches the header's fields
+ * and is active at its timestamp.
  */
 export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: number, set?: Fork): Fork {
   const fitting = FORKS.filter((fork) => FIELD_COUNTS[fork] === fieldCount);
@@ -53,7 +56,7 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
     fork === 'paris' ? fields.difficulty === '0x0' : (schedule[fork] ?? 0) <= timestamp;
   const fork = fitting.filter(hasCome).at(-1);
   const missed = FORKS.some((later) => later in schedule && hasCome(later) && FIELD_COUNTS[later] > fieldCount);
-  // Development chains take mainnet's id with older rules.
+  // Tolerate a missed fork on chain 1: development chains often use mainnet's id with older rules.
   if (fork === undefined || (missed && chainId !== 1)) {
     throw failed(`The block's header does not fit the forks of chain ${chainId}. Check the chain id, or set the fork.`);
   }
@@ -64,9 +67,9 @@ export function isAtLeast(fork: Fork, least: Fork): boolean {
   return FORKS.indexOf(fork) >= FORKS.indexOf(least);
 }
 
-/** Returns the price of blob gas: e to the power of a quotient, approximated as EIP-4844 prescribes. */
+/** Returns the blob base fee, e^(excess / fraction), by EIP-4844's fake_exponential. */
 export function blobPrice(excess: bigint, fraction: bigint): bigint {
-  // Far above what anybody could pay for; bounds the series.
+  // Cap the excess blob gas, far above any affordable price, to bound the length of the Taylor series.
   const exponent = excess < 1n << 33n ? excess : 1n << 33n;
   let sum = 0n;
   for (let [i, term] = [1n, fraction]; term > 0n; term = (term * exponent) / (fraction * i++)) {

@@ -1,5 +1,6 @@
-// Runs a frame's instructions. The library's own loop awaits each of them, and decodes a contract's whole code for each
-// frame. This one does pushes, jumps and words of memory itself, and leaves the meaning of all others to the library.
+// A faster interpreter loop for one call frame. That of ethereumjs awaits every instruction, and analyses the whole
+// bytecode for every frame. This one implements PUSH, JUMP, MLOAD and MSTORE itself, and delegates other opcodes to
+// ethereumjs.
 import type { Common } from '@ethereumjs/common';
 import { type EVM, EVMError, type EVMOpts } from '@ethereumjs/evm';
 import { endOfFrame } from './failures.js';
@@ -10,7 +11,9 @@ type Custom = Extract<NonNullable<EVMOpts['customOpcodes']>[number], { logicFunc
 export type Frame = Parameters<Custom['logicFunction']>[0];
 export type Opcode = EVM['_opcodeMap'][number];
 
-/** Sees each instruction that has a price of its own, before it runs. */
+/**
+ * A tracer hook, called before each instruction that the interpreter's fast path skips, such as those with dynamic gas.
+ */
 export type Watch = (frame: Frame) => void;
 
 export interface FrameContext {
@@ -35,13 +38,13 @@ const REVERT = 0xfd;
 
 const WORD = 32;
 const MAX_AT_ONCE = 4096;
-/** What instructions cost beside plain ones; measured. */
+/** Measured CPU costs of expensive operations, in units of one simple EVM instruction. */
 const WORK = { ofStep: 20, ofFrame: 2000, ofHashGas: 4, ofDecodedByte: 4 };
 
 const { INVALID_JUMP, OUT_OF_GAS } = EVMError.errorMessages;
 
 export async function runFrame(frame: Frame, common: Common, { opcodes, meter, watch }: FrameContext): Promise<void> {
-  // The library has decoded the code if that begins with a jump.
+  // Count the CPU cost of ethereumjs's jump analysis, which has already run if the code starts with a jump.
   meter.instructions += frame.shouldDoJumpAnalysis ? 0 : WORK.ofDecodedByte * frame.code.length;
   frame.programCounter = 0;
   while (frame.programCounter < frame.code.length) {
@@ -62,7 +65,10 @@ export async function runFrame(frame: Frame, common: Common, { opcodes, meter, w
   }
 }
 
-/** Runs instructions that have a fixed price and wait for nothing. Returns whether it has stopped at another. */
+/**
+ * The interpreter's fast path: runs synchronous instructions with static gas. Returns whether it stopped at one that
+ * needs the slow path.
+ */
 function runPlain(frame: Frame, common: Common, opcodes: readonly Opcode[], meter: Meter): boolean {
   const { code, stack } = frame;
   const paidBytes = Number(frame.memoryWordCount) * WORD;
@@ -115,7 +121,7 @@ function runPlain(frame: Frame, common: Common, opcodes: readonly Opcode[], mete
 const scratch = new Uint8Array(WORD);
 const limbs = new DataView(scratch.buffer);
 
-/** Bytes beyond the end are zero. */
+/** Reads a big-endian integer, treating bytes past the end as zero. */
 function numberAt(bytes: Uint8Array, at: number, size: number): bigint {
   if (size <= 6) {
     let small = 0;
@@ -134,7 +140,7 @@ function numberAt(bytes: Uint8Array, at: number, size: number): bigint {
   return number;
 }
 
-/** Makes words of memory without the library's detour through text. */
+/** Replaces MLOAD and MSTORE with versions that avoid ethereumjs's conversion through hex strings. */
 export function quickenMemory(opcodes: Opcode[]): void {
   opcodes[MLOAD].opHandler = ({ stack, memory }: Frame): void => {
     const offset = Number(stack.pop());
@@ -150,7 +156,7 @@ export function quickenMemory(opcodes: Opcode[]): void {
   };
 }
 
-/** A bit for each byte of a code. */
+/** Caches each bytecode's bitmap of valid jump destinations. */
 const destinations = new WeakMap<Uint8Array, Uint8Array>();
 
 function checkedDestination(code: Uint8Array, at: number): number {
@@ -161,7 +167,10 @@ function checkedDestination(code: Uint8Array, at: number): number {
   return at;
 }
 
-/** The operands of EIP-8024 are never a push or a destination, so they need no case. */
+/**
+ * Returns the bitmap of valid jump destinations. EIP-8024's immediates are never PUSH or JUMPDEST bytes, so they need
+ * no special case.
+ */
 function destinationsOf(code: Uint8Array): Uint8Array {
   const bits = new Uint8Array((code.length >> 3) + 1);
   for (let at = 0; at < code.length; at++) {

@@ -1,21 +1,27 @@
 import { CODE_OF, type Leaf } from './leaves.js';
 
-/** What a wave with code has places for. */
+/** Capacity of one wave (a fixed-size batch of PIR lookups) that fetches contract code. */
 const WAVE = { codes: 8, slots: 32 };
 const ADDRESS_LENGTH = 42;
 
-/** How much speaks for a lack, least first. An implementation's code leads to no further code, so it can come late. */
+/**
+ * Fetch priority of missing state, by how surely the call needs it, lowest first. A proxy's implementation leads to no
+ * further code, so it can be fetched late.
+ */
 export const RANK = { spare: 0, guess: 1, implementation: 2, sure: 3 } as const;
 
 export type Rank = (typeof RANK)[keyof typeof RANK];
 
 export interface Wanted {
   readonly lacks: readonly Leaf[];
-  /** The call runs again when so many of the first are known. */
+  /** Number of missing entries, from the first, that must be fetched before the call is executed again. */
   readonly needed: number;
 }
 
-/** What an attempt has read without a proof, in the order in which it came to it. The first is no guess. Secret. */
+/**
+ * The accounts, slots and code that a speculative execution found missing, in order of access. The first is certainly
+ * needed, since no guess preceded it. Must not be logged.
+ */
 export class Lacks {
   private readonly ranks = new Map<Leaf, Rank>();
 
@@ -34,8 +40,9 @@ export class Lacks {
   }
 
   /**
-   * All that is nearly sure is needed, so that the call runs once more and not after each wave. But code comes slowly, and
-   * leads to slots and to more code: the call runs again when half of it is there, to find those while the rest arrives.
+   * Returns the missing state by priority, and how much of it to await. Normally that is all that is almost surely
+   * needed, to avoid re-executing after each wave of PIR lookups. But code is slow to fetch and leads to more reads: if
+   * it needs several waves, the call is re-executed after half of them, to discover those reads while the rest arrives.
    */
   wanted(): Wanted {
     const ranked = (rank: Rank): Leaf[] => [...this.ranks.keys()].filter((leaf) => this.ranks.get(leaf) === rank);

@@ -6,17 +6,17 @@ import { Recent } from '../../recent.js';
 export interface AccountLeaf {
   readonly nonce: Hex;
   readonly balance: Hex;
-  /** Tells only whether there may be any storage. */
+  /** The storage root. The EVM only checks whether it is the empty root. */
   readonly storageHash: Hex;
   readonly codeHash: Hex;
 }
 
-/** Names what a call reads: an account by its address, a slot by address and slot in a row, code by `code ` and an address. */
+/** The key of a piece of state: `<address>` for an account, `<address><slot>` for a slot, `code <address>` for code. */
 export type Leaf = string;
 
 /**
- * Proven state of one block. An account that does not exist is null. Beside a listed contract's account stand, under
- * `warm-up ` and its address, the accounts and slots that its warm-up has read. Secret.
+ * Verified accounts, slots and code of one block; a nonexistent account is null. For a public contract, the key
+ * `warm-up <address>` holds the accounts and slots prefetched for it without PIR. Must not be logged.
  */
 export interface Found {
   readonly [leaf: Leaf]: AccountLeaf | Hex | null | Found;
@@ -27,11 +27,13 @@ export const WARM_UP_OF = 'warm-up ';
 
 export type Value = AccountLeaf | null | bigint;
 
-/** What a listed contract's warm-up has read. */
+/** The accounts and slots prefetched for a public contract by running its `balanceOf` and `decimals`. */
 export type WarmUp = ReadonlyMap<Leaf, Value>;
 
 export interface Known {
-  /** The block at which it is proven. Not the state root, which any header can state. */
+  /**
+   * The block at which the value is verified. A state root would not identify it, since any header can claim any root.
+   */
   readonly blockHash: Hex;
   readonly value: Value;
   readonly warmUp: WarmUp | undefined;
@@ -41,15 +43,24 @@ const REMEMBERED_LEAVES = 32_768;
 const REMEMBERED_CODE_BYTES = 16 << 20;
 const PUBLIC_CODE_BYTES = 48 << 20;
 
-/** What earlier calls have read: proven at the same block, and a good guess at any other. Secret. */
+/**
+ * Caches the state that earlier calls read. A value is exact at its own block, and a guess for speculative execution at
+ * any other. Must not be logged.
+ */
 export class RememberedLeaves {
   readonly values = new Recent<Leaf, Known>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
-  /** What warm-ups have read. Like their other leaves, it serves only calls into listed contracts. */
+  /**
+   * Code prefetched for public contracts, by code hash. Like all state read without PIR, it is used only in calls into
+   * public contracts.
+   */
   readonly publicCodes = new Recent<Hex, Uint8Array>(PUBLIC_CODE_BYTES, (code) => code.length);
 }
 
-/** The leaves that one request has at hand. It keeps what was proven for it, whatever other requests do. Secret. */
+/**
+ * One request's view of the state cache. Its verified values are retained even if other requests evict them from the
+ * shared cache. Must not be logged.
+ */
 export class Leaves {
   private readonly values = new Map<Leaf, Known>();
   private readonly codes = new Map<Hex, Uint8Array>();
@@ -73,7 +84,7 @@ export class Leaves {
     }
   }
 
-  /** Returns an account or a slot as it is at this block, or else as it was last. */
+  /** Returns a cached account or slot: its value at this block if known, or else the last one seen at another block. */
   find(leaf: Leaf): Known | undefined {
     const own = this.values.get(leaf);
     const known = own ?? this.remembered.values.get(leaf);
@@ -83,7 +94,7 @@ export class Leaves {
     return known;
   }
 
-  /** @param isPublic whether its account is listed, or has come from a warm-up */
+  /** @param isPublic whether the code's account is a public contract, or was prefetched for one without PIR */
   code(hash: Hex, isPublic = false): Uint8Array | undefined {
     const code = this.codes.get(hash) ?? this.remembered.codes.get(hash);
     if (code !== undefined) {
@@ -92,7 +103,7 @@ export class Leaves {
     return code ?? (isPublic ? this.remembered.publicCodes.get(hash) : undefined);
   }
 
-  /** The wallet has checked the code against its account, so the hash that stands there spares computing it. */
+  /** Caches contract code. It was already verified against its account's code hash, so that hash is reused if known. */
   private addCode(address: Leaf, text: Hex): void {
     const stated = (this.values.get(address)?.value as AccountLeaf | null | undefined)?.codeHash;
     if (text === '0x' || (stated !== undefined && this.code(stated) !== undefined)) {

@@ -14,46 +14,53 @@ import type { AccountOverride, Message } from './request.js';
 import { RunState } from './state.js';
 import { requireEnoughGas, requireValid } from './validation.js';
 
-/** The most gas that a request gets, as at geth. */
+/** Maximum gas per request; the same as geth's default RPC gas cap. */
 export const GAS_CAP = 50_000_000n;
 
-/** What setting up a run costs, in plain instructions. */
+/** CPU cost of setting up one execution, in units of one simple EVM instruction. */
 const WORK_OF_A_RUN = 20_000;
 
 export interface Outcome {
-  /** Why the execution has ended early, in geth's words. */
+  /** geth's message for a revert or an exceptional halt; undefined on success. */
   readonly halt: string | undefined;
   readonly returned: Uint8Array;
   readonly gasUsed: bigint;
   /** The gas used before refunds. */
   readonly peakGas: bigint;
-  /** What counts towards a block's limit. State gas came with Amsterdam. */
+  /**
+   * The gas that counts towards the block's gas limit. From Amsterdam on, state gas is counted separately (EIP-8037).
+   */
   readonly executionGas: bigint;
   readonly stateGas: bigint;
   readonly logs: readonly Log[];
 }
 
 export interface RunOptions {
-  /** Whether execution may take all the gas, not only what a transaction's may. */
+  /** Whether to lift the per-transaction cap on execution gas (EIP-7825), as eth_call does. */
   readonly isCall?: boolean;
-  /** Whether the code sees the block's fees even if the message offers none. */
+  /** Whether the contract sees the block's real base fees even if the message's fee caps are zero. */
   readonly seesFees?: boolean;
-  /** Without it, logs are dropped as the run goes on: its gas would pay for 35 MB of them. */
+  /**
+   * Whether to collect logs. Otherwise they are discarded during execution, since the gas cap would allow 35 MB of
+   * them.
+   */
   readonly keepsLogs?: boolean;
-  /** Gets the EVM before it runs. */
+  /** Called with the EVM instance before execution starts. */
   readonly observe?: (evm: EVM) => void;
   readonly watch?: Watch;
   readonly around?: Around;
 }
 
-/** What all runs of one attempt share. */
+/**
+ * The context of one speculative attempt at a request, shared by all its executions (eth_estimateGas makes several).
+ */
 export interface Attempt {
   readonly engine: Engine;
   readonly reads: Reads;
   readonly meter: Meter;
 }
 
-/** Runs messages as transactions: each on the state after the same block, or all on one state that they change. */
+/** Executes messages as transactions: each on a fresh copy of a block's state, or in sequence on one shared state. */
 export class Machine {
   readonly reads: Reads;
 
@@ -66,7 +73,7 @@ export class Machine {
     this.reads = attempt.reads;
   }
 
-  /** Returns the state before a run. */
+  /** Returns the state on which the next message executes, with state overrides applied. */
   state(): RunState {
     if (this.shared !== undefined) {
       return this.shared;
@@ -76,7 +83,7 @@ export class Machine {
     return state;
   }
 
-  /** Fails with InvalidMessage if the message cannot begin. */
+  /** Executes a message. Throws InvalidMessage if it fails transaction validation. */
   async run(message: Message, gas: bigint, options: RunOptions = {}): Promise<Outcome> {
     const { isCall = false, seesFees = false, keepsLogs = false, observe, watch, around } = options;
     const { engine, meter, reads } = this.attempt;

@@ -1,17 +1,19 @@
 import { failed } from '../rpc/rpc-error.js';
 
 /**
- * The work of one attempt, in plain instructions. One run never reaches it, since its gas ends first; it bounds the
- * methods that run a message many times.
+ * CPU budget of one attempt at a request, in simple EVM instructions. A single execution runs out of gas first; this
+ * bounds methods that execute repeatedly, such as eth_estimateGas.
  */
 const MAX_INSTRUCTIONS = 1_000_000_000;
-/** The clock is read so seldom. */
+/** Number of instructions between checks of the clock and the CPU budget. */
 const INSTRUCTIONS_OF_A_CHECK = 4096;
 
-/** A precompile cannot be interrupted. This is some thirty pairings, a second or two. */
+/** Maximum gas of one precompile call, which cannot be interrupted: about thirty pairings, or a second or two. */
 export const MAX_PRECOMPILE_GAS = 1_100_000n;
 
-/** Counts an attempt's work. What costs more than a plain instruction counts as several. */
+/**
+ * Meters the CPU work of one attempt at a request. An expensive operation counts as several simple EVM instructions.
+ */
 export class Meter {
   instructions = 0;
   private checkedAt = 0;
@@ -21,7 +23,7 @@ export class Meter {
     readonly maxPrecompileGas = MAX_PRECOMPILE_GAS,
   ) {}
 
-  /** Waits while other requests have the processor; fails if this one is to end. */
+  /** Yields to other requests if the time slice is used up. Throws if the request is aborted or over its CPU budget. */
   pace(): Promise<void> | undefined {
     if (this.instructions - this.checkedAt < INSTRUCTIONS_OF_A_CHECK) {
       return undefined;

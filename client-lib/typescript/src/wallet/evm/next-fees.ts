@@ -1,9 +1,9 @@
-// How a block's fees follow from its parent.
+// Computes a block's base fee and excess blob gas from its parent's header.
 import type { BlockHeader } from '../../view/block-header.js';
 import type { BlobSchedule } from '../../view/stated-chain.js';
 import { BLOB_FRACTIONS, blobPrice, type Fork, isAtLeast } from './forks.js';
 
-/** A full block raises the base fee by this part (EIP-1559). */
+/** EIP-1559's BASE_FEE_MAX_CHANGE_DENOMINATOR. */
 const BASE_FEE_CHANGE = 8n;
 export const GAS_PER_BLOB = 1n << 17n;
 /** The execution gas whose price is a blob's reserve price (EIP-7918). */
@@ -25,7 +25,7 @@ export function nextBaseFee({ fields }: BlockHeader): bigint {
   return baseFee + (above > 0n ? change || 1n : change);
 }
 
-/** @param hasReservePrice whether the rules are Osaka's or later ones */
+/** @param hasReservePrice whether the blob reserve price applies (EIP-7918, from Osaka on) */
 export function nextExcess({ fields }: BlockHeader, schedule: BlobSchedule, hasReservePrice: boolean): bigint {
   const { target, max, baseFeeUpdateFraction } = schedule;
   const [excess, used] = [BigInt(fields.excessBlobGas!), BigInt(fields.blobGasUsed!)];

@@ -1,27 +1,31 @@
-// Bounds the work of a precompile, and changes the outcome of none that a node would not run to its end.
+// Limits the CPU time of precompiles. A precompile call that an execution client would reject still fails in the same
+// way.
 import { EVMError, type ExecResult, type PrecompileInput } from '@ethereumjs/evm';
 import { bytesToBigInt, setLengthRight } from '@ethereumjs/util';
 import { MAX_PRECOMPILE_GAS, type Meter } from './meter.js';
 
 type Precompile = (input: PrecompileInput) => ExecResult | Promise<ExecResult>;
 
-/** Thrown if a precompile would run with more gas than it gets here. */
+/** Thrown if a precompile call costs more gas than this EVM allows for one precompile. */
 export class PrecompileTooLong extends Error {}
 
-/** What a precompile's gas costs here, in plain instructions. */
+/** CPU cost of one unit of precompile gas, in simple EVM instructions. */
 const WORK_OF_GAS = 16;
 const WORD_BYTES = 32;
 const MODEXP = 0x05;
-/** EIP-7823. */
+/** Maximum length of each MODEXP operand (EIP-7823). */
 const MAX_MODEXP_BYTES = 1024n;
-/** The size of an item, by the address of each precompile that takes a list of points (EIP-197, EIP-2537). */
+/** Bytes per input element of the pairing and MSM precompiles, by precompile address (EIP-197, EIP-2537). */
 const ITEM_BYTES: Readonly<Partial<Record<number, number>>> = { 0x08: 192, 0x0c: 160, 0x0e: 288, 0x0f: 384 };
 
 const { OUT_OF_GAS, REVERT } = EVMError.errorMessages;
 const INVALID_INPUT = 'invalid input';
 const MODEXP_TOO_LONG = `one or more of base/exponent/modulus length exceeded ${MAX_MODEXP_BYTES} bytes`;
 
-/** Returns the precompile with its bound. One that the call cannot pay for, or that refuses its input, fails alone. */
+/**
+ * Wraps a precompile so that exceeding the meter's gas limit for precompiles aborts the request. Out of gas or invalid
+ * input fails only the precompile's call frame, as usual.
+ */
 export function bounded(address: number, precompile: Precompile, meter: Meter): Precompile {
   const maxGas = meter.maxPrecompileGas;
   return async (input) => {
@@ -33,7 +37,7 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
       return result;
     }
     if (error !== OUT_OF_GAS) {
-      // The library reports a false point as a revert, which no precompile does.
+      // ethereumjs reports an invalid curve point as a revert, but precompiles never revert.
       return failure(input, error === REVERT ? INVALID_INPUT : error);
     }
     const price = await priceOf(precompile, input);
@@ -43,7 +47,8 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
     if (address === MODEXP && exceedsModexpLimit(input)) {
       return failure(input, MODEXP_TOO_LONG);
     }
-    // Under a lower bound, one item alone would take too long.
+    // Validate curve points one by one only under the default gas limit: under a lower one, even a single point takes
+    // too long.
     if (
       price <= maxGas ||
       (maxGas === MAX_PRECOMPILE_GAS && (await refusesAnItem(address, precompile, input, meter)))
@@ -61,8 +66,8 @@ function failure({ gasLimit }: PrecompileInput, why: string): ExecResult {
 }
 
 /**
- * Returns what an input costs, without running it. The library tells a price only to its debug hook; asking there spares a
- * second copy of every fork's prices.
+ * Returns a precompile call's gas cost without running it. ethereumjs exposes the cost only to its debug hook; parsing
+ * that avoids duplicating every fork's gas schedule.
  */
 async function priceOf(precompile: Precompile, input: PrecompileInput): Promise<bigint> {
   const said: string[] = [];
@@ -83,7 +88,10 @@ function exceedsModexpLimit({ common, data }: PrecompileInput): boolean {
   );
 }
 
-/** A list of points is refused if one of its items is. Each is tried alone, so that other requests run in between. */
+/**
+ * Runs a pairing or MSM precompile on each input element separately, yielding to other requests in between. Returns
+ * whether any is invalid, which makes the whole input invalid.
+ */
 async function refusesAnItem(
   address: number,
   precompile: Precompile,

@@ -12,7 +12,9 @@ const TAU_G2 =
   'b5bfd7dd8cdeb128843bc287230af38926187075cbfbefa81009a2ce615ac53d2914e5870cb452d2afaaab24f3499f72' +
   '185cbfee53492714734429b7b38608e23926c911cceceac9a36851477ba4c60b087041de621000edc98edada20c1def2';
 
-/** Of KZG, the EVM needs the check of a point evaluation alone (EIP-4844). */
+/**
+ * A minimal KZG implementation: the EVM only needs proof verification, for the point evaluation precompile (EIP-4844).
+ */
 export const POINT_EVALUATION = { verifyProof } as KZG;
 
 function verifyProof(commitment: string, z: string, y: string, proof: string): boolean {
@@ -27,7 +29,7 @@ function verifyProof(commitment: string, z: string, y: string, proof: string): b
       g2: G2.Point.fromHex(TAU_G2).subtract(G2.Point.BASE.multiplyUnsafe(BigInt(z))),
     },
   ];
-  // A pair with the point at infinity contributes 1, and the library refuses it.
+  // Skip pairs with the point at infinity: they contribute 1 to the product, and @noble/curves rejects them.
   return fields.Fp12.eql(pairingBatch(pairs.filter(({ g1, g2 }) => !g1.is0() && !g2.is0())), fields.Fp12.ONE);
 }
 
@@ -37,7 +39,7 @@ export function boundedPrecompiles(precompiles: Precompiles, meter: Meter): Prec
   return new Map([...precompiles].map(([address, run]) => [address, bounded(parseInt(address, 16), run, meter)]));
 }
 
-/** Removes or moves the precompiles that the caller overrides. */
+/** Applies state overrides to precompiles: an overridden one is removed, or moved to `movePrecompileToAddress`. */
 export function movePrecompiles(precompiles: Precompiles, overrides: ReadonlyMap<Hex, AccountOverride>): void {
   for (const [address, { movePrecompileTo }] of overrides) {
     const precompile = precompiles.get(address.slice(2));

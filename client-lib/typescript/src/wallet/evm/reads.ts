@@ -12,43 +12,52 @@ import { type ChainState, hexOf } from './state.js';
 const MAX_LEAVES = 65_536;
 const MAX_CODE_BYTES = 64 << 20;
 const MAX_LACKS = 16_384;
-/** On zeros, Uniswap V3 walks through hundreds of empty words. A frame that has read more slots may guess as many. */
+/**
+ * Maximum number of missing slots that a call frame may guess as zero; on zeros, Uniswap V3 would scan hundreds of
+ * empty bitmap words. A frame that has read more verified slots may guess that number instead.
+ */
 const MAX_GUESSES_OF_A_FRAME = 40;
-/** A frame that has read so many slots is taken to go through a list, and its next guesses are needed. */
+/**
+ * A call frame that has read this many verified slots is assumed to iterate over an array, so its next missing slots
+ * are fetched with top priority.
+ */
 const SLOTS_OF_A_LIST = 128;
-/** A contract's plain variables mostly lie in so many first slots. */
+/** Number of leading storage slots that usually hold a contract's simple state variables. */
 const FIRST_SLOTS = 8n;
-/** How far an attempt goes after its first guess, in instructions: so far, and further for each lack that it finds. */
+/**
+ * Instruction budget for speculative execution after the first guess: a base, plus a bonus for each missing value
+ * discovered.
+ */
 const GUESSING = { base: 20_000_000, perLack: 30_000 };
 
 const NOBODY: Hex = `0x${'00'.repeat(20)}`;
 
-/** Ends an attempt that has guessed enough. */
+/** Thrown to stop speculative execution, so that the missing state is fetched and the call restarted. */
 export class EnoughGuesses extends Error {}
 
-/** A frame, and how far its path rests on guesses. */
+/** Tracks how far one call frame's execution depends on guessed state. */
 interface Path {
-  /** Whether it would probably not have begun on the real values. */
+  /** Whether this call frame was reached through guessed values, and so probably would not run on the real state. */
   readonly isDoubtful: boolean;
   readonly isDelegated: boolean;
   readonly isCreation: boolean;
-  /** Those of the listed contracts that it runs within. */
+  /** The state prefetched for each public contract on the current call stack. */
   readonly warmUps: readonly WarmUp[];
   provenSlots: number;
-  /** How many slots it has taken for zero. */
+  /** Number of missing storage slots that this call frame has guessed to be zero. */
   guessedSlots: number;
-  /** Whether it has run unknown code, or has got a result that rests on a guess. */
+  /** Whether this call frame used placeholder code, or got a subcall's result that depends on guessed state. */
   hasGuessedResult: boolean;
-  /** The contract of which it has guessed one of the first slots. */
+  /** The contract in which this call frame guessed a low-numbered storage slot (below FIRST_SLOTS), if any. */
   unread?: Hex;
 }
 
 /**
- * What one attempt reads. It never waits: where a leaf is not proven it notes the lack, and goes on with the value that
- * the leaf had last, or else with a stand-in. Secret.
+ * The state reader of one speculative execution. It never blocks: it records any value that is not verified at this
+ * block as missing, and returns the last known value or a placeholder. Must not be logged.
  */
 export class Reads implements ChainState {
-  /** Without the accounts and slots that a warm-up has served. */
+  /** All state read so far, except accounts and slots prefetched for public contracts. */
   readonly all = new Set<Leaf>();
   readonly lacks = new Lacks();
   private path: Path = { isDoubtful: false, isDelegated: false, isCreation: false, warmUps: [], ...untouched() };
@@ -79,7 +88,8 @@ export class Reads implements ChainState {
     if (known !== undefined) {
       return known.value as AccountLeaf | null;
     }
-    // With a stand-in's code at the address that it is to get, a deployless lens would not begin.
+    // During contract creation, guess that accounts not mentioned in the request do not exist. Placeholder code at the
+    // new address would make a deployless call fail with an address collision.
     return this.path.isCreation && address !== NOBODY && !this.text.names(address) ? null : UNKNOWN_ACCOUNT;
   }
 
@@ -127,14 +137,18 @@ export class Reads implements ChainState {
     return code ?? UNKNOWN_CODE;
   }
 
-  /** Runs a frame. If a guess has made it fail, its caller gets a result that lets it go on to its other calls. */
+  /**
+   * Runs a call frame. If a subcall fails or returns nothing on guessed state, its caller gets a placeholder result, so
+   * that speculation reaches the remaining subcalls.
+   */
   async within({ message, ...first }: EVMRunCallOpts, run: () => Promise<EVMResult>): Promise<EVMResult> {
     const { to, data = new Uint8Array(), delegatecall = false } = message ?? first;
     const caller = this.path;
     const path = this.pathOf(to && hexOf(to), data, delegatecall);
     this.path = path;
     if (to !== undefined && path.warmUps !== caller.warmUps) {
-      // If its warm-up is of another block, the account lacks, and all that is served is a guess.
+      // Read the public contract's account: if its prefetched state is from another block, this marks the account as
+      // missing, and so the execution as speculative.
       this.account(hexOf(to));
     }
     const result = await run().finally(() => (this.path = caller));
@@ -153,7 +167,7 @@ export class Reads implements ChainState {
     return { execResult: { returnValue: resultFor(data), executionGasUsed: 0n, gasRefund: message.gasRefund } };
   }
 
-  /** Ends an attempt that works on guesses and finds little. */
+  /** Aborts a speculative execution that runs too many instructions for the missing state that it discovers. */
   requireProgress(instructions: number): void {
     if (this.isProven) {
       this.provenUntil = instructions;
@@ -162,7 +176,10 @@ export class Reads implements ChainState {
     }
   }
 
-  /** The inner calls of a Multicall, a checker or a lens do not depend on one another's results. */
+  /**
+   * Creates a subcall's speculation state. Subcalls of a Multicall, balance checker or lens contract are assumed to be
+   * independent of each other's results.
+   */
   private pathOf(to: Hex | undefined, data: Uint8Array, isDelegated: boolean): Path {
     const { isDoubtful, guessedSlots, hasGuessedResult, warmUps } = this.path;
     const isIndependent = (): boolean =>
@@ -178,8 +195,9 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Returns a leaf from the warm-up of a contract that is being called. No warm-up spares the lookup of an unlisted
-   * address that the request names: a listed contract could test guessed addresses by reading them in its own.
+   * Returns a value prefetched for a public contract on the call stack. A non-public address mentioned in the request
+   * always needs its own PIR lookup: otherwise a malicious public contract could prefetch candidate addresses, and a
+   * skipped lookup would confirm the user's.
    */
   private served(address: Hex, leaf: Leaf): Value | undefined {
     const value = this.path.warmUps.find((warmUp) => warmUp.has(leaf))?.get(leaf);
@@ -187,7 +205,7 @@ export class Reads implements ChainState {
     return value !== undefined && mayServe() ? value : undefined;
   }
 
-  /** Returns whether the leaf is read for the first time. */
+  /** Records a read of an account, slot or code, and returns whether it is the first read of it. */
   private note(leaf: Leaf): boolean {
     if (this.all.has(leaf)) {
       return false;
@@ -199,11 +217,11 @@ export class Reads implements ChainState {
     return true;
   }
 
-  /** Notes an account or a code. */
+  /** Records a missing account or code, ranked by how surely the call needs it. */
   private lack(leaf: Leaf, address: Hex): void {
     const { isDoubtful, isDelegated, guessedSlots, hasGuessedResult } = this.path;
     if (address === NOBODY && !this.isProven) {
-      // Here lead the pointers that were taken for zero.
+      // Do not fetch the zero address: it probably came from an address slot that was guessed to be zero.
       return;
     }
     const isSure = !isDoubtful && guessedSlots === 0 && (!hasGuessedResult || this.text.names(address));
@@ -217,7 +235,10 @@ export class Reads implements ChainState {
     this.lacks.add(leaf, rank);
   }
 
-  /** A contract that refuses a zero, as a locked pool does, does not show what it would read next. */
+  /**
+   * Prefetches a contract's first storage slots. A contract that reverts on a guessed zero, like a pool's reentrancy
+   * lock, does not reveal what it would read next.
+   */
   private guessFirstSlots(address: Hex): void {
     for (let slot = 0n; slot < FIRST_SLOTS; slot++) {
       const leaf = address + word(slot);

@@ -1,9 +1,12 @@
 import type { Hex } from '../../hex.js';
 
-/** So many digits at the end of an address make its key. */
+/** Number of trailing hex digits of an address that are hashed for the substring index. */
 const KEY_DIGITS = 7;
 
-/** Tells whether an address stands anywhere in a request, without a search of all of it for each address. Secret. */
+/**
+ * Tests whether an address occurs anywhere in a request's parameters, using an index instead of a scan per address.
+ * Must not be logged.
+ */
 export class RequestText {
   private readonly text: string;
   private index: Index | undefined;
@@ -13,7 +16,7 @@ export class RequestText {
     this.text = JSON.stringify(parameters).toLowerCase();
   }
 
-  /** Leading zeros need not be there, since compilers drop them. */
+  /** Whether the request contains the address. Leading zeros are ignored, since compilers drop them in bytecode. */
   names(address: Hex): boolean {
     let isNamed = this.answers.get(address);
     if (isNamed === undefined) {
@@ -36,7 +39,10 @@ export class RequestText {
   }
 }
 
-/** A hash table of all places in a text, by the key that ends there: the last of each bucket, and the one before each. */
+/**
+ * A chained hash table of all positions in a text, keyed by the KEY_DIGITS characters that end there. `last` holds each
+ * bucket's head, and `before` each position's link.
+ */
 interface Index {
   readonly last: Int32Array;
   readonly before: Int32Array;

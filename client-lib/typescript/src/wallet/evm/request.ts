@@ -19,7 +19,7 @@ export type AccessList = { address: Hex; storageKeys: Hex[] }[];
 
 export type Authorization = Record<'chainId' | 'address' | 'nonce' | 'yParity' | 'r' | 's', Hex>;
 
-/** A transaction that nobody has signed. A gas price stands as fee cap and tip alike. */
+/** An unsigned transaction. A legacy gas price is stored as both fee cap and tip. */
 export interface Message {
   readonly from: Hex;
   readonly to: Hex | undefined;
@@ -40,7 +40,7 @@ export interface AccountOverride {
   readonly balance: bigint | undefined;
   readonly code: Hex | undefined;
   readonly slots: ReadonlyMap<Hex, bigint>;
-  /** Whether all other slots are zero. */
+  /** Whether the override replaces the whole storage (`state`) instead of patching it (`stateDiff`). */
   readonly replacesStorage: boolean;
   readonly movePrecompileTo: Hex | undefined;
 }
@@ -56,12 +56,15 @@ export interface CallRequest {
 }
 
 const NOBODY: Hex = `0x${'00'.repeat(20)}`;
-/** It must fit a byte. An authorization with another than 0 or 1 is valid, and is skipped (EIP-7702). */
+/**
+ * yParity must fit in a byte. With a value above 1, the authorization is skipped but the transaction stays valid
+ * (EIP-7702).
+ */
 const MAX_Y_PARITY = 255n;
 
 export const NO_BLOCK_OVERRIDES = blockOverridesOf({});
 
-/** The second parameter, the block, is the caller's to read. */
+/** Parses the call object, state overrides and block overrides. The block parameter is resolved elsewhere. */
 export function readRequest([call, , accounts, block]: readonly unknown[], chainId: bigint): CallRequest {
   const overrides = optional('state overrides', accounts, fieldsOf) ?? {};
   return {

@@ -20,18 +20,18 @@ import { RunState } from './state.js';
 import { TransferLogs } from './transfer-logs.js';
 import { InvalidMessage, requireFeesCovered } from './validation.js';
 
-/** The contract that keeps the beacon chain's roots, in a ring as long as that of HISTORY (EIP-4788). */
+/** The system contract that stores beacon block roots (EIP-4788). Its ring buffer also has HISTORY_BLOCKS entries. */
 const BEACON_ROOTS: Hex = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
-/** EIP-2681. */
+/** The maximum account nonce (EIP-2681). */
 const MAX_NONCE = (1n << 64n) - 1n;
 const GWEI = 10n ** 9n;
-/** Of all results and logs. */
+/** Maximum total size of a simulation's return data and logs. */
 const MAX_OUTPUT_BYTES = 8 << 20;
 const BYTES_OF_A_LOG = 256;
-/** In plain instructions. */
+/** CPU cost of building one simulated block, in units of one simple EVM instruction. */
 const WORK_OF_A_BLOCK = 50_000;
 
-/** How the words of an invalid message begin, and their code. */
+/** Maps the prefix of a transaction validation error to its eth_simulateV1 error code. */
 const CODES: readonly (readonly [string, number])[] = [
   ['nonce too low', SIMULATION_CODE.nonceTooLow],
   ['nonce too high', SIMULATION_CODE.nonceTooHigh],
@@ -51,10 +51,10 @@ const NO_CHANGE: AccountOverride = {
   movePrecompileTo: undefined,
 };
 
-/** One attempt at eth_simulateV1: blocks of calls, each on the state that those before have left. Used once. */
+/** One execution of eth_simulateV1: blocks of calls, each on the state left by the previous ones. Single-use. */
 export class Simulation {
   private readonly state: RunState;
-  /** Of all blocks together. */
+  /** The remaining gas budget, shared by all simulated blocks. */
   private gasLeft = GAS_CAP;
   private outputBytes = 0;
 
@@ -116,7 +116,7 @@ export class Simulation {
       throw new ProviderError(SIMULATION_CODE.other, `nonce has max value, nonce: ${nonce}`);
     }
     if (call.tip > 0n) {
-      // Later calls may see what it gets.
+      // Load the fee recipient's account so that the tip is credited: later calls may read its balance.
       this.state.held(miner);
     }
     try {
@@ -134,7 +134,9 @@ export class Simulation {
     }
   }
 
-  /** An attempt on a guessed nonce goes on, to find what else it lacks. */
+  /**
+   * Validates a nonce. A mismatch is ignored during speculative execution, which continues to discover missing state.
+   */
   private requireNonce(stated: bigint, held: bigint): void {
     if (stated !== held && this.attempt.reads.isProven) {
       throw new InvalidMessage(`nonce too ${stated < held ? 'low' : 'high'}, tx: ${stated} state: ${held}`);
@@ -160,7 +162,10 @@ function refusal({ message }: InvalidMessage, gas: bigint): ProviderError {
   return new ProviderError(code, `err: ${message} (supplied gas ${gas})`);
 }
 
-/** What the system's calls write at a block's start. As overrides they need no lookup unless a call reads them. */
+/**
+ * Returns the storage writes of the system calls at a block's start (EIP-4788, EIP-2935). As state overrides, they need
+ * no PIR lookup unless a call reads these contracts.
+ */
 function systemWrites({ fields, number, parentHash }: BlockHeader): Map<Hex, AccountOverride> {
   const [writes, ring] = [new Map<Hex, AccountOverride>(), BigInt(HISTORY_BLOCKS)];
   const write = (address: Hex, ...slots: [bigint, bigint][]): unknown =>

@@ -15,12 +15,12 @@ import { blobScheduleOf, GAS_PER_BLOB, nextBaseFee, nextExcess } from './next-fe
 import { type BlockPlan, type SimulatedCall, SIMULATION_CODE, type SimulationRequest } from './simulation-request.js';
 import { isTransferLog } from './transfer-logs.js';
 
-/** Stands for a root or a hash that only a node with the whole state can compute. */
+/** Placeholder for header fields, such as the state root, that only a node with the full state can compute. */
 const UNKNOWN = word(0n);
-/** The hash of no requests (EIP-7685). */
+/** The requestsHash of a block without execution layer requests (EIP-7685). */
 const NO_REQUESTS = '0xe3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
-/** A call that has run, with the nonce and the gas that it got. */
+/** An executed call of a simulated block, with the nonce and gas limit assigned to it. */
 export interface Included {
   readonly call: SimulatedCall;
   readonly nonce: bigint;
@@ -29,9 +29,9 @@ export interface Included {
   readonly outcome: Outcome;
 }
 
-/** A block of eth_simulateV1 while its calls run, and then as JSON. Its transactions have no signatures. */
+/** Builds one block of an eth_simulateV1 result from its executed calls. Its transactions are unsigned. */
 export class SimulatedBlock {
-  /** What is known before the calls. */
+  /** The provisional header, with the fields that are known before the block's calls execute. */
   readonly draft: BlockHeader;
   private readonly included: (Included & { readonly encoded: Uint8Array })[] = [];
   private readonly receipts: Uint8Array[] = [];
@@ -192,7 +192,7 @@ export class SimulatedBlock {
   }
 }
 
-/** EIP-2718. */
+/** Encodes a transaction or receipt in its typed envelope (EIP-2718); type 0 has no prefix. */
 function typed(type: number, items: Input[]): Uint8Array {
   return concatBytes(Uint8Array.from(type === 0 ? [] : [type]), RLP.encode(items));
 }

@@ -13,7 +13,7 @@ import {
   NO_BLOCK_OVERRIDES,
 } from './request.js';
 
-/** geth's codes for this method. */
+/** geth's error codes for eth_simulateV1. */
 export const SIMULATION_CODE = {
   nonceTooLow: -38010,
   nonceTooHigh: -38011,
@@ -49,7 +49,7 @@ const BLOCK_KEYS = [
 const ACCOUNT_KEYS = ['nonce', 'balance', 'code', 'state', 'stateDiff', 'movePrecompileToAddress'];
 
 export interface SimulatedCall extends Message {
-  /** The type of the transaction that stands for it in the block. */
+  /** The EIP-2718 type of the transaction that represents this call in the simulated block. */
   readonly type: number;
 }
 
@@ -57,7 +57,7 @@ export interface Withdrawal {
   readonly index: bigint;
   readonly validatorIndex: bigint;
   readonly address: Hex;
-  /** In gwei. */
+  /** The withdrawn amount, in gwei. */
   readonly amount: bigint;
 }
 
@@ -171,7 +171,7 @@ function withdrawalOf(entry: unknown): Withdrawal {
   };
 }
 
-/** An override with a mistyped key would be passed over, and the preview would mislead. */
+/** Rejects unknown fields: a mistyped override would otherwise be ignored, and the simulation would mislead. */
 function withKeys(what: string, value: unknown, keys: readonly string[]): Fields {
   const fields = fieldsOf(what, value ?? {});
   if (Object.keys(fields).some((key) => !keys.includes(key))) {

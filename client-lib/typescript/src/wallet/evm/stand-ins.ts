@@ -1,8 +1,8 @@
-// What an attempt takes for what it does not know, chosen so that it gets as far as it can.
+// Placeholders for state that is not fetched yet, chosen so that speculative execution gets as far as possible.
 import { word } from '../rpc/parameters.js';
 import type { AccountLeaf } from './leaves.js';
 
-/** Rich, and with code and storage. */
+/** Placeholder for an account that is not fetched yet. It has a huge balance, code and storage, so that checks pass. */
 export const UNKNOWN_ACCOUNT: AccountLeaf = {
   nonce: '0x0',
   balance: `0x1${'0'.repeat(40)}`,
@@ -10,12 +10,15 @@ export const UNKNOWN_ACCOUNT: AccountLeaf = {
   codeHash: word(1n),
 };
 
-/** Stops at once, but has a size. */
+/** Placeholder for code that is not fetched yet: a single STOP, so that EXTCODESIZE checks pass. */
 export const UNKNOWN_CODE = new Uint8Array(1);
 
-/** Of tokens: balanceOf of ERC-20 and ERC-1155, allowance, decimals, totalSupply, ownerOf, isApprovedForAll. */
+/**
+ * Selectors of token view functions: balanceOf (ERC-20, ERC-1155), allowance, decimals, totalSupply, ownerOf,
+ * isApprovedForAll.
+ */
 const VIEWS = new Set([0x70a08231, 0x00fdd58e, 0xdd62ed3e, 0x313ce567, 0x18160ddd, 0x6352211e, 0xe985e9c5]);
-/** transfer, transferFrom, approve. */
+/** Selectors of ERC-20's transfer, transferFrom and approve. */
 const ACTIONS = new Set([0xa9059cbb, 0x23b872dd, 0x095ea7b3]);
 
 function selectorOf(data: Uint8Array): number {
@@ -26,7 +29,10 @@ export function isTokenView(data: Uint8Array): boolean {
   return VIEWS.has(selectorOf(data));
 }
 
-/** Returns a result that the caller will accept. Checkers test the length of a token's; zeros decode as most others. */
+/**
+ * Returns placeholder return data that the calling contract will accept: true for a transfer or approval, exactly one
+ * word for a token view (balance checkers test the length), and otherwise zeros, which ABI-decode as most types.
+ */
 export function resultFor(data: Uint8Array): Uint8Array {
   if (ACTIONS.has(selectorOf(data))) {
     return new Uint8Array(32).fill(1, 31);

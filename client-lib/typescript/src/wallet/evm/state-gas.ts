@@ -5,14 +5,15 @@ import type { Opcode } from './frame.js';
 const CREATES = [0xf0, 0xf5];
 const CALLS = [0xf1, 0xf2, 0xf4, 0xfa];
 const MAX_DEPTH = 1024;
-/** EIP-2681. */
+/** The maximum account nonce (EIP-2681). */
 const MAX_NONCE = (1n << 64n) - 1n;
 const PLENTY = 1n << 32n;
 
 export function mendStateGas(opcodes: Opcode[]): void {
   for (const opcode of [...CALLS, ...CREATES]) {
     const { opHandler } = opcodes[opcode];
-    // State gas that a frame has paid from its own gas comes back there when a frame below frees the state.
+    // EIP-8037: state gas that a call frame paid out of its regular gas is refunded there when a subcall frees the
+    // state.
     opcodes[opcode].opHandler = async (frame, common) => {
       await opHandler(frame, common);
       const evm = frame.interpreter._evm;
@@ -24,7 +25,8 @@ export function mendStateGas(opcodes: Opcode[]): void {
   }
   for (const opcode of CREATES) {
     const { gasHandler } = opcodes[opcode];
-    // A creation that cannot begin is not charged for its account, so it cannot run out of gas on that.
+    // EIP-8037: a CREATE that fails its balance, nonce or depth check pays no state gas for the new account, so it must
+    // not run out of gas on that charge.
     opcodes[opcode].gasHandler = async (frame, gas, common) => {
       const [value] = frame.stack.peek();
       const { balance = 0n, nonce = 0n } = (await frame.stateManager.getAccount(frame.env.address)) ?? {};

@@ -18,7 +18,7 @@ import type { AccountOverride } from './request.js';
 
 /** The chain's state at a call's block. */
 export interface ChainState {
-  /** Whether all that was read is proven. */
+  /** Whether every value read so far was verified, and none was guessed. */
   readonly isProven: boolean;
   account(address: Hex): AccountLeaf | null;
   slot(address: Hex, slot: Hex): bigint;
@@ -28,11 +28,11 @@ export interface ChainState {
 interface Held {
   readonly nonce: bigint;
   readonly balance: bigint;
-  /** Whether slots that were not written are the chain's, and not zero. */
+  /** Whether unwritten slots are read from the chain's state; otherwise they are zero. */
   readonly hasStorage: boolean;
   readonly codeHash: Hex;
   readonly codeHashBytes: Uint8Array;
-  /** Code that does not come from the chain. */
+  /** Code from a state override, or deployed during this execution. */
   readonly code?: Uint8Array;
   /** Changes when the storage is cleared. */
   readonly incarnation: number;
@@ -47,20 +47,23 @@ const EMPTY: Held = {
   incarnation: 0,
 };
 
-/** The library asks only whether a storage root is the empty one. */
+/** A dummy non-empty storage root: ethereumjs only checks whether a root is the empty one. */
 const SOME_ROOT = new Uint8Array(32);
 const NO_CODE = new Uint8Array(0);
 
-/** The state as the EVM sees it: its own writes, over the caller's overrides, over the chain's. Secret. */
+/**
+ * The EVM's state manager. It layers the execution's writes over the request's state overrides, over the chain's state.
+ * Must not be logged.
+ */
 export class RunState implements StateManagerInterface {
   readonly originalStorageCache = {
     get: async (address: Address, key: Uint8Array): Promise<Uint8Array> => this.storage(address, key, true),
     clear: (): void => {},
   };
   private readonly accounts = new Map<Hex, Held | null>();
-  /** They are applied when their account is next read, so that one that is not needs no lookup. */
+  /** Pending state overrides. They are applied lazily, so that an account that is never read needs no PIR lookup. */
   private readonly overrides = new Map<Hex, AccountOverride[]>();
-  /** What stood written when the transaction began. */
+  /** Storage written by state overrides and earlier transactions: the current transaction's original values. */
   private readonly slotsBefore = new Map<string, bigint>();
   private readonly slots = new Map<string, bigint>();
   private readonly journal: (() => void)[] = [];
@@ -70,7 +73,7 @@ export class RunState implements StateManagerInterface {
 
   constructor(private readonly chain: ChainState) {}
 
-  /** Only between transactions. */
+  /** Adds state overrides. Call only between transactions. */
   override(overrides: ReadonlyMap<Hex, AccountOverride>): void {
     overrides.forEach((one, address) => this.overrides.set(address, [...(this.overrides.get(address) ?? []), one]));
   }
@@ -79,17 +82,21 @@ export class RunState implements StateManagerInterface {
     this.phase = 'sender';
   }
 
-  /** Says that the result is fixed. Paying a fee recipient that was not read changes nothing, and needs no lookup. */
+  /**
+   * Marks the start of fee payment. Crediting a fee recipient that was never read cannot change the result, so no PIR
+   * lookup is made for it.
+   */
   endExecution(): void {
     this.phase = 'fees';
   }
 
-  /** Returns an account as it is now, without the EVM's help. */
+  /** Returns an account with all overrides and writes applied, or null if it does not exist. */
   held(address: Hex): Held | null {
     if (this.phase === 'fees') {
       return this.accounts.get(address) ?? null;
     }
-    // Each read goes to the chain's state, where what is proven in one frame may lack in another.
+    // Always consult the chain's state: a value prefetched for a public contract is available in that contract's call
+    // frames, but may be missing in others.
     const leaf = this.chain.account(address);
     let held = this.accounts.get(address);
     if (held === undefined || this.overrides.has(address)) {
@@ -101,7 +108,8 @@ export class RunState implements StateManagerInterface {
 
   async getAccount(address: Address): Promise<Account | undefined> {
     const held = this.held(hexOf(address));
-    // The first account that is read is the sender's, to refuse one with code (EIP-3607). A call may come from any.
+    // ethereumjs first reads the sender, to reject one with code (EIP-3607). Hide the code, since eth_call allows any
+    // sender.
     const hidesCode = this.phase === 'sender';
     this.phase = hidesCode ? 'execution' : this.phase;
     if (held === null) {
@@ -233,7 +241,7 @@ export class RunState implements StateManagerInterface {
 
 const texts = new WeakMap<Address, Hex>();
 
-/** A frame asks for its address a dozen times. */
+/** Returns an address in hex; memoised, because each call frame needs it about a dozen times. */
 export function hexOf(address: Address): Hex {
   let text = texts.get(address);
   if (text === undefined) {

@@ -4,8 +4,8 @@ import { failed } from '../rpc/rpc-error.js';
 const SLICE_MILLIS = 15;
 
 /**
- * Lets one request at a time have the processor, for a slice. The next slice goes to the request that has had the least
- * time, so one that loops holds up no other, and the event loop runs in between.
+ * A cooperative scheduler for EVM requests. The next time slice goes to the request that has used the least CPU time,
+ * so an endless loop starves no other request. The event loop runs between slices.
  */
 export class TimeSlices {
   private readonly waiting: { readonly spent: number; readonly go: () => void }[] = [];
@@ -28,7 +28,7 @@ export class TimeSlices {
   }
 }
 
-/** One request's turns at the processor. The clock decides when it waits, and never what it returns. */
+/** One request's handle on the time-slice scheduler. Timing affects only when the request yields, never its result. */
 export class Turns {
   private spent = 0;
   private sliceBegin = 0;
@@ -39,13 +39,16 @@ export class Turns {
     private readonly signal?: AbortSignal,
   ) {}
 
-  /** Puts these turns before all others. A warm-up's are, or its reads in the clear would show how busy the wallet is. */
+  /**
+   * Gives this task top priority. The prefetch of public contracts needs it: delays in its non-PIR reads would reveal
+   * how busy the wallet is.
+   */
   first(): this {
     this.spent = -Number.MAX_VALUE;
     return this;
   }
 
-  /** Does work in slices. The work must call `pace` often. */
+  /** Runs work in time slices. The work must call `pace` often, to yield. */
   async spend<T>(work: () => Promise<T>): Promise<T> {
     await this.begin();
     try {
@@ -56,7 +59,7 @@ export class Turns {
     }
   }
 
-  /** Waits for another slice if this one is over; fails if the request has been given up. */
+  /** Yields until the next time slice if the current one is used up; then throws if the request was aborted. */
   pace(): Promise<void> | undefined {
     if (this.now() - this.sliceBegin < SLICE_MILLIS) {
       return undefined;

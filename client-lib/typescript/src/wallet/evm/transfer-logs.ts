@@ -10,7 +10,10 @@ const TRANSFER = hexToBytes('0xddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a1162
 const CALLCODE = 0xf2;
 const SELFDESTRUCT = 0xff;
 
-/** Adds a log for each transfer of ether in one run, as `traceTransfers` asks. It goes with its frame if that fails. */
+/**
+ * Adds a synthetic log for each ether transfer, for eth_simulateV1's `traceTransfers`. A call frame that fails drops
+ * its logs.
+ */
 export class TransferLogs {
   private lastOpcode = 0;
 
@@ -33,7 +36,7 @@ export class TransferLogs {
   };
 }
 
-/** Such a log is in no receipt. */
+/** Whether this is a synthetic log from `traceTransfers`, which receipts must not include. */
 export function isTransferLog([address]: Log): boolean {
   return address === ETHER;
 }

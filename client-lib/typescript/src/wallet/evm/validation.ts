@@ -1,16 +1,16 @@
-// What a node checks before it runs a call. Its words are geth's, without the sender's address and balance.
+// Transaction validation before a call executes. Error messages are geth's, without the sender's address and balance.
 import { getCalldataFloorGas, type TypedTransaction } from '@ethereumjs/tx';
 import type { Environment } from './environment.js';
 import { GAS_PER_BLOB } from './next-fees.js';
 import type { Message } from './request.js';
 
-/** The most that a transaction may spend on execution (EIP-7825). */
+/** Maximum execution gas of one transaction (EIP-7825). */
 export const MAX_TRANSACTION_GAS = 1n << 24n;
 
 const MAX_BLOBS = 6;
 const BLOB_FEE_TOO_LOW = 'max fee per blob gas less than block blob gas fee';
 
-/** A message that no block could include. */
+/** Thrown if a call fails transaction validation, so that no block could include it. */
 export class InvalidMessage extends Error {
   constructor(
     message: string,
@@ -54,7 +54,9 @@ function requireValidBlobs(hashes: readonly string[], feeCap: bigint, environmen
   require(feeCap === 0n || feeCap >= environment.blobBaseFee, BLOB_FEE_TOO_LOW);
 }
 
-/** What a call that offers no fee is spared, but a transaction is not. */
+/**
+ * Requires the fee caps to cover the base fees, as for a real transaction. An eth_call with zero fees skips this check.
+ */
 export function requireFeesCovered(message: Message, environment: Environment): void {
   requireGasFee(message, environment);
   require(message.blobHashes === undefined || (message.blobFeeCap ?? 0n) >= environment.blobBaseFee, BLOB_FEE_TOO_LOW);
@@ -65,7 +67,7 @@ function requireGasFee({ feeCap, tip }: Message, { baseFee }: Environment): void
   require(feeCap >= baseFee, `max fee per gas less than block base fee: maxFeePerGas: ${feeCap}, baseFee: ${baseFee}`);
 }
 
-/** Returns the least that the transaction costs. */
+/** Returns the intrinsic gas and the calldata floor (EIP-7623); throws if the gas limit is below either. */
 export function requireEnoughGas(transaction: TypedTransaction): { intrinsic: bigint; floor: bigint } {
   const have = transaction.gasLimit;
   const intrinsic = transaction.getIntrinsicGas();

@@ -1,5 +1,5 @@
-// What is read here is read in the clear. So it follows from the contracts, the block and the answers alone: nothing
-// that a call has read spares or steers a read, and nothing is asked for that rests on a guess.
+// A warm-up prefetches the state that a public contract reads for every user. Its reads bypass PIR, so they must depend
+// only on the contracts, the block and the fetched values: never on the user's calls, nor on guessed values.
 import { createAddressFromString, hexToBytes, KECCAK256_NULL_S } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
 import type { Engine } from './engine.js';
@@ -12,29 +12,35 @@ import type { Turns } from './time-slices.js';
 const MAX_GAS = 200_000n;
 const MAX_LEAVES = 32;
 const MAX_ROUNDS = 10;
-/** Of all contracts together. */
+/** Maximum total size of the code prefetched for all public contracts. */
 const MAX_CODE_BYTES = 96 << 20;
 
-/** Sender and holder. Not zero, which some tokens refuse and some proxies take for their admin. */
+/**
+ * The dummy sender and `balanceOf` argument. Not the zero address, which some tokens reject and some proxies treat as
+ * their admin.
+ */
 const HOLDER: Hex = `0x${'77'.repeat(20)}`;
 const SENDER = createAddressFromString(HOLDER);
-/** balanceOf and decimals. */
+/** Calldata of `balanceOf(HOLDER)` and `decimals()`. */
 const CALLS = [`0x70a08231${HOLDER.slice(2).padStart(64, '0')}` as const, '0x313ce567' as const].map(hexToBytes);
 
-/** Ends a run early. */
+/** Thrown to stop a prefetching call at missing state, or at its limit of reads. */
 const STOPPED = new Error('a warm-up lacks a leaf, or has read too many');
 
-/** One of a contract's two calls. */
+/** A `balanceOf` or `decimals` call that is run to discover which state a public contract reads. */
 interface Call {
   readonly contract: Hex;
   readonly data: Uint8Array;
-  /** What both have read. */
+  /** The accounts, slots and code read so far; shared by a contract's `balanceOf` and `decimals` calls. */
   readonly leaves: Set<Leaf>;
-  /** The slot that it lacked, if it came to its end by taking that for zero. */
+  /** The missing storage slot, if the call's last execution finished by assuming that it is zero. */
   endsWithZeroAt?: Leaf | undefined;
 }
 
-/** The warm-ups of listed contracts at one block, all in step. Used once. */
+/**
+ * Discovers the state that public contracts read for every user, by running fixed calls at one block. Each round
+ * fetches the missing state of all contracts together. Single-use.
+ */
 export class WarmUps {
   private readonly values = new Map<Leaf, Value>();
   readonly codes = new Map<Hex, Uint8Array>();
@@ -47,7 +53,7 @@ export class WarmUps {
     private readonly turns: Turns,
   ) {}
 
-  /** Returns what each contract's warm-up has read. */
+  /** Returns, by contract, the accounts, slots and code that its `balanceOf` and `decimals` read. */
   async run(contracts: readonly Hex[], read: (lacks: readonly Leaf[]) => Promise<Found>): Promise<Record<Hex, Leaf[]>> {
     const all = [...new Set(contracts)].map((contract) => ({ contract, leaves: new Set<Leaf>([contract]) }));
     let open: Call[] = all.flatMap((one) => CALLS.map((data) => ({ ...one, data })));
@@ -89,10 +95,13 @@ export class WarmUps {
     }
   }
 
-  /** Runs a call as far as it gets. Returns whether it is worth another round. */
+  /**
+   * Executes a call on the state fetched so far. Returns whether it found missing state, and so needs another round.
+   */
   private async lacksMore(call: Call): Promise<boolean> {
     const { contract, data, leaves, endsWithZeroAt } = call;
-    // So it is with most tokens, since the holder has none.
+    // The slot assumed to be zero really is, so skip re-execution. That is the usual case: the dummy holder owns no
+    // tokens.
     if (endsWithZeroAt !== undefined && this.values.get(endsWithZeroAt) === 0n) {
       if (leaves.size < MAX_LEAVES) {
         leaves.add(endsWithZeroAt);
@@ -126,7 +135,10 @@ export class WarmUps {
   }
 }
 
-/** What one run reads. It takes the first slot that it lacks for zero, and stops at any leaf that is new after that. */
+/**
+ * The state reader of one prefetching call. It assumes that the first missing slot is zero, and stops at any new read
+ * after that.
+ */
 class PublicReads implements ChainState {
   lack: Leaf | undefined;
 
@@ -152,7 +164,7 @@ class PublicReads implements ChainState {
     return this.take(leaf, this.values.get(leaf)) as bigint;
   }
 
-  /** It has come with its account. */
+  /** Code is always fetched together with its account, so it is already available. */
   code(address: Hex, hash: Hex): Uint8Array {
     return this.take(CODE_OF + address, this.codes.get(hash));
   }

@@ -8,20 +8,23 @@ export interface Slots {
   readonly slots: readonly Hex[];
 }
 
-/** Reads the state after the block that a parameter names. */
+/** Reads the post-state of the block given by a JSON-RPC block parameter. */
 export interface StateReader {
   account(
     block: unknown,
     address: Hex,
     signal?: AbortSignal,
   ): Promise<{ readonly balance: bigint; readonly nonce: bigint | number }>;
-  /** Returns the words of each account's slots. */
+  /** Returns the values of the requested storage slots, grouped by account. */
   words(block: unknown, wanted: readonly Slots[], signal?: AbortSignal): Promise<Hex[][]>;
   code(block: unknown, address: Hex, signal?: AbortSignal): Promise<Hex>;
   proof(block: unknown, wanted: Slots, signal?: AbortSignal): Promise<Account>;
 }
 
-/** Returns the methods that read accounts, code and storage (eth_getProof: EIP-1186). Both providers have them. */
+/**
+ * Returns the JSON-RPC methods that read accounts, code, storage and proofs. Shared by `provider()` and
+ * `connectProvider()`.
+ */
 export function accountMethods(state: StateReader): Record<string, Method> {
   return {
     eth_getBalance: async ([address, block], signal) =>
@@ -66,7 +69,7 @@ function proofOf(account: Account, keys: readonly Hex[]): unknown {
     codeHash,
     storageHash,
     accountProof: [...accountProof],
-    // As nodes do: a key that was given as a number comes back as one.
+    // As execution clients do, echo a storage key shorter than 32 bytes as a quantity.
     storageProof: storageProof.map(({ key, value, proof }, i) => ({
       key: keys[i].length <= 64 ? quantity(BigInt(key)) : key,
       value: quantity(value),

@@ -12,7 +12,7 @@ const MAX_PERCENTILES = 100;
 
 type HistoryMethod = (history: History, parameters: readonly unknown[]) => Promise<unknown>;
 
-/** Returns the methods for a block by its number and by its hash. */
+/** Returns the ByNumber and ByHash variants of a JSON-RPC method on blocks. */
 function ofBlock(
   name: (by: string) => string,
   answer: (block: VerifiedBlock, parameter: unknown) => unknown,

@@ -5,13 +5,19 @@ import type { Method } from '../rpc/parameters.js';
 const OF_HISTORY = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter)|feeHistory)/;
 const MAX_OPEN_POLLS = 256;
 
-/** A filter moves on by what this work finds. So all its polls wait for it, and exactly one takes the result. */
+/**
+ * An eth_getFilterChanges in progress. It advances the filter's cursor, so all polls of that filter share it, and
+ * exactly one receives the result.
+ */
 interface Poll {
   readonly work: Promise<unknown>;
   isTaken: boolean;
 }
 
-/** Fails a request for history that the upstream's rate limit holds up for too long, while its work goes on. */
+/**
+ * Times out requests for blocks, transactions and logs that the upstream RPC provider's rate limit delays too long. The
+ * fetch continues in the background.
+ */
 export function deadlineMethods(
   methods: Readonly<Record<string, Method>>,
   upstream: Upstream | undefined,

@@ -9,10 +9,10 @@ import type { Reading } from '../state/reading.js';
 import type { Value } from '../state/state-cache.js';
 import type { WarmUpRunner } from '../state/warm-up-runner.js';
 
-/** BLOCKHASH reaches back so far. */
+/** Number of ancestor blocks that the BLOCKHASH opcode can access. */
 const MAX_ANCESTORS = 256;
 
-/** Has the EVM run a call or warm-ups, and reads from the parties what it lacks. */
+/** Runs calls in the local EVM, and fetches the state that it needs from the PIR servers. */
 export class EvmCalls implements WarmUpRunner {
   constructor(
     private readonly evm: Pick<Evm, 'answer' | 'warmUp'>,
@@ -25,7 +25,10 @@ export class EvmCalls implements WarmUpRunner {
     return this.evm.answer(method, parameters, { header, ancestors }, await callState(reading));
   }
 
-  /** A warm-up gets no older headers: which ones are at hand depends on what the wallet has asked. */
+  /**
+   * Runs fixed calls to find the state that each public contract reads for every user. These reads bypass PIR, so the
+   * EVM gets no ancestor headers: which ones are cached depends on the user's requests.
+   */
   async warmUp(...[contracts, block, read]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
     const header = await this.names.header(block);
     const ancestors = [header.parentHash];
@@ -33,10 +36,13 @@ export class EvmCalls implements WarmUpRunner {
   }
 }
 
-/** With all that it read last time, a call mostly runs once. The EVM mostly has the code still. */
+/**
+ * Prefetches the accounts and slots that the same call read last time, so that one execution usually suffices. Code is
+ * left out, since the EVM usually has it cached.
+ */
 async function callState(reading: Reading): Promise<CallState> {
   const { remembered, signal } = reading;
-  // What the call will probably need, and has not got.
+  // State to prefetch: the call will probably read it, and has not received it yet.
   const likely = new Set(remembered.length > 0 ? [] : reading.named);
   const read = async (needs: readonly Leaf[], guesses: readonly Leaf[]): Promise<Found> => {
     const found = await reading.read(needs, [...guesses, ...likely]);
@@ -54,7 +60,7 @@ async function callState(reading: Reading): Promise<CallState> {
   };
 }
 
-/** Each public contract's warm-up is handed over with its account. */
+/** Returns the prefetched state of each public contract among these accounts, in the EVM's input format. */
 function warmUpsOf(leaves: readonly Leaf[], reading: Reading): Found {
   return Object.fromEntries(
     leaves.flatMap((leaf) => {

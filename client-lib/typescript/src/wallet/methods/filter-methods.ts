@@ -7,10 +7,10 @@ import type { Method } from '../rpc/parameters.js';
 import { failed, refused } from '../rpc/rpc-error.js';
 
 const MAX_FILTERS = 256;
-/** A filter that nobody has asked for in this time is gone, as at geth. */
+/** A filter expires if it is not polled for this long, as in geth. */
 const IDLE_TIMEOUT_MILLIS = 5 * 60_000;
 
-/** The methods for filters. */
+/** The JSON-RPC filter methods, such as eth_newFilter. */
 export class FilterMethods {
   private readonly installed = new Map<unknown, { readonly filter: Filter; askedAt: number }>();
 
@@ -32,7 +32,7 @@ export class FilterMethods {
     };
   }
 
-  /** Opens the filter that eth_subscribe names. */
+  /** Opens the event source (newHeads or logs) for an eth_subscribe request. */
   async ofSubscription([kind, logs]: readonly unknown[]): Promise<Filter> {
     switch (kind) {
       case 'newHeads':
@@ -70,7 +70,7 @@ export class FilterMethods {
   }
 }
 
-/** Libraries install a filter anew after these words. */
+/** Client libraries match this exact message to reinstall an expired filter. */
 function notFound(): never {
   throw failed('filter not found');
 }

@@ -1,10 +1,10 @@
-/** What a wallet is for: the user's accounts, and what the user signs or sends. */
+/** The JSON-RPC methods that belong to the user's wallet: accounts, signing and sending. */
 const OF_THE_WALLET = new RegExp(
   '^(wallet_\\w+|personal_\\w+|eth_(accounts|requestAccounts|coinbase|sign|signTransaction|signTypedData\\w*' +
     '|sendTransaction|sendRawTransaction|decrypt|getEncryptionPublicKey))$',
 );
 
-/** What names no account, transaction or filter. */
+/** The JSON-RPC methods whose parameters reveal no account, transaction or log filter. */
 const OF_THE_CHAIN = new RegExp(
   '^(net_\\w+|web3_clientVersion|eth_(gasPrice|maxPriorityFeePerGas|blobBaseFee|feeHistory|syncing|newBlockFilter' +
     '|getFilterChanges|uninstallFilter|getBlock\\w+|getUncle\\w+))$',
@@ -14,7 +14,10 @@ export function isOfTheWallet(method: string): boolean {
   return OF_THE_WALLET.test(method);
 }
 
-/** Returns whether a method tells `fallback` nothing that the user has not chosen to. */
+/**
+ * Whether a method can be forwarded to the `fallback` provider without revealing anything that the user did not choose
+ * to share.
+ */
 export function isHarmless(method: string): boolean {
   return isOfTheWallet(method) || OF_THE_CHAIN.test(method);
 }

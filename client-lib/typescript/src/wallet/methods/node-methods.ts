@@ -4,7 +4,7 @@ import type { ChainHead } from '../head/chain-head.js';
 import { bytesOf, type Method, quantity } from '../rpc/parameters.js';
 import { asProviderError } from '../rpc/rpc-error.js';
 
-/** Returns the methods about the node itself. */
+/** Returns the JSON-RPC methods about the endpoint itself, such as eth_chainId. */
 export function nodeMethods(chainId: number, head: ChainHead): Record<string, Method> {
   return {
     eth_chainId: async () => quantity(chainId),

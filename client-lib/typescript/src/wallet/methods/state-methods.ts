@@ -22,14 +22,15 @@ function slotLeaves(wanted: readonly Slots[]): Leaf[] {
   return leaves;
 }
 
-/** Returns the methods about the state, which only the parties are asked for. */
+/** Returns the JSON-RPC methods that read state, which comes only from the PIR servers. */
 export function stateMethods(
   names: NamedBlocks,
   state: PrivateState,
   calls: EvmCalls,
   sent: SentStore,
 ): Record<string, Method> {
-  // If the parties have left the latest block meanwhile, it begins anew. That depends on the chain alone.
+  // Runs a state read at the named block. A read of "latest" is retried if the PIR servers have moved off that block
+  // meanwhile. The retry depends only on the chain, so it reveals nothing about the read.
   const at = async <T>(given: unknown, reading: Reading, use: (block: Block) => Promise<T>): Promise<T> => {
     const name = blockNameOf(given);
     const namesLatest = name === 'latest';
@@ -42,7 +43,7 @@ export function stateMethods(
           requireFresh(chosen);
           return result;
         } catch (error) {
-          // A revert at a stale block is an answer too.
+          // A revert is a result too, so it must not be returned from a stale block either.
           if (error instanceof ProviderError) {
             requireFresh(chosen);
           }

@@ -10,7 +10,7 @@ export interface Notification {
   readonly result: unknown;
 }
 
-/** The subscriptions of one provider. */
+/** Handles eth_subscribe and eth_unsubscribe for one provider. */
 export class Subscriptions {
   private readonly running = new Map<unknown, Filter>();
 
@@ -30,7 +30,7 @@ export class Subscriptions {
     };
   }
 
-  /** Tells all subscriptions what is new. A filter loses nothing by a failure. */
+  /** Sends each subscription its new events. A failed poll loses nothing, since it does not advance the filter. */
   async notify(): Promise<void> {
     for (const [subscription, filter] of this.running) {
       for (const result of await filter.changes().catch(() => [])) {

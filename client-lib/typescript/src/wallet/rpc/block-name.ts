@@ -3,10 +3,10 @@ import { invalid } from './rpc-error.js';
 
 export type BlockTag = 'latest' | 'safe' | 'finalized';
 
-/** How a caller names a block: by a tag, its number or its hash. */
+/** A JSON-RPC block parameter: a tag, a number or a hash. */
 export type BlockName = BlockTag | number | Hex;
 
-/** Reads a tag, a number, a hash, or an object with one of these (EIP-1898). None, and `pending`, is the latest block. */
+/** Parses a block tag, number, hash or EIP-1898 object. An absent parameter and `pending` both mean `latest`. */
 export function blockNameOf(block: unknown): BlockName {
   const fields = block as { blockHash?: unknown; blockNumber?: unknown } | null | undefined;
   const name = fields?.blockHash ?? fields?.blockNumber ?? block ?? 'latest';

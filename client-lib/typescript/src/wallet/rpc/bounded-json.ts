@@ -1,11 +1,14 @@
 import { Turns } from '../../turns.js';
 
-/** The receipts of a block that spends 60 million gas on empty logs have 3.5 million names and values. */
+/**
+ * Default limit on JSON keys and values in a reply. The receipts of a block that spends 60 million gas on empty logs
+ * have 3.5 million.
+ */
 const USUAL_MAX_VALUES = 5_000_000;
-/** A reply that may be longer than the usual 64 MiB may have more of them. */
+/** For replies allowed to exceed the usual 64 MiB, the limit on JSON values grows to one per this many bytes. */
 const BYTES_PER_VALUE = 16;
 const MAX_DEPTH = 64;
-/** A reply that is longer waits with its rest until no other such reply is read. */
+/** Replies larger than this are read one at a time, to limit memory use. */
 const LARGE_BYTES = 4 << 20;
 const largeReplies = new Turns(1);
 
@@ -14,8 +17,8 @@ const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLO
 );
 
 /**
- * Parses a reply once it is known to be within bounds, and fails with a RangeError otherwise. Its length alone does not bound
- * its memory: parsed, `{}` takes twenty times as much.
+ * Parses a JSON response, and throws a RangeError if it is too long, too deep or has too many values. A length limit is
+ * not enough: once parsed, `{}` takes twenty times its size.
  */
 export async function boundedJson(response: Response, maxBytes: number): Promise<unknown> {
   const text = new BoundedText(maxBytes);
@@ -45,7 +48,7 @@ export async function boundedJson(response: Response, maxBytes: number): Promise
   }
 }
 
-/** Collects JSON, and counts its bytes, values and levels as they come. */
+/** Buffers streamed JSON, and enforces the limits on length, number of values and nesting depth. */
 class BoundedText {
   bytes = 0;
   private readonly decoder = new TextDecoder();
@@ -90,7 +93,10 @@ class BoundedText {
     }
   }
 
-  /** Returns nothing for what is no JSON. The parser's error would quote the reply, which may quote the request. */
+  /**
+   * Returns undefined for invalid JSON. The parser's error is dropped: it quotes the reply, which may quote the private
+   * request.
+   */
   parse(): unknown {
     try {
       return JSON.parse(this.text + this.decoder.decode());

@@ -5,17 +5,20 @@ import { ProviderError } from './rpc-error.js';
 
 const DEADLINE_MILLIS = 30_000;
 const MAX_BYTES = 64 << 20;
-/** For the receipts of a block whose header states that much gas. Parsed, they take several times as much. */
+/**
+ * Hard limit on a reply that is expected to be large, such as the receipts of a block with high gas usage. Parsed, it
+ * takes several times this size.
+ */
 const MAX_EXPECTED_BYTES = 256 << 20;
-/** A relay answers with a hash, or with the reason for its refusal. */
+/** Maximum size of the reply to a sent transaction, which holds only a hash or an error. */
 const MAX_RELAY_BYTES = 32 << 10;
 const SENDING = /^eth_send(Raw)?Transaction$/;
-/** Shorter parts of a path or a query, such as v2, are no keys. */
+/** URL path or query segments shorter than this, such as "v2", are not treated as API keys. */
 const MIN_KEY_CHARS = 8;
 
 type Call = Parameters<Requests['request']>[0];
 
-/** Returns what sends requests to a node, if that is named by its URL. */
+/** Wraps a URL in an HTTP JSON-RPC client; returns a provider object unchanged. */
 export function requestsOf<T extends Requests>(node: T | string | undefined): T | Requests | undefined {
   if (typeof node !== 'string') {
     return node;
@@ -26,12 +29,17 @@ export function requestsOf<T extends Requests>(node: T | string | undefined): T 
   return new HttpNode(node);
 }
 
-/** Sends a request whose honest reply may exceed the usual limit. Providers of others have their own limits. */
+/**
+ * Sends a request whose legitimate reply may exceed the default size limit. Third-party providers apply their own
+ * limits.
+ */
 export async function requestLarge(node: Requests, call: Call, expectedBytes = 0): Promise<unknown> {
   return node instanceof HttpNode ? node.request(call, expectedBytes) : node.request(call);
 }
 
-/** A node at a URL. An error has the `status` and the `headers` of its reply, and no secret of the URL. */
+/**
+ * A JSON-RPC client over HTTP. Its errors carry the response's `status` and `headers`, with the URL's API key redacted.
+ */
 class HttpNode implements Requests {
   constructor(private readonly url: string) {}
 
@@ -42,7 +50,8 @@ class HttpNode implements Requests {
       body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
       signal: AbortSignal.timeout(DEADLINE_MILLIS),
     };
-    // A node may close an idle connection just as it is used again. So a read that gets no reply at all is repeated once.
+    // A server may close an idle keep-alive connection just as it is reused, so a read request that gets no reply at
+    // all is retried once.
     const response = await fetch(this.url, post).catch((error: unknown) => {
       if (SENDING.test(method) || post.signal.aborted) {
         throw error;
@@ -63,7 +72,7 @@ class HttpNode implements Requests {
     throw Object.defineProperties(failure, { status: { value: status }, headers: { value: headers } });
   }
 
-  /** A node may quote its URL's key when it refuses a call. */
+  /** Redacts the URL's API key, which an RPC provider may echo in an error message. */
   private withoutSecrets(text: string): string {
     const { pathname, search } = new URL(this.url);
     return (pathname + search)

@@ -1,10 +1,10 @@
-// Reads and writes the values of JSON-RPC. No error repeats a value, which may be what is looked up.
+// Parses and encodes JSON-RPC values. Errors never echo a value, which could reveal what the user looks up.
 import type { Hex } from '../../hex.js';
 import { invalid } from './rpc-error.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** The signal tells that the client has left. */
+/** The handler of one JSON-RPC method. The signal fires when the caller abandons the request. */
 export type Method = (parameters: readonly unknown[], signal?: AbortSignal) => Promise<unknown>;
 
 export function quantity(value: number | bigint): Hex {
@@ -40,7 +40,7 @@ export function uint64Of(what: string, value: unknown): bigint {
   return number;
 }
 
-/** Returns bytes in lower case. */
+/** Validates hex data, and returns it in lower case. */
 export function bytesOf(what: string, value: unknown): Hex {
   if (typeof value !== 'string' || value.length % 2 !== 0 || !/^(0x[0-9a-f]*)?$/i.test(value)) {
     throw invalid(`${what}: must be 0x and two hex digits for each byte.`);
@@ -83,13 +83,13 @@ export function requireAtMost(what: string, size: number, maxSize: number): void
   }
 }
 
-/** Reads a count or an index, which callers may also write in decimal. Any above a limit counts as the limit. */
+/** Parses a count or index, in hex or decimal, and clamps it to `limit`. */
 export function countOf(what: string, value: unknown, limit: number): number {
   const isDecimal = typeof value === 'string' && /^[0-9]{1,15}$/.test(value);
   return Math.min(Number(isDecimal ? value : numberOf(what, value)), limit);
 }
 
-/** Returns whether something is wanted; it is not if nothing is said. */
+/** Parses a boolean parameter; false if absent. */
 export function flagOf(value: unknown): boolean {
   return value === true || value === 'true' || (Number.isInteger(value) && value !== 0);
 }

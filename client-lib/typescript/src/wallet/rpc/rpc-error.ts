@@ -19,7 +19,10 @@ export const CODE = {
   invalidParameters: -32602,
   unsupported: 4200,
   disconnected: 4900,
-  /** Libraries do not ask again after this one. A lying party could see that they do. */
+  /**
+   * The generic error code. Client libraries do not retry on it; a retry would show a malicious PIR server that its
+   * tampering hit a real lookup.
+   */
   failed: -32000,
 } as const;
 
@@ -32,9 +35,10 @@ export function invalid(message: string): ProviderError {
 }
 
 /**
- * Returns what an application gets for any error. One that is none of this library's loses its text.
+ * Converts any error into an EIP-1193 error. The message of an unexpected exception is dropped.
  *
- * @param codes for the reasons that have one of their own. A party chooses the reason of a refusal, and so that code
+ * @param codes specific error codes by failure reason. A PIR server chooses the reason when it refuses a query, and so
+ *     controls that code
  */
 export function asProviderError(error: unknown, codes: Partial<Record<Reason, number>> = {}): unknown {
   if (typeof (error as { code?: unknown } | undefined)?.code === 'number') {
@@ -44,7 +48,9 @@ export function asProviderError(error: unknown, codes: Partial<Record<Reason, nu
   return new ProviderError(codes[reason] ?? CODE.failed, message, { reason, facts });
 }
 
-/** Libraries look for these words before they try another way. */
+/**
+ * Returns a "method not found" error (-32601), in the wording that client libraries match before they try a fallback.
+ */
 export function refused(method: string, why: string): ProviderError {
   const name = /^[a-z0-9]{1,16}_\w{1,48}$/i.test(method) ? method : 'that was asked for';
   return new ProviderError(CODE.noSuchMethod, `the method ${name} does not exist/is not available: ${why}`);

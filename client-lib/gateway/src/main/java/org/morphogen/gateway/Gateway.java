@@ -49,10 +49,10 @@ public final class Gateway implements AutoCloseable {
     private final ServerConnector connector;
     private final GatewayStatus status;
     private final String path;
-    /** What to close after the server. */
+    /** Releases the wallet's resources after the HTTP server has stopped. */
     private final Runnable closing;
 
-    /** What a gateway serves. */
+    /** The back end of the HTTP server: JSON-RPC methods, subscriptions, status, and a shutdown hook. */
     record Services(RpcMethods methods, Subscriptions.Source feeds, GatewayStatus status, Runnable closing) {}
 
     private Gateway(Services services, PrometheusMeterRegistry registry, int port, AccessPolicy access) {
@@ -80,9 +80,10 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts a gateway. If the parties, the source of headers or the EVM are not there, it says so and waits for them.
+     * Starts a gateway. If the PIR servers, the trusted header source or the EVM are unavailable, it logs that and
+     * keeps retrying in the background.
      *
-     * @param connect connects to both parties; called again until it succeeds. The gateway closes the client
+     * @param connect connects to both PIR servers (parties); retried until it succeeds. The gateway closes the client
      */
     public static Gateway start(Supplier<MorphogenClient> connect, GatewaySettings settings)
             throws InterruptedException {
@@ -145,19 +146,18 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    /** Returns the port on which the gateway listens. */
     public int port() {
         return connector.getLocalPort();
     }
 
-    /** Returns the address for programs on this machine. */
+    /** Returns the RPC URL for programs on this machine. */
     public URI url() {
         boolean everywhere =
                 connector.getHost().equals("0.0.0.0") || connector.getHost().equals("::");
         return URI.create("http://" + new Endpoint(everywhere ? "127.0.0.1" : connector.getHost(), port()) + path);
     }
 
-    /** Returns which chain this is and whose word answers are, then what wallets cannot do; a sentence each. */
+    /** Returns sentences for the user: which chain is served, who is trusted, and which features are unavailable. */
     public List<String> description() {
         return status.description();
     }

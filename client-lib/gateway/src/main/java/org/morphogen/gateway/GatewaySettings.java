@@ -17,18 +17,18 @@ import org.morphogen.gateway.http.WebOrigin;
 import org.morphogen.transport.Endpoint;
 
 /**
- * How a gateway serves wallets.
+ * The configuration of a gateway.
  *
- * @param listen where it listens
- * @param secret the path of its URL, if only those who know it may call
- * @param origins whose web pages may call
- * @param chainId the id of the chain that the parties follow
- * @param peers whom it asks beside the parties
- * @param evm runs contracts
- * @param folder keeps relayed transactions, the EVM and Helios
- * @param remembers whether the folder also keeps contracts' code, and which leaves were read
- * @param roundPause the client's; the time between two waves is a multiple of it
- * @param publicContracts what it reads in the clear
+ * @param listen the host and port to listen on
+ * @param secret a secret URL path that callers must know, if any
+ * @param origins the web origins that may call (CORS)
+ * @param chainId the id of the chain that the two PIR servers (parties) follow
+ * @param peers the Ethereum nodes to use besides the PIR servers
+ * @param evm how to start the local EVM; empty disables eth_call and related methods
+ * @param folder the data directory, for relayed transactions, the EVM and Helios
+ * @param remembers whether to also persist contract code, and which accounts and slots were read
+ * @param roundPause the PIR client's pause after each round trip; the gap between waves of lookups is a multiple of it
+ * @param publicContracts the contracts that are read without PIR
  */
 public record GatewaySettings(
         Endpoint listen,
@@ -46,13 +46,13 @@ public record GatewaySettings(
     private static final Duration USUAL_ROUND_PAUSE = Duration.ofMillis(20);
 
     /**
-     * Whom the gateway talks to besides the parties.
+     * The Ethereum nodes that the gateway uses besides the PIR servers.
      *
-     * @param upstream an execution client that may see which old blocks the user asks for
-     * @param relay one that gets the user's transactions
-     * @param headers one that is believed about the chain
-     * @param helios a light client that is believed about the chain
-     * @param proxy how they are called
+     * @param upstream an execution client for old blocks; it sees which ones are requested
+     * @param relay an execution client that broadcasts the user's transactions
+     * @param headers an execution client that is trusted to identify the canonical chain
+     * @param helios a light client that is trusted to identify the canonical chain
+     * @param proxy which of these nodes are called through a SOCKS proxy
      */
     public record Peers(
             Optional<URI> upstream,
@@ -71,14 +71,14 @@ public record GatewaySettings(
     }
 
     /**
-     * How the EVM's process is started.
+     * How the EVM's subprocess is started.
      *
-     * @param launcher the script that started this program, beside which the EVM or its sources lie
-     * @param fork whose rules it runs by, unless the headers are to tell
+     * @param launcher the script that started this program; the EVM bundle or its sources are found relative to it
+     * @param fork the hard fork whose rules apply; if empty, it is inferred from each block header
      */
     public record Evm(Path launcher, Optional<String> fork) {}
 
-    /** Returns the settings of a gateway for a test chain, which may stand still, without public contracts. */
+    /** Returns settings for a test chain: no limit on the latest block's age, and all contracts read through PIR. */
     public static GatewaySettings forTestChain(Endpoint listen, long chainId, Peers peers, Path launcher, Path folder) {
         return new GatewaySettings(
                 listen,
@@ -100,7 +100,7 @@ public record GatewaySettings(
                 listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, list);
     }
 
-    /** Returns a sentence on whether the parties see when the wallet reads. */
+    /** Returns a sentence for the user on whether cover traffic hides the timing of reads from the PIR servers. */
     String coverDescription() {
         return head.cover()
                 .map(tick ->

@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 /** Logs when a problem begins and when it ends. Not thread-safe. */
 final class ProblemLog {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLog.class);
-    /** What passes within this time, as a start or a reorg does, is not worth a line. */
+    /** A problem that clears within this time, as during startup or a reorg, is not logged. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
     private final InstantSource clock;
-    /** When each problem was first seen, by its topic and its words without numbers. */
+    /** When each problem was first seen, keyed by its topic plus its message with all numbers removed. */
     private final Map<String, Instant> since = new HashMap<>();
 
     private final Set<String> logged = new HashSet<>();

@@ -41,7 +41,7 @@ import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All that answers a wallet, put together. It has no thread or connection of its own. Thread-safe. */
+/** Wires together the components that answer a wallet's JSON-RPC calls. Owns no thread or connection. Thread-safe. */
 final class WalletNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletNode.class);
 
@@ -55,7 +55,7 @@ final class WalletNode implements AutoCloseable {
     private final RpcMethods methods;
     private final boolean trustsChangeLists;
 
-    /** Whom the wallet asks. */
+    /** The wallet's external dependencies: the two PIR servers (parties), Ethereum nodes and the EVM. */
     record Peers(
             Parties parties,
             List<TrustedSource> sources,
@@ -106,7 +106,10 @@ final class WalletNode implements AutoCloseable {
         });
     }
 
-    /** Returns on whose word values rest that were proven at an earlier block, on a chain without access lists. */
+    /**
+     * Returns a sentence for the user on who must be trusted when cached state is updated to newer blocks, on a chain
+     * without block access lists (EIP-7928).
+     */
     String carriedValues() {
         if (!trust.hasSources()) {
             return "Values are carried from block to block by change lists that both parties state; from Amsterdam on, by access lists.";
@@ -118,7 +121,7 @@ final class WalletNode implements AutoCloseable {
                         + " word of both parties.";
     }
 
-    /** Carries what is known to the latest block, if the wallet is in use. */
+    /** Updates cached state to the latest block from each block's state diff, if the wallet was used recently. */
     void followLists() throws InterruptedException {
         Optional<BlockInfo> latest = head.last();
         if (latest.isPresent()) {
@@ -126,14 +129,18 @@ final class WalletNode implements AutoCloseable {
         }
     }
 
-    /** Begins to fetch the parties' blocks that are due, and returns when that will have ended. Call it on a clock. */
+    /** Starts fetching new blocks from the PIR servers; the future completes when that is done. Call periodically. */
     CompletableFuture<Void> followParties() throws InterruptedException {
-        // The parties would see a burst's end if no blocks were fetched while it lasts.
+        // Ignore that "latest" is pinned during a burst of PIR lookups: if block fetches paused meanwhile, the servers
+        // would see when the burst ends.
         Optional<BlockInfo> latest = head.unheld();
         return latest.isPresent() ? followParties(latest.get()) : CompletableFuture.completedFuture(null);
     }
 
-    /** Does the same under cover traffic, and fetches the lists. Only then may the head become the latest block. */
+    /**
+     * In cover traffic mode: fetches new blocks and their state diffs from the PIR servers. The newest block may become
+     * "latest" only after its state diff was fetched.
+     */
     CompletableFuture<Void> followUnder(CoverStream cover) throws InterruptedException {
         Optional<Head> newest = head.found();
         if (newest.isEmpty()) {
@@ -173,7 +180,7 @@ final class WalletNode implements AutoCloseable {
         return state;
     }
 
-    /** Fetches the blocks that a new latest block calls for. One thread calls this. */
+    /** Fetches the blocks that the transaction and log history needs after a new head. Call from one thread only. */
     void followBlocks(BlockInfo latest) throws InterruptedException {
         try {
             history.follow(latest);
@@ -182,7 +189,7 @@ final class WalletNode implements AutoCloseable {
         }
     }
 
-    /** Opens what eth_subscribe names. */
+    /** Opens the event feed for an eth_subscribe request. */
     Subscriptions.Changes subscribe(Parameters parameters) throws InterruptedException {
         usage.note();
         Filter filter = filters.ofSubscription(parameters);

@@ -58,7 +58,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     private final Optional<EvmProcess> evm;
     private final WalletNode node;
 
-    /** @param connect connects to both parties, or fails with the reason */
+    /** @param connect connects to both PIR servers, or throws */
     WalletService(Supplier<MorphogenClient> connect, GatewaySettings settings) throws InterruptedException {
         this.settings = settings;
         try {
@@ -87,7 +87,10 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return url.map(one -> parts.add(new EthereumNodeClient(one, proxy())));
     }
 
-    /** Behind the proxy each transaction gets its own client, so that no circuit or TLS session ties it to another. */
+    /**
+     * Creates the client that broadcasts transactions. Behind a proxy, each transaction gets a fresh HTTP client, so
+     * that no Tor circuit or TLS session links it to another.
+     */
     private Relay.Node relay(URI url) {
         if (!proxy().covers(url)) {
             return parts.add(new EthereumNodeClient(url))::reply;
@@ -125,7 +128,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         return sources;
     }
 
-    /** Tries the parties once, then follows them in the background. Fails only if no wait can mend the settings. */
+    /** Tries once to reach the PIR servers, then starts the background tasks. Throws only for invalid settings. */
     void start() {
         try {
             var _ = parties.blocks();
@@ -140,7 +143,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
-        // The upstream would see a burst if no blocks were fetched while it lasts.
+        // Ignore that "latest" is pinned during a burst of PIR lookups: if block fetches paused meanwhile, the upstream
+        // RPC provider would see the burst.
         followHead("block-follower", ChainHead::unheld, node::followBlocks);
         node.state().bursts().ifPresent(this::start);
         node.state().cover().ifPresent(this::start);
@@ -160,21 +164,22 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     private void start(BurstStream bursts) {
         repeat("waves", Duration.ZERO, bursts::sendNextWave);
         repeat("portfolio-waves", Duration.ZERO, bursts::sendNextPortfolioWave);
-        // On a clock, and at each new block: else the moment of a read in the clear would show that a call has come.
+        // Refresh public contracts on a timer and at each new block, never on demand: the timing of these non-PIR reads
+        // would reveal that a call has arrived.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);
         repeat("public-contracts", Duration.ZERO, () -> {
             var _ = latest.await(HEAD_POLL);
             node.state().contracts().update();
         });
         followHead("list-follower", ChainHead::last, node.state().lists()::follow);
-        // It wakes with each new block, as searches and subscriptions do: else its delay would show whether one is
-        // open.
+        // Wake the block fetcher at each new block, just like searches and subscriptions, which fetch blocks too.
+        // Otherwise the fetch's timing would reveal whether one of them is open.
         HeadChanges newBlocks = new HeadChanges(node.head(), ChainHead::unheld);
         repeat("party-blocks", Duration.ZERO, () -> {
             var _ = newBlocks.await(HEAD_POLL);
             var _ = node.followParties();
         });
-        // The lists of a pause come when use begins, and not only with the next block.
+        // After an idle period, fetch the missed state diffs as soon as the wallet is used, not only at the next block.
         repeat("list-catch-up", HEAD_POLL, node::followLists);
     }
 

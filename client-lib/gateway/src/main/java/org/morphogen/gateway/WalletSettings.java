@@ -6,7 +6,10 @@ import org.morphogen.gateway.contracts.ContractList;
 import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 
-/** Those of the {@link GatewaySettings} that decide about answers and traffic. The provider has the same. */
+/**
+ * The subset of {@link GatewaySettings} that affects answers and traffic. The TypeScript provider has the same
+ * settings.
+ */
 record WalletSettings(
         long chainId,
         Path folder,

@@ -1,4 +1,4 @@
-/** Answers wallets over JSON-RPC as an Ethereum node does, with private lookups at both parties. */
+/** A local Ethereum JSON-RPC endpoint for wallets, which reads state privately from two PIR servers (the parties). */
 @NullMarked
 package org.morphogen.gateway;
 

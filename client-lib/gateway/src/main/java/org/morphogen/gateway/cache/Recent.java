@@ -7,8 +7,8 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /**
- * A map that forgets its oldest entries. Unlike in an LRU cache, reading changes nothing, so what has to be fetched again does
- * not tell what was of interest. Thread-safe.
+ * A bounded cache with FIFO eviction. Unlike in an LRU cache, reads do not affect eviction, so refetches do not reveal
+ * which entries the user has read. Thread-safe.
  */
 public final class Recent<K, V> {
     private final SequencedMap<K, V> entries = new LinkedHashMap<>();

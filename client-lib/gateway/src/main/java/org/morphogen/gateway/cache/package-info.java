@@ -1,4 +1,4 @@
-/** A bounded map whose evictions tell nothing of what was read from it. */
+/** A FIFO cache, whose evictions reveal nothing about which entries were read. */
 @NullMarked
 package org.morphogen.gateway.cache;
 

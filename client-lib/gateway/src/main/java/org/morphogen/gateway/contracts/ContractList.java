@@ -8,9 +8,9 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * The contracts that are read in the clear.
+ * The list of public contracts: well-known contracts whose code is read without PIR.
  *
- * @param addresses distinct and ascending, so that the parties cannot tell from which files the list was made
+ * @param addresses distinct and sorted, so that the PIR servers cannot tell which files they came from
  */
 public record ContractList(List<Address> addresses) {
     public static final int MAX_CONTRACTS = 5000;

@@ -14,11 +14,11 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.AddressChecksum;
 
 /**
- * Collects the contracts that one list has for a chain. A refusal never quotes the list, which may be a wrong file with
- * secrets. Not thread-safe.
+ * Collects one chain's contract addresses from one token list. Errors never quote the input, which may be a wrong file
+ * that holds secrets. Not thread-safe.
  */
 final class ListEntries {
-    /** The first that a list has counts: beside "contract", "address" would be a holder. */
+    /** Names of the address field, by priority: if an entry also has "contract", its "address" is a token holder. */
     static final List<String> ADDRESS_FIELDS = List.of("contractaddress", "tokenaddress", "contract", "address");
 
     static final List<String> CHAIN_FIELDS = List.of("chainid", "networkid", "chain", "network");
@@ -26,7 +26,7 @@ final class ListEntries {
     private static final Pattern ADDRESS = Pattern.compile("(?:0[xX])?([0-9a-fA-F]{40})");
     private static final Pattern CHAIN = Pattern.compile("(?:eip155:)?(\\d{1,20})(?:\\.0+)?|0x([0-9a-fA-F]{1,16})");
     private static final Pattern NO_LETTER = Pattern.compile("[^a-z0-9]");
-    /** What lists write for ether itself. */
+    /** Pseudo-addresses that token lists use for native ether. */
     private static final Set<Address> PLACEHOLDERS =
             Set.of(Address.parse("0".repeat(40)), Address.parse("e".repeat(40)));
 
@@ -35,7 +35,7 @@ final class ListEntries {
     private final Set<Address> addresses = new HashSet<>();
     private boolean hasOtherChains;
 
-    /** @param source what messages call the list */
+    /** @param source the token list's name in error messages */
     ListEntries(String source, long chainId) {
         this.source = source;
         this.chainId = chainId;
@@ -45,7 +45,10 @@ final class ListEntries {
         return ADDRESS.matcher(text).matches();
     }
 
-    /** Returns the place of the first of these fields among the names, however they are spelled. */
+    /**
+     * Returns the index in {@code names} of the first of {@code fields} that occurs there, ignoring case and
+     * punctuation.
+     */
     static Optional<Integer> find(List<String> fields, List<String> names) {
         List<String> plain = names.stream()
                 .map(name -> NO_LETTER.matcher(name.toLowerCase(Locale.ROOT)).replaceAll(""))
@@ -53,7 +56,10 @@ final class ListEntries {
         return fields.stream().map(plain::indexOf).filter(place -> place >= 0).findFirst();
     }
 
-    /** Adds an entry, unless it names another chain. Its place is such as "line 3". */
+    /**
+     * Adds a contract, unless it belongs to another chain. {@code place} locates it in error messages, such as "line
+     * 3".
+     */
     void add(String place, String address, Optional<String> chain) {
         if (chain.isPresent() && !isThisChain(place, address, chain.get())) {
             hasOtherChains = true;
@@ -83,14 +89,14 @@ final class ListEntries {
             BigInteger number = id.group(1) == null ? new BigInteger(id.group(2), 16) : new BigInteger(id.group(1));
             return number.equals(BigInteger.valueOf(chainId));
         }
-        // Chains without an EVM go by names, and their addresses have other forms.
+        // A non-numeric chain is accepted only for non-EVM chains, recognised by their different address format.
         if (isAddress(address)) {
             throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
         }
         return false;
     }
 
-    /** Returns what was added; fails if that is nothing. */
+    /** Returns the collected addresses; throws if there are none. */
     List<Address> addresses() {
         if (addresses.isEmpty()) {
             throw refusal(

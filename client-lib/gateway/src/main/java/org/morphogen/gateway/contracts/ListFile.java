@@ -18,7 +18,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.morphogen.failure.FailureReason;
 
-/** Gets the text of a list from a file or a pipe. Not by {@code TextReader}, whose longest line is too short for JSON. */
+/** Reads a token list from a file or a pipe. */
 final class ListFile {
     static final int MAX_BYTES = 8 << 20;
 
@@ -40,7 +40,7 @@ final class ListFile {
     }
 
     private static byte[] bytes(String name, ListEntries entries) {
-        // It is not repeated, since a URL may hold a key.
+        // The error does not echo the URL, which may hold an API key.
         if (TextList.isUrl(name)) {
             throw FailureReason.SETTINGS_INVALID.because(
                     ContractList.FLAG + ": takes a file, not a URL. Download the list, and name the file.");

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param firstRow the index of the line below the header
  */
 record TableList(List<String> lines, int firstRow, char separator, List<String> header) {
-    /** Spaces and quotes, also those that editors and web pages put in, as a part of a character class. */
+    /** The body of a regex character class that matches spaces and quotes, including invisible and typographic ones. */
     static final String PADDING = " \\t\\x1a\\u00a0\\u200b-\\u200f\\u2018-\\u201e\"'`";
 
     private static final int MAX_HEADER_LINE = 32;
@@ -21,7 +21,7 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
     private static final Pattern COMMENT = Pattern.compile("[ \\t\"]*+(?:#(?![,;\\t|\"])|//)");
     private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{40}");
 
-    /** Looks for a header above the first address. */
+    /** Looks for a CSV header in the lines above the first address. */
     static Optional<TableList> find(List<String> lines) {
         for (int i = 0; i < Math.min(lines.size(), MAX_HEADER_LINE); i++) {
             String line = lines.get(i);
@@ -80,7 +80,7 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
         }
     }
 
-    /** Cuts a row into cells as RFC 4180 says. They lose all padding, which neither addresses nor ids have. */
+    /** Splits a CSV row into cells (RFC 4180), and strips all spaces and quotes: addresses and chain ids have none. */
     private static final class Row {
         private final char separator;
         private final List<String> ended = new ArrayList<>();

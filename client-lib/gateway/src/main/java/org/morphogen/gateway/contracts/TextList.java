@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads plain addresses with comments, or hands a text with a header to {@link TableList}. */
+/** Parses a text file of addresses with optional comments. CSV with a header is delegated to {@link TableList}. */
 final class TextList {
     private static final Pattern URL = Pattern.compile("\\s*+[a-zA-Z]++://");
     private static final Pattern COMMENT = Pattern.compile("(?:#|//).*", Pattern.DOTALL);

@@ -1,4 +1,4 @@
-/** The list of public contracts, and how it is read from the files that people have. */
+/** The list of public contracts (those read without PIR), and its parsers for JSON, CSV and plain text. */
 @NullMarked
 package org.morphogen.gateway.contracts;
 

@@ -24,7 +24,10 @@ public final class OwnFiles {
 
     private OwnFiles() {}
 
-    /** Checks a file or folder, and the folder in which it is. For a link, it also checks the target and the target's folder. */
+    /**
+     * Checks the owner and write permissions of a path and its parent folder; for a symlink, also of its target and the
+     * target's parent.
+     */
     public static void require(Path path) throws IOException {
         if (hasOwners(path)) {
             Path real = path.toRealPath();
@@ -37,14 +40,15 @@ public final class OwnFiles {
         }
     }
 
-    /** Checks a folder as {@link #require} does, and all that is in it. */
+    /** Checks the owner and write permissions of a folder, its parent and all its contents. */
     public static void requireTree(Path folder) throws IOException {
         if (!hasOwners(folder)) {
             return;
         }
         require(folder);
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(folder);
-        // What npm has made by the umask does not matter in a folder that others cannot enter.
+        // npm may create world-writable files, depending on the umask. That is harmless if others cannot enter the
+        // folder.
         boolean isOpen =
                 mode.contains(PosixFilePermission.GROUP_EXECUTE) || mode.contains(PosixFilePermission.OTHERS_EXECUTE);
         try (Stream<Path> inside = Files.walk(folder.toRealPath())) {
@@ -59,7 +63,7 @@ public final class OwnFiles {
         }
     }
 
-    /** Checks a folder alone, before a program is put into it. */
+    /** Checks the owner and write permissions of the folder itself, before a program is installed in it. */
     public static void requireFolder(Path folder) throws IOException {
         if (hasOwners(folder)) {
             requireOwner(folder.toRealPath());
@@ -79,7 +83,7 @@ public final class OwnFiles {
         }
     }
 
-    /** Linux tells the id even of a user without a name or a home, as containers have them. */
+    /** Returns the current uid. /proc/self works even for a user without a name or home folder, as in containers. */
     private static int user() throws IOException {
         Path process = Path.of("/proc/self");
         return (Integer) Files.getAttribute(

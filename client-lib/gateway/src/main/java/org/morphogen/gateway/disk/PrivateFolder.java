@@ -13,7 +13,7 @@ public final class PrivateFolder {
 
     private PrivateFolder() {}
 
-    /** Creates the folder, or closes one that is there to others. */
+    /** Creates the folder if it is missing, and sets its mode to 0700 either way. */
     public static Path create(Path folder) throws IOException {
         createIfMissing(folder);
         if (hasModes(folder)) {
@@ -22,7 +22,10 @@ public final class PrivateFolder {
         return folder;
     }
 
-    /** Creates the folder and those above it. Any that is there keeps its mode: the user may have named it. */
+    /**
+     * Creates the folder and its parents with mode 0700. Existing folders keep their mode, since the user may have
+     * chosen them.
+     */
     public static Path createIfMissing(Path folder) throws IOException {
         return hasModes(folder)
                 ? Files.createDirectories(
@@ -35,8 +38,8 @@ public final class PrivateFolder {
     }
 
     /**
-     * Writes a file in such a folder, whole or not at all, for its owner alone. An interrupt, as at shutdown, does not end the
-     * write; the thread is still interrupted afterwards.
+     * Writes a file atomically, readable only by its owner. An interrupt, as at shutdown, does not abort the write; the
+     * thread's interrupt flag is restored afterwards.
      */
     public static void write(Path file, byte[] bytes) throws IOException {
         boolean wasInterrupted = false;

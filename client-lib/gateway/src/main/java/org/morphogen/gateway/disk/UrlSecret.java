@@ -8,13 +8,13 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.morphogen.failure.FailureReason;
 
-/** A secret path for the gateway's URL. It is kept, so that wallets need not be told a new one after each start. */
+/** A secret path for the gateway's URL. It is persisted, so that the URL stays the same across restarts. */
 public final class UrlSecret {
     private static final int BYTES = 16;
 
     private UrlSecret() {}
 
-    /** Returns the secret in the gateway's folder, or a new one; fails with STORAGE_FAILED. */
+    /** Returns the secret stored in the gateway's folder, generating it on first use; fails with STORAGE_FAILED. */
     public static String in(Path folder) {
         Path file = folder.resolve("private/url-secret");
         try {

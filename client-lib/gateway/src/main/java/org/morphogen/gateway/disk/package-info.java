@@ -1,4 +1,4 @@
-/** What the gateway keeps on the user's disk. */
+/** Permissions and secrets of the gateway's data directory. */
 @NullMarked
 package org.morphogen.gateway.disk;
 

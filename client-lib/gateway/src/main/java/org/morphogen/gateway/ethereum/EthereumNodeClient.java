@@ -29,19 +29,23 @@ import org.morphogen.server.ethereum.ReplyTooLargeException;
 import org.morphogen.transport.Route;
 
 /**
- * Sends JSON-RPC calls to an Ethereum node. A reply has at most {@value #MAX_BYTES} bytes unless more is expected, and {@link
- * ReplyMemory} bounds its tree. A failure has the facts that {@link UpstreamFailure} names. Thread-safe.
+ * A JSON-RPC client for an execution client. Replies are limited to {@value #MAX_BYTES} bytes unless the caller expects
+ * more, and {@link ReplyMemory} limits their size once parsed. Exceptions carry the details that
+ * {@link UpstreamFailure} uses to classify them. Thread-safe.
  */
 public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
     private static final long MAX_EXPECTED_BYTES = 512 << 20;
-    /** A relay answers with a hash, or with the reason for its refusal. */
+    /** Maximum size of the reply to a sent transaction, which holds only a hash or an error. */
     private static final long MAX_RELAY_BYTES = 32 << 10;
-    /** Enough for a gateway's whole advice. */
+    /** Maximum length of a quoted error message; enough for the long messages of a Morphogen gateway. */
     private static final int MAX_REASON_CHARS = 1000;
 
-    /** What the receipts of a large block repeat for each log, and the wallet derives. Leaving it out spares two thirds of their memory. */
+    /**
+     * Fields that receipts repeat in every log and that the wallet can recompute. Skipping them saves two thirds of the
+     * memory for a large block.
+     */
     private static final Set<String> DERIVED_FIELDS = Set.of(
             "blockHash", "blockNumber", "blockTimestamp", "transactionHash", "transactionIndex", "logIndex", "removed");
 
@@ -64,7 +68,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         this(url, NodeProxy.NONE);
     }
 
-    /** Does the same behind a proxy, where this client gets a Tor circuit of its own. */
+    /** Creates a client that uses the SOCKS proxy, if one applies to this URL, with a Tor circuit of its own. */
     public EthereumNodeClient(URI url, NodeProxy proxy) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
@@ -134,7 +138,10 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         }
     }
 
-    /** A node may close an idle connection just as it is used again. So a read that gets no reply at all is repeated once. */
+    /**
+     * A server may close an idle keep-alive connection just as it is reused, so a read request that gets no reply at
+     * all is retried once.
+     */
     private Reply post(String json, long maxBytes, boolean mayRepeat, EthereumNodeHttp.StatusReader<Reply> reader)
             throws IOException, InterruptedException {
         AtomicBoolean hasReplied = new AtomicBoolean();

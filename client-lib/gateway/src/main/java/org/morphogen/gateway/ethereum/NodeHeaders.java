@@ -13,12 +13,12 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads state roots from the headers of an Ethereum node that the user trusts, usually the user's own. Waiting for a block that
- * the node lacks does not hold up questions for others. Thread-safe.
+ * Reads state roots from the headers of a trusted execution client, usually the user's own. Waiting for a block that it
+ * does not have yet does not delay requests for other blocks. Thread-safe.
  */
 public final class NodeHeaders implements HeaderSource, AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
-    /** The longest that a question waits for those before it. */
+    /** Maximum time that a header request queues behind earlier ones. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final ReentrantLock asking = new ReentrantLock();
@@ -26,15 +26,15 @@ public final class NodeHeaders implements HeaderSource, AutoCloseable {
     private final Duration timeout;
 
     /**
-     * Reads headers from the node whose JSON-RPC interface has this address.
+     * Reads headers from the execution client at this JSON-RPC URL.
      *
-     * @param timeout how long to wait for a block that the node does not have yet: the parties may know it first
+     * @param timeout how long to wait for a block that it does not have yet, since the PIR servers may be ahead
      */
     public NodeHeaders(URI url, Duration timeout) {
         this(new EthereumNodeClient(url), timeout);
     }
 
-    /** Does the same with a client, which it closes. */
+    /** Reads headers through an existing client, which {@link #close} also closes. */
     public NodeHeaders(EthereumNodeClient node, Duration timeout) {
         this.node = node;
         this.timeout = timeout;

@@ -11,9 +11,10 @@ import org.morphogen.transport.Route;
 import org.morphogen.transport.SocksProxy;
 
 /**
- * Which Ethereum nodes are called through a proxy. No exception holds for a party, whose view could name any address.
+ * Which Ethereum nodes are called through the SOCKS proxy. The exceptions never apply to a PIR server, whose routing
+ * table could point at any address.
  *
- * @param except nodes of the user's own, which are called directly
+ * @param except the user's own nodes, which are called directly
  */
 public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
     public static final NodeProxy NONE = new NodeProxy(Optional.empty(), Set.of());
@@ -48,7 +49,7 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
                 .map(NodeProxy::endpointOf)
                 .toList();
         if (named.isEmpty()) {
-            // The name is not shown: it may be a URL with a password.
+            // The error does not echo the value, which may be a URL with a password.
             String known = nodes.stream()
                     .filter(node -> node.getHost() != null)
                     .map(node -> endpointOf(node).toString())
@@ -79,7 +80,7 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
         return proxy.isPresent() && (node.getHost() == null || !except.contains(endpointOf(node)));
     }
 
-    /** Returns a sentence on who sees the user's address. */
+    /** Returns a sentence for the user on who sees their IP address. */
     public String description() {
         String direct = except.stream().map(Endpoint::toString).sorted().collect(Collectors.joining(", "));
         return proxy.map(socks -> "Every connection goes through the proxy " + socks

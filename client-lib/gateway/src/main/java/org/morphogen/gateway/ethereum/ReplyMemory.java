@@ -17,8 +17,8 @@ import org.morphogen.server.disk.MeteredInputStream;
 import org.morphogen.server.ethereum.ReplyTooLargeException;
 
 /**
- * Reads one reply into a tree, and bounds that tree's memory while it grows. A reply may take a 64th of the heap freely. Beyond
- * that it waits for the process's one turn for large replies, with which it may take two fifths. Closing ends the turn.
+ * Parses one JSON reply while limiting the memory of the parsed tree. Any reply may use 1/64 of the heap. A larger one
+ * waits for the single process-wide permit, and may then use 2/5. Closing releases the permit.
  *
  * <p>One thread reads; another may close meanwhile.
  */
@@ -26,12 +26,12 @@ final class ReplyMemory implements AutoCloseable {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
     private static final long MAX_BYTES_WITHOUT_TURN = HEAP_BYTES / 64;
     private static final long MAX_BYTES = HEAP_BYTES / 5 * 2;
-    /** One character beyond Latin-1 makes a string take two bytes for each. */
+    /** Worst-case bytes per character: one character outside Latin-1 makes Java store the whole string as UTF-16. */
     private static final int CHAR_BYTES = 2;
     /** The parser copies a string three times before it is in the tree. */
     private static final int COPIED_CHAR_BYTES = 3 * CHAR_BYTES;
 
-    /** Up to two thirds of the tokens may be skipped. */
+    /** The token limit is three times what fits in memory, because up to two thirds of the tokens may be skipped. */
     private static final ObjectMapper JSON = BoundedJson.mapper(3 * MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
 
     private static final Semaphore TURN = new Semaphore(1, true);
@@ -39,7 +39,7 @@ final class ReplyMemory implements AutoCloseable {
     private volatile boolean hasTurn;
     private boolean isClosed;
 
-    /** Returns the reply without the members that have these names, or a missing node if it is empty. */
+    /** Parses a JSON reply, dropping the fields named in {@code skipped}. Returns a missing node for an empty body. */
     JsonNode read(InputStream body, Set<String> skipped) throws IOException {
         Estimate estimate = new Estimate();
         try (JsonParser parser = JSON.createParser(new MeteredInputStream(body, estimate))) {
@@ -49,7 +49,7 @@ final class ReplyMemory implements AutoCloseable {
         }
     }
 
-    /** Leaves members out of the tree, and so out of its estimate. */
+    /** A JSON parser that drops the named fields, and deducts them from the memory estimate. */
     private static final class Skipping extends JsonParserDelegate {
         private final Set<String> names;
         private final Estimate estimate;
@@ -75,7 +75,7 @@ final class ReplyMemory implements AutoCloseable {
         }
     }
 
-    /** Hears of each buffer that the parser fills, which is every few kilobytes. */
+    /** Estimates the memory of the JSON tree; updated whenever the parser refills its buffer, every few kilobytes. */
     private final class Estimate implements MeteredInputStream.Meter {
         private LongSupplier tokens = () -> 0;
         private long lastTokens;

@@ -26,13 +26,15 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.morphogen.server.ethereum.HttpTransport;
 import org.morphogen.transport.SocksProxy;
 
-/** HTTP through a SOCKS proxy, which Java's own client would bypass. Two of these share no connection and no TLS session. */
+/**
+ * HTTP through a SOCKS proxy, which the JDK's HttpClient would bypass. Instances share no connection or TLS session.
+ */
 final class SocksHttp implements HttpTransport {
     private final SocksProxy proxy;
     private final Duration backstop;
     private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
 
-    /** A failure before the request has left, with a message for the user. */
+    /** The SOCKS tunnel could not be opened, so the request was never sent. The message is meant for the user. */
     static final class NoTunnelException extends IOException {
         NoTunnelException(String message, Throwable cause) {
             super(message, cause);
@@ -41,7 +43,7 @@ final class SocksHttp implements HttpTransport {
 
     SocksHttp(SocksProxy proxy, String credential, Duration deadline) {
         this.proxy = proxy;
-        // The caller ends an exchange at the deadline, and reports that as a timeout. Jetty must not come first.
+        // The caller enforces the deadline and reports the timeout, so Jetty's own timeouts must fire later.
         this.backstop = deadline.multipliedBy(2);
         Socks5Proxy socks = new Socks5Proxy(
                 proxy.address().getAddress().getHostAddress(), proxy.endpoint().port());
@@ -54,7 +56,8 @@ final class SocksHttp implements HttpTransport {
         client.setHttpCookieStore(new HttpCookieStore.Empty());
         client.setUserAgentField(null);
         LifeCycle.start(client);
-        // Starting has added these. They would unpack bodies without a bound, and answer challenges.
+        // Remove the defaults that Jetty adds on start: unbounded decompression, and replies to authentication
+        // challenges.
         client.getContentDecoderFactories().clear();
         client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
         client.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
@@ -87,7 +90,7 @@ final class SocksHttp implements HttpTransport {
         }
     }
 
-    /** Jetty's messages describe its connections at length, so only a cause's kind is told. */
+    /** Converts a Jetty failure. Its verbose message is dropped in favour of the exception's class name. */
     private IOException failure(Request request, boolean hasTunnel, Throwable cause) {
         if (cause instanceof SSLException tls) {
             return tls;

@@ -7,9 +7,11 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The parts of a node's URL that may be secret. A node may quote them when it refuses a call. Immutable. */
+/**
+ * Redacts the API keys and password of an RPC URL from error messages, in which a provider may echo them. Immutable.
+ */
 final class UrlSecrets {
-    /** Shorter parts of a path or a query, such as v2, are no keys. */
+    /** URL path or query segments shorter than this, such as "v2", are not treated as API keys. */
     private static final int MIN_KEY_CHARS = 8;
 
     private static final Pattern SEPARATORS = Pattern.compile("[/&=]");

@@ -1,4 +1,4 @@
-/** Calls to an execution client, and JSON-RPC's form of a proof. */
+/** A JSON-RPC client for execution clients, and the result types of eth_getProof. */
 @NullMarked
 package org.morphogen.gateway.ethereum;
 

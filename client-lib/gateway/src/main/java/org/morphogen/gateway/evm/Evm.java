@@ -7,31 +7,37 @@ import java.util.List;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.gateway.rpc.Cancellation;
 
-/** Runs calls on this machine. Thread-safe. */
+/** Executes eth_call and related methods locally. Thread-safe. */
 public interface Evm {
-    /** The state at a call's block. All is JSON as the provider's {@code evm/leaves.ts} declares it, and secret. */
+    /**
+     * Supplies the EVM with the accounts, slots and code ("leaves") of one block, in the JSON format of the TypeScript
+     * file {@code evm/leaves.ts}. Must not be logged.
+     */
     interface State {
-        /** Returns the first so many of these leaves, and any others. */
+        /**
+         * Fetches missing state: waits for the first {@code needed} entries, and also returns any others available by
+         * then.
+         */
         ObjectNode read(JsonNode lacks, int needed) throws InterruptedException;
 
-        /** Returns the leaves with which the call begins. */
+        /** Returns the prefetched accounts and slots with which execution starts. */
         default ObjectNode first() throws InterruptedException {
             return JsonNodeFactory.instance.objectNode();
         }
 
-        /** Hears what the call has read in the end. */
+        /** Called when execution has finished, with the accounts, slots and code that it read. */
         default void done(JsonNode read) {}
 
-        /** Tells when the call is to stop. */
+        /** Returns the signal that aborts the call when its RPC client disconnects. */
         default Cancellation cancellation() {
             return new Cancellation();
         }
     }
 
     /**
-     * Answers a method that runs contracts, or {@code warmUp}.
+     * Executes a JSON-RPC method such as eth_call, or the internal method {@code warmUp}.
      *
-     * @param headers that of the call's block, then some of those before it
+     * @param headers the header of the call's block, then its known ancestors, newest first
      */
     JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
             throws InterruptedException;

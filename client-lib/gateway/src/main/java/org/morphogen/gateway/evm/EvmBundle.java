@@ -17,7 +17,7 @@ import org.morphogen.hash.Sha256;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.server.disk.WorkFolder;
 
-/** Finds the EVM's script: a release has it, a clone makes it with npm. */
+/** Locates the EVM's JavaScript bundle. A release ships it; a source checkout builds it with npm. */
 public final class EvmBundle {
     private static final String FILE = "evm.mjs";
     private static final Duration MAX_TIME = Duration.ofMinutes(3);
@@ -25,11 +25,12 @@ public final class EvmBundle {
     private EvmBundle() {}
 
     /**
-     * Returns the script. Fails with UNAVAILABLE if it has to be made and cannot be, and with SETTINGS_INVALID if another
-     * user could have changed it. That of a release is as safe as the jars beside it, and is not checked.
+     * Returns the path of the EVM's JavaScript bundle. Fails with UNAVAILABLE if it cannot be built, and with
+     * SETTINGS_INVALID if another user could have changed it. A release's bundle is as safe as the jars beside it, and
+     * is not checked.
      *
      * @param launcher the script that started this program
-     * @param folder where a clone keeps it, for as long as its sources stay the same
+     * @param folder where a source checkout caches the bundle, keyed by a hash of its sources
      */
     public static Path find(Path launcher, Path folder, Npm.Source packages) {
         Path sources = launcher.toAbsolutePath().resolveSibling("client-lib/typescript");
@@ -71,7 +72,7 @@ public final class EvmBundle {
         Path work = Files.createTempDirectory(made.resolveSibling(""), "making-");
         try (Npm npm = new Npm("npm", packages)) {
             npm.run("its packages", work, MAX_TIME, List.of("sh", script.toString(), work.toString()));
-            // A temporary file is its owner's alone, whatever the umask.
+            // Copy through a temporary file, which gets mode 0600 whatever the umask.
             Path own = Files.createTempFile(work, "evm", ".mjs");
             DurableFile.commit(Files.write(own, Files.readAllBytes(work.resolve(FILE))), made);
         } catch (MorphogenException e) {

@@ -16,15 +16,20 @@ import org.morphogen.gateway.npm.NodeScript;
 import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 
-/** The provider's EVM in a child process; {@code client-lib/typescript/gateway/main.ts} has the protocol. Thread-safe. */
+/**
+ * Runs the TypeScript EVM in a Node.js subprocess. {@code client-lib/typescript/gateway/main.ts} describes the
+ * protocol. Thread-safe.
+ */
 public final class EvmProcess implements Evm, AutoCloseable {
-    /** The forks whose rules it knows. */
+    /** The hard forks that the EVM supports. */
     public static final List<String> FORKS =
             List.of("london", "paris", "shanghai", "cancun", "prague", "osaka", "bpo1", "bpo2", "amsterdam");
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String HEAP_LIMIT = "--max-old-space-size=256";
-    /** A call that runs for long sends signs of life; calls that loop take turns. */
+    /**
+     * Timeout for the subprocess's next message. Long calls do not hit it: they are time-sliced, and send heartbeats.
+     */
     private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 
     private final NodeScript script;
@@ -42,7 +47,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         });
     }
 
-    /** Returns why calls cannot run, if they cannot. */
+    /** Returns why the EVM is unavailable; empty if it is running. */
     public Optional<String> problem() {
         return script.problem();
     }
@@ -76,7 +81,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         }
     }
 
-    /** Reads what the EVM lacks until it sends the request's end. */
+    /** Serves the EVM's requests for missing state until it sends a result or an error, and returns that message. */
     private static JsonNode last(NodeScript.Exchange exchange, State state) throws InterruptedException {
         while (true) {
             JsonNode message = exchange.next(MAX_SILENCE);

@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
     private static final Duration MAX_AGE = Duration.ofDays(14);
-    /** Clients need serve a bootstrap only for the block of a checkpoint, not for any finalized block. */
+    /**
+     * Appended to checkpoint errors. Consensus clients must serve a light client bootstrap only for checkpoint blocks,
+     * not for every finalized block.
+     */
     private static final String ADVICE = " Take a finalized checkpoint root of the last two weeks, as "
             + ConsensusClient.FINALITY_PATH + " gives it, from a source that you trust, and add --checkpoint 0xROOT.";
 
@@ -34,7 +37,7 @@ final class Checkpoints {
     private final Network network;
     private final Path file;
     private final InstantSource clock;
-    /** The checkpoint that this run has taken on the consensus client's word. */
+    /** The checkpoint that this process accepted from the consensus client without verification, if any. */
     private volatile Optional<Bytes32> trusted = Optional.empty();
 
     Checkpoints(HeliosSettings settings, Network network, Path folder, InstantSource clock) {
@@ -46,10 +49,12 @@ final class Checkpoints {
     }
 
     /**
-     * Returns the user's checkpoint, or else the one that was kept. If the user names none and no recent one was kept, returns the
-     * consensus client's. The client cannot bring that about by withholding a recent one.
+     * Returns the user's checkpoint, or else the one saved by the last run. Falls back to the consensus client's only
+     * if the user gave none and no recent one is saved; the client cannot force that fallback by withholding a
+     * bootstrap.
      *
-     * @throws MorphogenException SETTINGS_INVALID if the user's is too old; UNAVAILABLE if the client does not serve what is needed
+     * @throws MorphogenException SETTINGS_INVALID if the user's checkpoint is too old; UNAVAILABLE if the consensus
+     *     client does not serve the bootstrap
      */
     Bytes32 choose() throws InterruptedException {
         boolean isWithheld = false;
@@ -91,7 +96,9 @@ final class Checkpoints {
         }
     }
 
-    /** Returns a warning if this run has begun with a checkpoint on the consensus client's word. */
+    /**
+     * Returns a warning for the user if Helios started from an unverified checkpoint supplied by the consensus client.
+     */
     Optional<String> caveat() {
         return trusted.map(root -> "Helios began with the checkpoint " + root
                 + ", which was trusted on the word of the consensus client (--consensus). Unless that client is your own,"
@@ -115,7 +122,10 @@ final class Checkpoints {
         return time.isAfter(clock.instant().minus(MAX_AGE));
     }
 
-    /** A checkpoint is older than its file, so an old file needs no question to a client that may have pruned the block. */
+    /**
+     * Returns the saved checkpoint, unless its file's age already shows that it has expired. That avoids asking the
+     * consensus client for a block that it may have pruned.
+     */
     private Optional<Bytes32> recentlyKept() {
         try {
             return isRecent(Files.getLastModifiedTime(file).toInstant())
@@ -126,7 +136,7 @@ final class Checkpoints {
         }
     }
 
-    /** Keeps a block that Helios has seen finalized, for the next start. */
+    /** Saves a finalized block root as the checkpoint for Helios's next start. */
     void keep(Bytes32 root) {
         try {
             if (!recentlyKept().equals(Optional.of(root))) {

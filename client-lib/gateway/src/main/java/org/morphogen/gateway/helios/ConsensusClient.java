@@ -22,7 +22,7 @@ import org.morphogen.server.ethereum.EthereumNodeUrl;
 record ConsensusClient(EthereumNodeUrl url) {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final long MAX_BYTES = 1 << 20;
-    /** A bootstrap lists 512 keys. */
+    /** The JSON token limit leaves room for a light client bootstrap, with its 512 sync committee keys. */
     private static final ObjectMapper JSON = BoundedJson.mapper(10_000);
 
     private static final int LEAVES = 8;

@@ -16,7 +16,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.server.ethereum.PrintableText;
 
-/** The unmodified light client Helios in a process of its own. It is asked for headers alone. Thread-safe. */
+/** Runs the unmodified Helios light client in a subprocess, and uses it only for block headers. Thread-safe. */
 public final class Helios implements TrustedSource, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_REASON_CHARS = 300;
@@ -66,7 +66,9 @@ public final class Helios implements TrustedSource, AutoCloseable {
         return "the light client Helios (--consensus)";
     }
 
-    /** Returns a warning for the user once Helios has begun with a checkpoint on the consensus client's word. */
+    /**
+     * Returns a warning for the user if Helios started from an unverified checkpoint supplied by the consensus client.
+     */
     @Override
     public Optional<String> caveat() {
         return checkpoints.caveat();
@@ -79,7 +81,7 @@ public final class Helios implements TrustedSource, AutoCloseable {
 
     @Override
     public Optional<Block> block(String name) throws InterruptedException {
-        // Helios knows no safe block; a finalized one is safe.
+        // Helios does not support the "safe" tag, so use the stronger "finalized".
         String asked = name.equals("safe") ? "finalized" : name;
         try (NodeScript.Exchange exchange =
                 script.ask(JsonNodeFactory.instance.objectNode().put("block", asked))) {

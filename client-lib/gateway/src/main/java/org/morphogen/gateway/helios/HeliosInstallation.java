@@ -31,7 +31,8 @@ final class HeliosInstallation {
     static void install(Path folder, Npm.Source packages) {
         try {
             OwnFiles.requireTree(PrivateFolder.createIfMissing(folder));
-            // Closes a folder of an earlier release, in which npm would leave files open by the umask.
+            // Restrict a folder left by an earlier release to its owner: npm's files may be writable by others,
+            // depending on the umask.
             PrivateFolder.create(folder);
         } catch (IOException e) {
             throw failed(folder, e, "");

@@ -9,15 +9,15 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Decides who may call. Programs and extensions may; web pages may not, unless the user has named their origin. A page that calls
- * localhost has another origin, and one whose name was made to lead to localhost names itself as the host.
+ * Decides who may call the gateway. Programs and browser extensions may; web pages only if the user has allowed their
+ * origin. The Origin header exposes cross-origin requests, and the Host header exposes DNS rebinding.
  *
- * @param host where the server listens
- * @param secret the first segment of the path, if only those who know it may call
- * @param origins whose pages may send JSON-RPC
+ * @param host the host on which the server listens
+ * @param secret the first path segment that callers must know, if any
+ * @param origins the web origins that may send JSON-RPC
  */
 public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> origins) {
-    /** Names that no web page can have: localhost, and addresses. */
+    /** Host names that DNS rebinding cannot produce: localhost and IP literals. */
     private static final String NO_PAGE = "localhost|[0-9.]+|.*:.*";
 
     private static final String EXTENSION = "[a-z-]+-extension://.*";
@@ -27,9 +27,9 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
     enum Caller {
         /** A program, an extension, or the user at a browser's address bar. */
         PROGRAM,
-        /** The button on the gateway's own page. */
+        /** The form on the gateway's own status page, whose button resumes paused lookups. */
         BUTTON,
-        /** A page of an origin that the user has named. */
+        /** A web page whose origin is allowed by --allow-origin. */
         ALLOWED_PAGE,
         OTHER_PAGE
     }
@@ -60,7 +60,10 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
         return origin.matches(EXTENSION) ? Caller.PROGRAM : Caller.OTHER_PAGE;
     }
 
-    /** A page's image or script comes without an origin, and would tell the page that there is a gateway. */
+    /**
+     * Detects another site loading this URL as an image or script. Such requests have no Origin header, and a response
+     * would reveal that a gateway is running.
+     */
     private static boolean isEmbedded(Request request) {
         HttpFields headers = request.getHeaders();
         return request.getMethod().equals("GET")

@@ -10,10 +10,7 @@ import java.util.stream.Collectors;
 import org.morphogen.server.metrics.Health;
 import org.morphogen.server.metrics.MonitoringPage;
 
-/**
- * What browsers and monitoring read: a page that says what this is, whether the gateway runs and whether it can answer, and
- * metrics. Thread-safe.
- */
+/** Serves the status page, the liveness and readiness probes, and the Prometheus metrics. Thread-safe. */
 public final class BrowserPages {
     private static final int OK = 200;
 
@@ -22,7 +19,7 @@ public final class BrowserPages {
     private final PrometheusMeterRegistry registry;
     private final Health health;
 
-    /** @param url the address for wallets */
+    /** @param url the RPC URL that the status page shows */
     public BrowserPages(GatewayStatus status, Supplier<URI> url, PrometheusMeterRegistry registry) {
         this.status = status;
         this.url = url;
@@ -40,12 +37,12 @@ public final class BrowserPages {
         };
     }
 
-    /** Returns whether a path is that of a health probe. Unlike the metrics, these do not tell when a wallet calls. */
+    /** Returns whether a path is a health probe. Unlike the metrics, probes do not reveal when a wallet is active. */
     boolean isProbe(String path) {
         return health.pages().containsKey(path);
     }
 
-    /** Does what the page's button says. */
+    /** Handles the status page's button, which ends the backoff after a corrupt PIR response. */
     public void resume() {
         status.resume();
     }

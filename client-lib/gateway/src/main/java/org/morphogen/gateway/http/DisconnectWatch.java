@@ -23,7 +23,7 @@ final class DisconnectWatch {
         this.scheduler = request.getComponents().getScheduler();
     }
 
-    /** Begins to watch a request that was read to its end. */
+    /** Starts watching for a disconnect. The request's body must have been read completely. */
     static DisconnectWatch start(Request request) {
         DisconnectWatch watch = new DisconnectWatch(request);
         watch.pollLater();
@@ -60,7 +60,10 @@ final class DisconnectWatch {
         }
     }
 
-    /** Returns whether the connection can take further requests: not if a byte of a pipelined one was read here. */
+    /**
+     * Stops watching, and returns whether the connection is reusable. It is not if polling consumed a byte of a
+     * pipelined request.
+     */
     synchronized boolean stop() {
         isStopped = true;
         return !hasTakenInput;

@@ -3,20 +3,20 @@ package org.morphogen.gateway.http;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** What a gateway says of itself, on its page, at /readyz and in its log. Thread-safe. */
+/** The status that a gateway reports on its web page, at /readyz and in its log. Thread-safe. */
 public interface GatewayStatus {
-    /** Returns which chain this is and whose word answers are, then what wallets cannot do; a sentence each. */
+    /** Returns sentences for the user: which chain is served, who is trusted, and which features are unavailable. */
     List<String> description();
 
-    /** Returns the sentences about how far the chain is. */
+    /** Returns a text for the user with the latest block number, and that of each PIR server. */
     String progress();
 
-    /** Returns what is wrong, by topics that stay the same while it lasts. */
+    /** Returns a message for each current problem, keyed by a topic that is stable while the problem lasts. */
     SequencedMap<String, String> problems();
 
-    /** Returns whether lookups wait in the back-off after a wrong seal. */
+    /** Returns whether PIR lookups are paused by the backoff that follows a response with a bad checksum. */
     boolean isBackingOff();
 
-    /** Ends that back-off, because the user says so. */
+    /** Ends the backoff that follows a corrupt PIR response. Call only at the user's request. */
     void resume();
 }

@@ -25,11 +25,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpHandler extends Handler.Wrapper {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
-    /** How much of a refused request is read and dropped. */
+    /** Maximum number of bytes drained from a rejected request's body. */
     private static final int MAX_DROPPED_BYTES = 32 << 20;
 
     private static final int PIECE_BYTES = 8 << 10;
-    /** A request that has come for longer is refused. One of which nothing comes is ended by the server's idle timeout. */
+    /**
+     * Maximum time to receive a request's body. A stalled connection is closed by the server's idle timeout instead.
+     */
     private static final Duration MAX_TIME = Duration.ofSeconds(10);
 
     private static final Duration PREFLIGHT_AGE = Duration.ofMinutes(10);
@@ -109,7 +111,7 @@ public final class HttpHandler extends Handler.Wrapper {
     }
 
     private static void addBrowserHeaders(Request request, Response response, Caller caller) {
-        // In a frame, another page could trick the user into pressing the button.
+        // Forbid framing, to prevent clickjacking of the status page's button.
         response.getHeaders()
                 .put("Content-Security-Policy", "frame-ancestors 'none'")
                 .put("X-Frame-Options", "DENY")
@@ -122,7 +124,9 @@ public final class HttpHandler extends Handler.Wrapper {
         }
     }
 
-    /** A public page that calls localhost needs the header of Private Network Access too. */
+    /**
+     * Answers a CORS preflight, including the Private Network Access header that a public site needs to call localhost.
+     */
     private static void answerPreflight(Response response, Callback callback) {
         response.setStatus(HttpStatus.NO_CONTENT_204);
         response.getHeaders()
@@ -146,7 +150,7 @@ public final class HttpHandler extends Handler.Wrapper {
         Request.addCompletionListener(request, _ -> share.close());
         try {
             byte[] body = read(request, share);
-            // A call may take long as long as waves are answered; it has a limit of its own.
+            // Ignore the idle timeout: a call may wait long for PIR lookups, and has its own timeout.
             request.addIdleTimeoutListener(_ -> false);
             send(response, callback, HttpStatus.OK_200, JSON, answer(body, share, request, response));
         } catch (RefusedException e) {
@@ -184,7 +188,7 @@ public final class HttpHandler extends Handler.Wrapper {
                 throw RefusedException.tooSlow(MAX_TIME);
             }
             share.add(piece, count);
-            // A wait for memory is not the caller's slowness.
+            // Time spent waiting for memory does not count against the sender's deadline.
             deadline += System.nanoTime() - arrived;
         }
         return share.request();
@@ -196,8 +200,9 @@ public final class HttpHandler extends Handler.Wrapper {
     }
 
     /**
-     * Waits until a refused request has arrived: a connection that is closed while its other end still sends is reset, and the
-     * answer would be lost. Who sends without end is cut off. Who asks before sending is answered at once.
+     * Drains a rejected request's body, up to a size and time limit. Closing while the client still sends would reset
+     * the connection and lose the response. Skipped for "Expect: 100-continue", where the client has not started
+     * sending.
      */
     private static void dropRest(Request request) {
         if (request.getHeaders().contains(HttpHeader.EXPECT)) {
@@ -222,7 +227,7 @@ public final class HttpHandler extends Handler.Wrapper {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A connection over which something was refused is not used again: more of the request may come. */
+    /** Sends a response. Any status but 200 closes the connection, since part of the request may still be unread. */
     private static void send(Response response, Callback callback, int status, String type, byte[] body) {
         response.setStatus(status);
         if (status != HttpStatus.OK_200) {

@@ -8,7 +8,9 @@ import org.eclipse.jetty.websocket.api.StatusCode;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcError;
 
-/** A request is not read to its end. Its caller gets a JSON-RPC error without an id, and the connection is closed. */
+/**
+ * Rejects a request before it is parsed. The client gets a JSON-RPC error without an id, and the connection is closed.
+ */
 final class RefusedException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

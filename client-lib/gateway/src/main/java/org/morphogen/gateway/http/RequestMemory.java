@@ -8,14 +8,16 @@ import org.morphogen.gateway.rpc.BoundedJson;
 import org.morphogen.gateway.rpc.JsonRpc;
 
 /**
- * The memory that all connections share for requests, and for the answers of batches. A request waits for its share, and small
- * ones have their own, so that large ones which arrive slowly hold up none of them. Answers do not wait: they are in memory
- * already. Thread-safe.
+ * The memory budget that all connections share for requests and batch responses. A request waits for its reservation.
+ * Small requests have a separate pool, so that slow large uploads cannot block them. Responses never wait, since they
+ * are already in memory. Thread-safe.
  */
 public final class RequestMemory {
-    /** So much of a request is read, and so many answers are kept, without a share. */
+    /** Number of bytes of a request, and of a batch's responses, that may be buffered without reserving memory. */
     static final int SMALL_BYTES = 64 << 10;
-    /** A request is in memory as it was received, as one array, and as the strings of its tree. */
+    /**
+     * A request is in memory several times: in the growing receive buffer, as one array, and as parsed JSON strings.
+     */
     private static final int COPIES = 4;
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -29,11 +31,13 @@ public final class RequestMemory {
         this(Runtime.getRuntime().maxMemory(), MAX_WAIT);
     }
 
-    /** However small the heap is, one request and one batch of the largest size fit. */
+    /**
+     * Sizes the pools as fractions of the heap, but always large enough for one request and one batch of maximum size.
+     */
     RequestMemory(long heapBytes, Duration maxWait) {
         this.small = pool(heapBytes / 16, estimate(SMALL_BYTES, SMALL_BYTES));
         this.large = pool(heapBytes / 8, estimate(JsonRpc.MAX_REQUEST_BYTES, JsonRpc.MAX_REQUEST_BYTES));
-        // Answers are copied up to three times before they are sent.
+        // This pool is small because responses are copied up to three times before they are sent.
         this.answers = pool(heapBytes / 16, JsonRpc.MAX_BATCH_ANSWER_BYTES);
         this.maxWait = maxWait;
     }
@@ -46,7 +50,7 @@ public final class RequestMemory {
         return COPIES * bytes + BoundedJson.TOKEN_BYTES * Math.min(tokens, JsonRpc.MAX_REQUEST_TOKENS);
     }
 
-    /** Returns an upper bound on the number of tokens: each but the first follows on a separator, or ends what one began. */
+    /** Returns an upper bound on the number of JSON tokens, by counting opening brackets, commas and colons. */
     private static int maxTokens(byte[] request) {
         int tokens = 1;
         for (byte one : request) {
@@ -55,12 +59,12 @@ public final class RequestMemory {
         return Math.min(tokens, request.length);
     }
 
-    /** @param length that the request states, or -1 */
+    /** @param length the request's Content-Length, or -1 if unknown */
     Share open(long length) {
         return new Share(length < 0 ? JsonRpc.MAX_REQUEST_BYTES : (int) Math.min(length, JsonRpc.MAX_REQUEST_BYTES));
     }
 
-    /** One request, from its first byte until its answer is sent. Thread-safe. */
+    /** The memory reserved for one request, from its first byte until its response is sent. Thread-safe. */
     final class Share implements AutoCloseable {
         private final int maxBytes;
         private ByteArrayOutputStream received = new ByteArrayOutputStream();
@@ -85,7 +89,7 @@ public final class RequestMemory {
             received.write(piece, 0, count);
         }
 
-        /** Returns the whole request once there is room for its tree. */
+        /** Waits until there is enough memory to parse the request, and returns its body. */
         synchronized byte[] request() throws RefusedException, InterruptedException {
             byte[] request = received.toByteArray();
             received = new ByteArrayOutputStream();
@@ -107,7 +111,7 @@ public final class RequestMemory {
             return bytes;
         }
 
-        /** Returns whether there is room for so many more bytes of a batch's answers, and takes it. */
+        /** Reserves memory for additional bytes of a batch's responses; returns false if none is available. */
         synchronized boolean holdsAnswer(int bytes) {
             int more = Math.clamp(answerBytes + bytes - SMALL_BYTES, 0, bytes);
             if (isClosed || !answers.tryAcquire(more)) {

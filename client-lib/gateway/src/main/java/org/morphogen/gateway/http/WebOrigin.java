@@ -12,7 +12,9 @@ public record WebOrigin(String text) {
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("http", 80, "https", 443);
     private static final int MAX_PORT = 65_535;
 
-    /** Takes upper case, a default port and a trailing slash too. Fails with SETTINGS_INVALID for what is no origin. */
+    /**
+     * Normalises upper case, a default port and a trailing slash. Fails with SETTINGS_INVALID for an invalid origin.
+     */
     public WebOrigin {
         URI url = parse(text.toLowerCase(Locale.ROOT));
         Integer defaultPort = DEFAULT_PORTS.get(String.valueOf(url.getScheme()));

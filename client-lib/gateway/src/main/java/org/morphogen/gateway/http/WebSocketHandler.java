@@ -29,7 +29,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final Subscriptions subscriptions;
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
-    /** The message that is arriving. */
+    /** The buffer of the partially received WebSocket message, if any. */
     private final AtomicReference<Optional<RequestMemory.Share>> arriving = new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
@@ -42,7 +42,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
                 new Subscriptions(feeds, message -> send(message.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Returns a handler that turns requests for a WebSocket into one, and passes all others on. */
+    /** Returns a handler that performs WebSocket upgrades, and passes all other requests on. */
     public static Handler.Wrapper handler(
             Server server, JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
         return WebSocketUpgradeHandler.from(server, container -> {
@@ -79,8 +79,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     /**
-     * Takes a message in pieces, so that a large one waits for memory before it is read. The next piece is read once this returns,
-     * so a connection with too many calls has to wait too.
+     * Receives a message in fragments, so that a large one waits for memory before it is read. Jetty reads the next
+     * fragment only after this returns, which also applies backpressure to a connection with too many calls.
      */
     @Override
     public void onWebSocketPartialText(String piece, boolean isLast) {
@@ -126,7 +126,10 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         });
     }
 
-    /** The error has no id, so only the end of the connection tells a library that its call gets no answer. */
+    /**
+     * Sends the error and closes the WebSocket. The error has no JSON-RPC id, so a client library would otherwise keep
+     * waiting for its response.
+     */
     private void refuse(RefusedException refusal) {
         end();
         try {

@@ -1,4 +1,4 @@
-/** Takes requests over HTTP and WebSocket, decides who may call, and serves the page and the metrics. */
+/** The HTTP and WebSocket server: access control, request limits, the status page and metrics. */
 @NullMarked
 package org.morphogen.gateway.http;
 

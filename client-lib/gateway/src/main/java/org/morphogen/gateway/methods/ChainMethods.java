@@ -24,8 +24,8 @@ import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The methods about blocks, transactions, logs and fees. Others are asked for whole blocks alone, so they do not learn
- * what is looked for. All other methods are passed on. Thread-safe.
+ * The JSON-RPC methods for blocks, transactions, logs and fees. Only whole blocks are fetched, so that servers do not
+ * learn which transaction or log is wanted. Other methods are delegated. Thread-safe.
  */
 public final class ChainMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -37,7 +37,7 @@ public final class ChainMethods implements RpcMethods {
     private final Optional<Relay> relay;
     private final RpcMethods others;
 
-    /** Without a relay, its method is refused. */
+    /** If {@code relay} is empty, eth_sendRawTransaction is refused. */
     public ChainMethods(NamedBlocks names, History history, Optional<Relay> relay, RpcMethods others) {
         this.names = names;
         this.history = history;

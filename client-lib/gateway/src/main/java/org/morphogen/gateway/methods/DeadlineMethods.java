@@ -15,13 +15,19 @@ import org.morphogen.gateway.blocks.WaitingRequests;
 import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcMethods;
 
-/** Fails a request for history that the upstream's rate limit holds up for too long, while its work goes on. Thread-safe. */
+/**
+ * Times out requests for blocks, transactions and logs that the upstream RPC provider's rate limit delays too long. The
+ * fetch continues in the background. Thread-safe.
+ */
 public final class DeadlineMethods implements RpcMethods {
     private static final Pattern OF_HISTORY =
             Pattern.compile("eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter).*|feeHistory)");
     private static final int MAX_OPEN_POLLS = 256;
 
-    /** A filter moves on by what this work finds. So all its polls wait for it, and exactly one takes the result. */
+    /**
+     * An eth_getFilterChanges in progress. It advances the filter's cursor, so all polls of that filter share it, and
+     * exactly one receives the result.
+     */
     private record Poll(Supplier<CompletableFuture<JsonNode>> work, AtomicBoolean isTaken) {}
 
     private final Upstream upstream;

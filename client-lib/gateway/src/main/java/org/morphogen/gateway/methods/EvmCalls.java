@@ -26,13 +26,13 @@ import org.morphogen.gateway.state.WarmUpRunner;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
-/** Has the EVM run a call or warm-ups, and reads from the parties what it lacks. Thread-safe. */
+/** Runs calls in the local EVM, and fetches the state that it needs from the PIR servers. Thread-safe. */
 public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    /** BLOCKHASH reaches back so far. */
+    /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
     private static final int MAX_ANCESTORS = 256;
 
-    /** Answers a method that runs contracts. */
+    /** Answers eth_call, eth_estimateGas, eth_createAccessList or eth_simulateV1. */
     public JsonNode answer(String method, Parameters parameters, BlockInfo block, Reading reading)
             throws InterruptedException {
         List<BlockHeader> headers = new ArrayList<>(List.of(names.header(block)));
@@ -44,7 +44,10 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         return evm.answer(method, values, headers, new CallState(reading));
     }
 
-    /** A warm-up gets no older headers: which ones are at hand depends on what the wallet has asked. */
+    /**
+     * Runs fixed calls to find the state that each public contract reads for every user. These reads bypass PIR, so the
+     * EVM gets no ancestor headers: which ones are cached depends on the user's requests.
+     */
     @Override
     public Map<Address, List<Leaf>> warmUp(
             List<Address> contracts, BlockInfo block, Function<List<Leaf>, Map<Leaf, Value>> read)
@@ -60,14 +63,17 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
 
     private static final class CallState implements Evm.State {
         private final Reading reading;
-        /** What the call will probably need, and has not got. */
+        /** State to prefetch: the call will probably read it, and has not received it yet. */
         private final Set<Leaf> likely = new LinkedHashSet<>();
 
         CallState(Reading reading) {
             this.reading = reading;
         }
 
-        /** With all that it read last time, a call mostly runs once. The EVM mostly has the code still. */
+        /**
+         * Prefetches the accounts and slots that the same call read last time, so that one execution usually suffices.
+         * Code is left out, since the EVM usually has it cached.
+         */
         @Override
         public ObjectNode first() throws InterruptedException {
             List<Leaf> remembered = reading.remembered();
@@ -90,7 +96,10 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
                     Stream.concat(leaves.stream(), likely.stream()).toList()));
         }
 
-        /** Hands each public contract's warm-up over with its account. */
+        /**
+         * Encodes state for the EVM. Each public contract's account comes with the state prefetched by its warm-up
+         * calls.
+         */
         private ObjectNode json(Map<Leaf, Value> found) {
             likely.removeAll(found.keySet());
             ObjectNode json = EvmCalls.json(found);

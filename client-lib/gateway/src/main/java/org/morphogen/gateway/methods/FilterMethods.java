@@ -17,11 +17,11 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
-/** The methods for filters. Every other method that gets this far is refused. Thread-safe. */
+/** The JSON-RPC filter methods. As the last handler in the chain, it refuses all other methods. Thread-safe. */
 public final class FilterMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MAX_FILTERS = 256;
-    /** A filter that nobody has asked for in this time is gone, as at geth. */
+    /** A filter expires if it is not polled for this long, as in geth. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private final NamedBlocks names;
@@ -65,7 +65,7 @@ public final class FilterMethods implements RpcMethods {
         };
     }
 
-    /** Opens the filter that eth_subscribe names. */
+    /** Opens the event source (newHeads or logs) for an eth_subscribe request. */
     public Filter ofSubscription(Parameters parameters) throws InterruptedException {
         JsonNode logs = Parameters.isAbsent(parameters.at(1)) ? JSON.objectNode() : parameters.at(1);
         return switch (parameters.at(0).asText()) {
@@ -89,7 +89,7 @@ public final class FilterMethods implements RpcMethods {
         return Optional.ofNullable(installed.getIfPresent(id.asText())).orElseThrow(FilterMethods::notFound);
     }
 
-    /** Libraries install a filter anew after these words. */
+    /** Client libraries match this exact message to reinstall an expired filter. */
     private static RpcError notFound() {
         return RpcError.failed("filter not found");
     }

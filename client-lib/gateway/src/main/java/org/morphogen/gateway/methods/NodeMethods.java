@@ -10,7 +10,7 @@ import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The methods about the node itself. All others are passed on. Thread-safe. */
+/** The JSON-RPC methods about the endpoint itself, such as eth_chainId. Other methods are delegated. Thread-safe. */
 public record NodeMethods(long chainId, ChainHead head, RpcMethods others) implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 

@@ -32,7 +32,10 @@ import org.morphogen.gateway.state.Value;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The methods about the state, which only the parties are asked for. All others are passed on. Thread-safe. */
+/**
+ * The JSON-RPC methods that read state, which comes only from the PIR servers. Other methods are delegated.
+ * Thread-safe.
+ */
 public final class StateMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -93,7 +96,10 @@ public final class StateMethods implements RpcMethods {
         };
     }
 
-    /** Answers at a block. If the parties have left the latest one meanwhile, it begins anew; that depends on the chain alone. */
+    /**
+     * Runs a state read at the named block. A read of "latest" is retried if the PIR servers have moved off that block
+     * meanwhile. The retry depends only on the chain, so it reveals nothing about the read.
+     */
     private JsonNode at(BlockName name, Reading reading, AtBlock read) throws InterruptedException {
         boolean namesLatest = name == BlockName.Tag.LATEST;
         try (reading) {
@@ -105,7 +111,7 @@ public final class StateMethods implements RpcMethods {
                     chosen.requireFresh();
                     return result;
                 } catch (RpcError e) {
-                    // A revert at a stale block is an answer too.
+                    // A revert is a result too, so it must not be returned from a stale block either.
                     chosen.requireFresh();
                     throw e;
                 } catch (MorphogenException e) {
@@ -206,7 +212,7 @@ public final class StateMethods implements RpcMethods {
         JsonNode keys = parameters.at(1);
         for (int i = 0; i < keys.size(); i++) {
             ProvenSlot slot = found.get(1 + i).provenSlot();
-            // As nodes do: a key that was given as a number comes back as one.
+            // As execution clients do, echo a storage key shorter than 32 bytes as a quantity.
             boolean isNumber = keys.path(i).asText().length() <= 2 * Bytes32.LENGTH;
             storage.addObject()
                     .put(

@@ -17,7 +17,7 @@ import org.morphogen.gateway.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The subscriptions of one WebSocket. All other methods are passed on. Thread-safe. */
+/** Handles eth_subscribe and eth_unsubscribe for one WebSocket connection. Thread-safe. */
 public final class Subscriptions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -28,14 +28,14 @@ public final class Subscriptions implements AutoCloseable {
     private final Map<String, Thread> running = new HashMap<>();
     private boolean isClosed;
 
-    /** Where notifications come from. */
+    /** Creates the event feeds behind subscriptions. */
     public interface Source {
-        /** Opens the filter that eth_subscribe names. */
+        /** Opens the event source (newHeads or logs) for an eth_subscribe request. */
         Changes open(Parameters parameters) throws InterruptedException;
     }
 
     public interface Changes {
-        /** Waits a while for a new block, and returns what is new. */
+        /** Waits for a new block, and returns its notifications; none on timeout. */
         List<JsonNode> next() throws InterruptedException;
     }
 
@@ -45,9 +45,9 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     /**
-     * Returns the methods for one message.
+     * Adds eth_subscribe and eth_unsubscribe to the methods that handle one WebSocket message.
      *
-     * @param answered ends when the message's answer is sent: a caller must know a subscription's id before it hears of it
+     * @param answered released once the response is sent, so that no notification precedes its subscription's id
      */
     public RpcMethods around(RpcMethods others, CountDownLatch answered) {
         return (method, parameters) -> switch (method) {
@@ -92,7 +92,10 @@ public final class Subscriptions implements AutoCloseable {
         }
     }
 
-    /** A filter loses nothing by a failure. */
+    /**
+     * Returns the next notifications, or none on failure. Nothing is lost, since a failed poll does not advance the
+     * filter.
+     */
     private static List<JsonNode> next(Changes changes) throws InterruptedException {
         try {
             return changes.next();

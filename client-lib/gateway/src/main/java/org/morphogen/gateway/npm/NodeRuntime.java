@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An installed Node.js, and how it runs a script with few rights: under its permission model, and without the environment's
- * secrets. That guards against a package's mistakes and plain misdeeds. Node.js does not promise that it confines malicious code.
+ * An installed Node.js that runs scripts with least privilege: under its permission model, and with a filtered
+ * environment. That guards against buggy or crudely malicious packages; Node.js does not promise a secure sandbox.
  *
- * @param program the binary itself. A version manager's shim would need the whole environment
- * @param flags the options that this version knows
+ * @param program the real binary, since a version manager's shim would need the whole environment
+ * @param flags the permission flags that this version supports
  */
 record NodeRuntime(String program, Set<String> flags) {
     private static final Duration MAX_TIME = Duration.ofSeconds(30);
@@ -27,7 +27,7 @@ record NodeRuntime(String program, Set<String> flags) {
     private static final String QUESTION = "'" + MARK + "' + JSON.stringify([process.execPath, ...['--permission',"
             + " '--experimental-permission', '--allow-net'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag))])";
 
-    /** What the binary may need to start at all. */
+    /** Environment variables that the Node.js binary may need in order to start. */
     private static final Pattern LOADER_VARIABLES =
             Pattern.compile("(DY)?LD_LIBRARY_PATH|NIX_LD(_LIBRARY_PATH)?|(?i:SystemRoot)");
 
@@ -37,10 +37,11 @@ record NodeRuntime(String program, Set<String> flags) {
     private static final Pattern NETWORK_OPTIONS = Pattern.compile("--use-(env-proxy|(openssl|system|bundled)-ca)");
 
     /**
-     * Asks a program what it is. Fails with an IOException unless it is Node.js with a permission model, which came with version 20.
+     * Runs Node.js to learn its real path and supported flags. Throws an IOException unless it has the permission model
+     * (version 20 or newer).
      *
-     * @param node name or path
-     * @param folder where it runs; version managers choose by that
+     * @param node the program's name or path
+     * @param folder the working directory, by which version managers choose a version
      */
     static NodeRuntime find(String node, Path folder) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(node, "-p", QUESTION)
@@ -52,7 +53,7 @@ record NodeRuntime(String program, Set<String> flags) {
             if (!process.waitFor(MAX_TIME)) {
                 throw new IOException("node does not answer");
             }
-            // Only what is there is read: a child of the shim may still hold the pipe open.
+            // Read only the available bytes: a child process of a version manager's shim may still hold the pipe open.
             byte[] printed = output.readNBytes(Math.min(output.available(), MAX_OUTPUT_BYTES));
             return parse(new String(printed, StandardCharsets.UTF_8));
         } finally {
@@ -72,9 +73,9 @@ record NodeRuntime(String program, Set<String> flags) {
         return new NodeRuntime(said.getFirst(), Set.copyOf(said.subList(1, said.size())));
     }
 
-    /** Returns what starts a script. It gets no more of the environment than it needs. */
+    /** Builds the command that runs a script with minimal permissions and environment variables. */
     ProcessBuilder command(NodeScript.Launch launch, Map<String, String> environment) throws IOException {
-        // Node.js follows links before it asks for permission.
+        // Node.js resolves symlinks before it checks permissions.
         Path script = launch.script().toRealPath();
         List<String> command = new ArrayList<>(List.of(
                 program,

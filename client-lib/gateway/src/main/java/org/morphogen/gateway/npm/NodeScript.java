@@ -49,15 +49,17 @@ public final class NodeScript implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * What to run, and what it may do. It may write no file and start no process.
+     * A script to run, and its permissions. It may never write files or start processes.
      *
-     * @param readable the script itself, or the folder with all that it imports
-     * @param options of {@code node}
-     * @param settings the first line of input
+     * @param readable the only path that it may read: the script itself, or the folder with its imports
+     * @param options command-line options for {@code node}
+     * @param settings sent as the first line of input
      */
     public record Launch(Path script, Path readable, boolean usesNetwork, List<String> options, JsonNode settings) {}
 
-    /** Makes what a start needs. Fails with a MorphogenException that says what to do. */
+    /**
+     * Installs or builds the script before each start. Fails with a MorphogenException that tells the user what to do.
+     */
     public interface Preparation {
         Launch prepare() throws InterruptedException;
     }
@@ -71,7 +73,7 @@ public final class NodeScript implements AutoCloseable {
     /**
      * Starts a script in the background.
      *
-     * @param name begins sentences about it
+     * @param name the subject of status messages, such as "The EVM"
      */
     public static NodeScript start(String name, Preparation preparation) {
         NodeScript script = new NodeScript(name, preparation);
@@ -79,7 +81,7 @@ public final class NodeScript implements AutoCloseable {
         return script;
     }
 
-    /** Returns why the script does not answer, if it does not. */
+    /** Returns why the script is unavailable; empty if it is running. */
     public Optional<String> problem() {
         return problem;
     }
@@ -97,7 +99,7 @@ public final class NodeScript implements AutoCloseable {
         return exchange;
     }
 
-    /** The messages about one request. */
+    /** The messages exchanged with the subprocess under one request id. */
     public final class Exchange implements AutoCloseable {
         private final long id = ids.incrementAndGet();
         private final BlockingQueue<Optional<JsonNode>> received = new LinkedBlockingQueue<>();
@@ -153,13 +155,13 @@ public final class NodeScript implements AutoCloseable {
         }
     }
 
-    /** Returns why the script does not run any more. */
+    /** Runs the script until it exits or fails, and returns the reason. */
     private String runOnce() throws InterruptedException {
         try {
             Launch launch = preparation.prepare();
             Process running = NodeRuntime.find("node", launch.script().resolveSibling(""))
                     .command(launch, System.getenv())
-                    // A stack trace there may hold what a wallet has asked for.
+                    // Discard stderr: a stack trace could contain the user's private request.
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             process = Optional.of(running);
@@ -193,7 +195,7 @@ public final class NodeScript implements AutoCloseable {
                         .ifPresent(received -> received.add(Optional.of(message)));
             }
         } catch (IOException e) {
-            // The exception's text may hold what a wallet has asked for.
+            // Log only the exception's class: its message could contain the user's private request.
             LOG.debug("The output of a script has ended: {}", e.getClass().getName());
         }
         return problem.isEmpty() ? ended() : name + " ends as it starts. It needs Node.js 20 or newer.";

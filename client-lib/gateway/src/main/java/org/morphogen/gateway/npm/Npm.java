@@ -26,10 +26,12 @@ public final class Npm implements AutoCloseable {
     /** Where packages come from. */
     public enum Source {
         REGISTRY,
-        /** npm makes no connection, which would bypass the user's proxy. */
+        /** Only npm's offline cache, because a connection to the registry would bypass the user's proxy. */
         CACHE;
 
-        /** Returns what to add to the message of a failed installation, which a command would mend. */
+        /**
+         * Returns a hint to append to an installation error: in offline mode, to fill npm's cache with {@code command}.
+         */
         public String advice(String command) {
             return this == REGISTRY
                     ? ""
@@ -49,9 +51,9 @@ public final class Npm implements AutoCloseable {
     }
 
     /**
-     * Installs what the folder's lock file names, without running the packages' scripts.
+     * Runs {@code npm ci} in the folder, without the packages' install scripts.
      *
-     * @param what for messages
+     * @param what names the packages in error messages
      */
     public void install(String what, Path folder, Duration timeout, String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
@@ -66,7 +68,7 @@ public final class Npm implements AutoCloseable {
         run(what, folder, timeout, command);
     }
 
-    /** Runs a command in the folder. Whatever it has started has ended when this returns. */
+    /** Runs a command in the folder, and kills it and its remaining child processes before returning. */
     public void run(String what, Path folder, Duration timeout, List<String> command) throws IOException {
         Path log = folder.resolve("npm.log");
         Process process = start(new ProcessBuilder(command)
@@ -93,7 +95,7 @@ public final class Npm implements AutoCloseable {
             throw unavailable("the installation was stopped");
         }
         if (source == Source.CACHE) {
-            // npm takes these names in any case.
+            // npm's environment variables are case-insensitive, so remove all other spellings first.
             command.environment().keySet().removeIf("npm_config_offline"::equalsIgnoreCase);
             command.environment().put("npm_config_offline", "true");
         }

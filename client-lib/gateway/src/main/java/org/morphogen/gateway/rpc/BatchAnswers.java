@@ -2,12 +2,15 @@ package org.morphogen.gateway.rpc;
 
 import java.util.function.IntPredicate;
 
-/** Decides, as they come, which answers of one batch are kept. As in geth, the one that crosses the limit still is. Thread-safe. */
+/**
+ * Limits the total size of a JSON-RPC batch's responses. As in geth, the response that crosses the limit is still kept.
+ * Thread-safe.
+ */
 final class BatchAnswers {
     private final IntPredicate holds;
     private int left = JsonRpc.MAX_BATCH_ANSWER_BYTES;
 
-    /** @param holds takes memory for so many more bytes, and tells whether there was any */
+    /** @param tryReserve reserves the given number of bytes of memory, and returns whether that succeeded */
     BatchAnswers(IntPredicate holds) {
         this.holds = holds;
     }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import org.morphogen.hash.Bytes32;
 
-/** How a caller names a block. */
+/** A JSON-RPC block parameter: a tag, a number or a hash. */
 public sealed interface BlockName {
-    /** A block that changes with time. "pending" is taken for the latest one. */
+    /** A block tag. "pending" is treated as "latest". */
     enum Tag implements BlockName {
         LATEST,
         SAFE,
@@ -18,13 +18,12 @@ public sealed interface BlockName {
         }
     }
 
-    /** The block with this number on the chain. */
+    /** The canonical block with this number. */
     record OfNumber(long number) implements BlockName {}
 
-    /** The block with this hash. */
     record OfHash(Bytes32 hash) implements BlockName {}
 
-    /** Reads a tag, a number, a hash, or an object with one of these (EIP-1898). None is the latest block. */
+    /** Parses a block tag, number, hash or EIP-1898 object. An absent parameter means "latest". */
     static BlockName parse(JsonNode block) {
         String text = block.isObject()
                 ? block.path("blockHash").asText(block.path("blockNumber").asText())

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tells calls that their client has left. They are not interrupted, since that could break off a fetch that all calls share, or a
- * transaction on its way. Thread-safe.
+ * Signals to running calls that their RPC client has disconnected. Thread interrupts are not used, since they could
+ * abort a shared fetch or the sending of a transaction. Thread-safe.
  */
 public final class Cancellation {
     private final Set<Runnable> listeners = new HashSet<>();
     private boolean isCancelled;
 
-    /** Runs a listener when the client leaves, or now if it has left. */
+    /** Runs the listener on cancellation, or immediately if already cancelled. */
     public void listen(Runnable listener) {
         synchronized (this) {
             if (!isCancelled) {

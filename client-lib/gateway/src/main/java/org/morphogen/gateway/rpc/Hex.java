@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.hash.Bytes32;
 
-/** Numbers and bytes as JSON-RPC writes them. Reading fails with an IllegalArgumentException that repeats nothing. */
+/**
+ * JSON-RPC's hex encoding of quantities and bytes. Parsing throws an IllegalArgumentException that never echoes the
+ * input.
+ */
 public final class Hex {
     public static final int ADDRESS_DIGITS = 40;
 
@@ -17,7 +20,7 @@ public final class Hex {
 
     private Hex() {}
 
-    /** Writes a number without a sign. */
+    /** Encodes an unsigned number as a hex quantity. */
     public static String of(long number) {
         return "0x" + Long.toHexString(number);
     }
@@ -30,7 +33,7 @@ public final class Hex {
         return "0x" + HexFormat.of().formatHex(bytes);
     }
 
-    /** Writes an address in lower case. Secret. */
+    /** Encodes an address in lower case. The result must not be logged. */
     public static String of(Address address) {
         return "0x" + address.secretWord().hex().substring(2 * Bytes32.LENGTH - ADDRESS_DIGITS);
     }
@@ -42,7 +45,7 @@ public final class Hex {
         return new BigInteger(text.asText().substring(2), RADIX);
     }
 
-    /** Reads a number that is small enough to add to. */
+    /** Parses a hex quantity below 2^62, so that adding two cannot overflow. */
     public static long smallNumber(JsonNode text) {
         BigInteger number = number(text);
         if (number.bitLength() > Long.SIZE - 2) {

@@ -28,14 +28,14 @@ public final class JsonRpc {
 
     public static final int MAX_BATCH_ANSWER_BYTES = 25_000_000;
     private static final int MAX_BATCH_CALLS = 1000;
-    /** Three times as many as a request of the largest size has that lists storage slots. */
+    /** Maximum number of JSON tokens in a request: three times those of a maximum-size request full of storage keys. */
     public static final int MAX_REQUEST_TOKENS = 250_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonRpc.class);
     private static final ObjectMapper JSON = BoundedJson.mapper(MAX_REQUEST_TOKENS);
     private static final Duration MAX_TIME = Duration.ofMinutes(1);
 
-    /** The methods that may wait for a wave. */
+    /** The methods that read state, and so may block on PIR lookups. */
     private static final Set<String> STATE_METHODS = Set.of(
             "eth_getBalance",
             "eth_getTransactionCount",
@@ -55,7 +55,7 @@ public final class JsonRpc {
         this(methods, new Cancellation());
     }
 
-    /** Answers one client, whose reads of state stop when it leaves. */
+    /** Creates a handler for one RPC client. Its state reads stop when {@code cancellation} fires. */
     public JsonRpc(RpcMethods methods, Cancellation cancellation) {
         this.methods = methods;
         this.cancellation = cancellation;
@@ -65,15 +65,15 @@ public final class JsonRpc {
         return methods;
     }
 
-    /** Returns the answer to a request; empty for one that wants none. */
+    /** Returns the response to a JSON-RPC request; empty for a notification. */
     public Optional<byte[]> answer(byte[] request) throws InterruptedException, JsonProcessingException {
         return answer(request, _ -> true);
     }
 
     /**
-     * Returns the answer to a request; empty for one that wants none.
+     * Returns the response to a JSON-RPC request; empty for a notification.
      *
-     * @param holds takes memory for so many more bytes of a batch's answers, and tells whether there was any
+     * @param tryReserve reserves the given number of bytes for a batch's responses, and returns whether that succeeded
      */
     public Optional<byte[]> answer(byte[] request, IntPredicate holds)
             throws InterruptedException, JsonProcessingException {
@@ -93,9 +93,9 @@ public final class JsonRpc {
     }
 
     /**
-     * Reads of state wait together; all other calls are answered one after the other. Those that come after too long a time, or
-     * too long answers, get an error. The latter are asked all the same, because the length of answers depends on what was
-     * found.
+     * Answers a batch: state reads run concurrently, all other calls in order. Calls past the time limit or the
+     * response size limit get an error. Those past the size limit still run, because skipping their lookups would leak
+     * the size of earlier results.
      */
     private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
@@ -126,7 +126,10 @@ public final class JsonRpc {
         return array.put((byte) ']').array();
     }
 
-    /** Begins the reads up to the next transaction, after which the pending nonce is another. */
+    /**
+     * Starts the batch's state reads concurrently, up to the next eth_sendRawTransaction, which changes the pending
+     * nonce.
+     */
     private void beginReads(
             JsonNode calls, int first, Map<Integer, FutureTask<Optional<byte[]>>> begun, BatchAnswers kept) {
         for (int i = first; i < calls.size() && !isSending(calls.get(i)); i++) {
@@ -139,7 +142,10 @@ public final class JsonRpc {
         }
     }
 
-    /** An answer that is too much is dropped at once, not when its turn comes: a thousand reads may end before the first. */
+    /**
+     * Answers one call of a batch. A response over the size limit is dropped immediately, not in batch order, since a
+     * thousand concurrent reads may finish before the first.
+     */
     private Optional<byte[]> inBatch(JsonNode call, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
         Optional<byte[]> answer = one(call);
@@ -180,7 +186,7 @@ public final class JsonRpc {
         } catch (MorphogenException e) {
             failed(reply, RpcError.failed(e.explain()));
         } catch (RuntimeException e) {
-            // The exception's text may hold what was asked for.
+            // Omit the exception's message, which could contain the user's private request.
             LOG.error("A call failed with {} at {}", e.getClass().getName(), List.of(e.getStackTrace()));
             failed(reply, RpcError.failed("The gateway failed; its log says where."));
         }

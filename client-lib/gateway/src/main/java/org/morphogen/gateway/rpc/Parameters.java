@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 import org.morphogen.client.lookup.Address;
 import org.morphogen.hash.Bytes32;
 
-/** Reads the parameters of a call, by the provider's rules and with its words. No error repeats a value. Secret. */
+/**
+ * Parses a JSON-RPC call's parameters, with the same rules and messages as the TypeScript provider. The values are
+ * private: no error echoes them, and they must not be logged.
+ */
 public record Parameters(JsonNode values, Cancellation cancellation) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
     private static final Pattern ADDRESS = Pattern.compile("(?i)(0x)?[0-9a-f]{40}");
@@ -16,7 +19,7 @@ public record Parameters(JsonNode values, Cancellation cancellation) {
     private static final Pattern NUMBER = Pattern.compile("(?i)0x[0-9a-f]{1,64}");
     private static final Pattern BYTES = Pattern.compile("(?i)(0x[0-9a-f]*)?");
 
-    /** Creates those of a call whose client does not leave. */
+    /** Creates the parameters of a call that is never cancelled. */
     public Parameters(JsonNode values) {
         this(values, new Cancellation());
     }
@@ -60,7 +63,7 @@ public record Parameters(JsonNode values, Cancellation cancellation) {
         return HexFormat.of().parseHex(text, Math.min(2, text.length()), text.length());
     }
 
-    /** Returns a count or an index, which callers may also write in decimal. Any above a limit counts as the limit. */
+    /** Parses a count or index, in hex or decimal, and clamps it to {@code limit}. */
     public static int count(String what, JsonNode value, int limit) {
         String text = value.isTextual() || value.isIntegralNumber() ? value.asText() : "";
         BigInteger count = text.matches("[0-9]{1,15}")
@@ -72,12 +75,12 @@ public record Parameters(JsonNode values, Cancellation cancellation) {
         return count.min(BigInteger.valueOf(limit)).intValue();
     }
 
-    /** Returns whether something is wanted; it is not if nothing is said. */
+    /** Parses a boolean parameter; false if absent. */
     public static boolean flag(JsonNode value) {
         return value.asBoolean();
     }
 
-    /** Returns the members of a list; none if it is absent. */
+    /** Returns the elements of an array parameter; none if it is absent. */
     public static List<JsonNode> list(String what, JsonNode value, int maxSize) {
         if (!isAbsent(value) && !value.isArray()) {
             throw RpcError.parameters(what + ": must be a list.");

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
-/** Counts calls by what came of them. Neither their methods nor what they ask for are counted. Thread-safe. */
+/**
+ * Counts answered and failed calls as a metric. For privacy, it records neither methods nor parameters. Thread-safe.
+ */
 public record RpcCounts(RpcMethods methods, MeterRegistry registry) implements RpcMethods {
     private static final String NAME = "morphogen.gateway.calls";
     private static final String TAG = "outcome";

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serial;
 import java.util.Optional;
 
-/** An error that a caller gets instead of a result. It must not be logged: a contract's or a relay's words may be in it. */
+/**
+ * A JSON-RPC error response. It must not be logged: it may hold a revert reason, or a node's message about the user's
+ * transaction.
+ */
 public final class RpcError extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
@@ -26,39 +29,42 @@ public final class RpcError extends RuntimeException {
         this.data = data;
     }
 
-    /** Returns the error for text that is no JSON. */
+    /** Returns a parse error (-32700) for invalid JSON. */
     public static RpcError unreadable() {
         return unreadable("The request is no JSON.");
     }
 
-    /** Returns the error for text that is not parsed. */
+    /** Returns a parse error (-32700) with this message. */
     static RpcError unreadable(String why) {
         return new RpcError(PARSE, why, Optional.empty());
     }
 
-    /** Returns the error for JSON that is no request. */
+    /** Returns an "invalid request" error (-32600). */
     public static RpcError noRequest(String why) {
         return new RpcError(REQUEST, why, Optional.empty());
     }
 
-    /** Returns the error for a method that is not answered, in the words that libraries look for before they try another. */
+    /**
+     * Returns a "method not found" error (-32601), in the wording that client libraries match before they try a
+     * fallback.
+     */
     public static RpcError refused(String method, String why) {
         String name = method.matches("[a-z0-9]{1,16}_\\w{1,48}") ? method : "that was asked for";
         return new RpcError(
                 METHOD, "the method " + name + " does not exist/is not available: " + why, Optional.empty());
     }
 
-    /** Returns the error for parameters that cannot be used. */
+    /** Returns an "invalid params" error (-32602). */
     public static RpcError parameters(String why) {
         return new RpcError(PARAMETERS, why, Optional.empty());
     }
 
-    /** Returns the error for a question that could not be answered. */
+    /** Returns a generic server error (-32000). */
     public static RpcError failed(String why) {
         return new RpcError(SERVER, why, Optional.empty());
     }
 
-    /** Passes on the member {@code error} of another program's reply. */
+    /** Wraps the {@code error} object of another program's JSON-RPC response. */
     public static RpcError of(JsonNode error) {
         return new RpcError(
                 error.path("code").asInt(SERVER),
@@ -66,17 +72,17 @@ public final class RpcError extends RuntimeException {
                 Optional.ofNullable(error.get("data")));
     }
 
-    /** Returns the number of this kind of error in JSON-RPC. */
+    /** Returns the JSON-RPC error code. */
     public int code() {
         return code;
     }
 
-    /** Returns the text that the caller sees. */
+    /** Returns the error message sent to the RPC client. */
     public String text() {
         return text;
     }
 
-    /** Returns what else the caller gets, such as the data of a revert. */
+    /** Returns the error's {@code data} field, such as revert data. */
     public Optional<JsonNode> data() {
         return data;
     }

@@ -2,7 +2,7 @@ package org.morphogen.gateway.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** What a gateway answers. */
+/** A handler of JSON-RPC methods. */
 @FunctionalInterface
 public interface RpcMethods {
     /**

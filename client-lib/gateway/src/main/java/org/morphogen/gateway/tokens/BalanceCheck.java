@@ -12,8 +12,8 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Compares balances that were read from a token's storage with what its contract says. The contract runs where the caller
- * chooses; a gateway runs it without telling anybody.
+ * Compares token balances read from storage slots with the results of {@code balanceOf}. The calls go to an RPC
+ * endpoint of the user's choice; they stay private if that is a Morphogen gateway.
  */
 public final class BalanceCheck {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
@@ -22,15 +22,15 @@ public final class BalanceCheck {
     private final EthereumNodeClient node;
     private final Bytes32 block;
 
-    /** Prepares comparisons at one block. */
+    /** @param block the hash of the block at which {@code balanceOf} is called */
     public BalanceCheck(EthereumNodeClient node, Bytes32 block) {
         this.node = node;
         this.block = block;
     }
 
     /**
-     * Lets the contracts say the balances of all these holders, for each token in the order of the holders. Asks for all of them,
-     * whatever the first answers are, so that nobody sees what was found. A balance that a contract does not say is empty.
+     * Calls {@code balanceOf} for every token and holder, and returns the results by token, then holder; empty where a
+     * call failed. It never stops early, so that the traffic reveals nothing about the results.
      */
     public List<List<Optional<BigInteger>>> said(List<Token> tokens, List<Address> holders) {
         return tokens.stream()
@@ -39,7 +39,7 @@ public final class BalanceCheck {
                 .toList();
     }
 
-    /** Fails if the contracts said other balances than these, which were read from storage, or said none. */
+    /** Fails if a {@code balanceOf} result is missing, or differs from the balance read from storage. */
     public static void requireEqual(List<List<Optional<BigInteger>>> said, List<List<BigInteger>> read) {
         if (said.stream().flatMap(List::stream).anyMatch(Optional::isEmpty)) {
             throw FailureReason.UNAVAILABLE.because("--check: the contract of a token could not be run there. Name a"
@@ -65,7 +65,7 @@ public final class BalanceCheck {
             boolean isBalance = word.length() == 2 + WORD_DIGITS;
             return isBalance ? Optional.of(new BigInteger(word.substring(2), 16)) : Optional.empty();
         } catch (MorphogenException e) {
-            // What the gateway says may name the token, so it is not passed on.
+            // Drop the error, whose message could reveal the token.
             return Optional.empty();
         }
     }

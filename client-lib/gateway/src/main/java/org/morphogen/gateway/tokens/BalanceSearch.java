@@ -18,18 +18,18 @@ import org.morphogen.gateway.blocks.Upstream;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * Finds out where a token's contract keeps balances: it compares what the contract says of holders with the slots where a
- * balance could be. The Ethereum node that is asked learns which token it is.
+ * Finds the storage slot of a token's balance mapping, by comparing {@code balanceOf} of some holders with candidate
+ * slots. The queried Ethereum node learns which token it is.
  */
 public final class BalanceSearch {
     private static final int MAX_SLOTS = 300;
     private static final int MAX_HOLDERS = 3;
-    /** A gateway searches no more. */
+    /** Number of blocks before the head that are searched for Transfer logs; within a gateway's eth_getLogs limit. */
     private static final int BLOCKS = 99;
 
     /**
-     * The width of a balance whose word has a flag in its highest bit, as USDC's for a frozen account. No other width is guessed:
-     * where a number shares the word, a few holders do not show at which bit it begins.
+     * The bit width of a balance whose slot has a flag in its top bit, like USDC's flag for frozen accounts. No other
+     * packing is guessed, since a few sample holders do not show where another packed field begins.
      */
     private static final int FLAGGED_BITS = 255;
 
@@ -41,16 +41,16 @@ public final class BalanceSearch {
     private final Upstream.Node node;
     private final String token;
 
-    /** Prepares a search for the token with this contract, or this proxy. */
+    /** @param token the address of the token's contract, or of its proxy */
     public BalanceSearch(Upstream.Node node, String token) {
         this.node = node;
         this.token = token;
     }
 
     /**
-     * Returns the mapping that has the balances of all these holders; empty if there is none.
+     * Returns the storage mapping that matches the holders' balances; empty if none does.
      *
-     * @param holders some who have tokens; if none are given, those who got some in the newest blocks
+     * @param holders addresses that own the token; if empty, recipients of recent transfers are used
      */
     public Optional<BalanceMapping> find(List<String> holders) {
         List<String> checked = (holders.isEmpty() ? receivers() : holders.stream())
@@ -87,7 +87,10 @@ public final class BalanceSearch {
         return receivers.stream().filter(receiver -> receiver.length() == 2 + ADDRESS_DIGITS);
     }
 
-    /** Returns the mapping with the width at which it has these holders' balances; empty if there is none. */
+    /**
+     * Returns the candidate mapping with the bit width (256 or 255) at which it matches the holders' balances; else
+     * empty.
+     */
     private Optional<BalanceMapping> fitted(BalanceMapping mapping, List<String> holders) {
         int bits = BalanceMapping.WORD_BITS;
         for (String holder : holders) {
@@ -109,12 +112,12 @@ public final class BalanceSearch {
         return numberIn(node.call("eth_call", balanceOf(token, holder), "latest"));
     }
 
-    /** Returns the call that asks a contract for a holder's balance; both are given in hex. */
+    /** Builds the eth_call object for {@code balanceOf(holder)}. Both addresses are in hex. */
     static Map<String, String> balanceOf(String token, String holder) {
         return Map.of("to", token, "data", BALANCE_OF + "0".repeat(24) + holder.substring(2));
     }
 
-    /** An account that is no token returns no word, and counts as having no holders. */
+    /** Parses a hex result. A malformed one, as from a contract that is not a token, counts as zero. */
     private static BigInteger numberIn(JsonNode word) {
         try {
             return Hex.number(word);

@@ -19,10 +19,10 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /**
- * A token as the command line names it.
+ * A token given on the command line.
  *
- * @param name its usual name, or its contract
- * @param decimals how many digits of a balance stand behind the point
+ * @param name its symbol, or its contract address
+ * @param decimals its ERC-20 decimals
  */
 public record NamedToken(String name, Token token, int decimals) {
     private static final Pattern BY_CONTRACT = Pattern.compile(
@@ -53,8 +53,8 @@ public record NamedToken(String name, Token token, int decimals) {
     }
 
     /**
-     * Returns a known token by its name, or any by CONTRACT:SLOT[:vyper][:BITS]. Without a width, balances have that of the known
-     * token at this place, or else fill their words.
+     * Parses a built-in token's symbol, or CONTRACT:SLOT[:vyper][:BITS]. The balance's width BITS defaults to that of
+     * the built-in token with this contract and slot, or else to 256.
      */
     public static NamedToken parse(String text) {
         Matcher parts = BY_CONTRACT.matcher(text);
@@ -81,7 +81,10 @@ public record NamedToken(String name, Token token, int decimals) {
         return new Token(contract, new BalanceMapping(slot, language, bits));
     }
 
-    /** Returns the mapping of the known token that keeps its balances at this place; else the one given. */
+    /**
+     * Returns the balance mapping, with its bit width, of the built-in token that has this contract and slot; else
+     * {@code given}.
+     */
     static BalanceMapping withKnownWidth(Address contract, BalanceMapping given) {
         return known().stream()
                 .map(NamedToken::token)
@@ -106,13 +109,13 @@ public record NamedToken(String name, Token token, int decimals) {
                 + (balances.bits() == BalanceMapping.WORD_BITS ? "" : ":" + balances.bits());
     }
 
-    /** Returns a balance as people write it. */
+    /** Formats a raw balance as a decimal amount of tokens. */
     public String amount(BigInteger balance) {
         BigDecimal amount = new BigDecimal(balance, decimals).stripTrailingZeros();
         return amount.toPlainString();
     }
 
-    /** Omits the token, since it is what is looked up. */
+    /** Omits the token, so that logs do not reveal what the user looks up. */
     @Override
     public String toString() {
         return "NamedToken[hidden]";

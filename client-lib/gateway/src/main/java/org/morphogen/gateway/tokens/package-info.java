@@ -1,4 +1,4 @@
-/** Which tokens there are, and where their contracts keep balances. */
+/** Well-known ERC-20 tokens, and the storage slots of their balance mappings. */
 @NullMarked
 package org.morphogen.gateway.tokens;
 
