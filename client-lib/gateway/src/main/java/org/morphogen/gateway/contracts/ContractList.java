@@ -1,5 +1,6 @@
 package org.morphogen.gateway.contracts;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +58,11 @@ public record ContractList(List<Address> addresses) {
         if (JsonList.begins(text)) {
             JsonList.read(text, entries);
         } else {
-            TextList.read(text, entries);
+            try {
+                TextList.read(text, entries);
+            } catch (IOException e) {
+                throw entries.refusal("cannot be read.").causedBy(e);
+            }
         }
         return entries.addresses();
     }

@@ -1,13 +1,20 @@
 package org.morphogen.gateway.contracts;
 
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.morphogen.server.text.BadText;
+import org.morphogen.server.text.CsvHeader;
+import org.morphogen.server.text.CsvTable;
 
 /**
- * Reads a table with a column of addresses, and perhaps one of chains. It takes comments, as the provider's reader does and
- * {@code CsvTable} does not.
+ * Parses a CSV token list with an address column and an optional chain id column.
  *
  * @param firstRow the index of the line below the header
  */
@@ -17,12 +24,12 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
 
     private static final int MAX_HEADER_LINE = 32;
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
-    private static final Pattern PAD = Pattern.compile("[" + PADDING + "]");
+    private static final Pattern PAD = Pattern.compile("[\\n" + PADDING + "]");
     private static final Pattern COMMENT = Pattern.compile("[ \\t\"]*+(?:#(?![,;\\t|\"])|//)");
     private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{40}");
 
     /** Looks for a CSV header in the lines above the first address. */
-    static Optional<TableList> find(List<String> lines) {
+    static Optional<TableList> find(List<String> lines) throws IOException {
         for (int i = 0; i < Math.min(lines.size(), MAX_HEADER_LINE); i++) {
             String line = lines.get(i);
             if (COMMENT.matcher(line).lookingAt()) {
@@ -32,7 +39,7 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
                 break;
             }
             for (char separator : SEPARATORS) {
-                List<String> header = new Row(separator).append(line).cells();
+                List<String> header = headerCells(line, separator);
                 if (ListEntries.find(ListEntries.ADDRESS_FIELDS, header).isPresent()
                         && (header.size() > 1 || SEPARATORS.stream().noneMatch(other -> line.indexOf(other) >= 0))) {
                     return Optional.of(new TableList(lines, i + 1, separator, header));
@@ -46,29 +53,33 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
         return header.size();
     }
 
-    void read(ListEntries entries) {
+    void read(ListEntries entries) throws IOException {
         int address = ListEntries.find(ListEntries.ADDRESS_FIELDS, header).orElseThrow();
         Optional<Integer> chain = ListEntries.find(ListEntries.CHAIN_FIELDS, header);
-        int next = firstRow;
-        while (next < lines.size()) {
-            String line = lines.get(next++);
-            if (COMMENT.matcher(line).lookingAt()) {
-                continue;
+        String rows = lines.stream().skip(firstRow).map(TableList::normalize).collect(Collectors.joining("\n"));
+        CsvHeader csvHeader = new CsvHeader(firstRow, lines.get(firstRow - 1), separator, header);
+        CSVFormat format = dialect(separator).get();
+        CsvTable table = new CsvTable(new StringReader(rows), csvHeader, format, rows.length());
+        try {
+            while (table.advance()) {
+                List<String> cells = withoutPadding(table.cells());
+                if (!cells.stream().allMatch(String::isEmpty)) {
+                    String place = placeOfRow(table);
+                    requireFit(place, cells, Math.max(address, chain.orElse(0)), entries);
+                    entries.add(place, cells.get(address), chain.map(cells::get));
+                }
             }
-            String place = "line " + next;
-            Row row = new Row(separator).append(line);
-            while (row.isQuoted && next < lines.size()) {
-                row = row.append(lines.get(next++));
-            }
-            if (row.isQuoted) {
-                throw entries.refusal(place, "has a quote that is not closed. Close or remove it.");
-            }
-            List<String> cells = row.cells();
-            if (!cells.stream().allMatch(String::isEmpty)) {
-                requireFit(place, cells, Math.max(address, chain.orElse(0)), entries);
-                entries.add(place, cells.get(address), chain.map(cells::get));
-            }
+        } catch (BadText e) {
+            throw entries.refusal(placeOfRow(table), "has a quote that is not closed. Close or remove it.");
         }
+    }
+
+    private String placeOfRow(CsvTable table) {
+        int line = Math.toIntExact(table.line());
+        while (line < lines.size() && COMMENT.matcher(lines.get(line - 1)).lookingAt()) {
+            line++;
+        }
+        return "line " + line;
     }
 
     private void requireFit(String place, List<String> cells, int lastRead, ListEntries entries) {
@@ -80,44 +91,30 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
         }
     }
 
-    /** Splits a CSV row into cells (RFC 4180), and strips all spaces and quotes: addresses and chain ids have none. */
-    private static final class Row {
-        private final char separator;
-        private final List<String> ended = new ArrayList<>();
-        private final StringBuilder cell = new StringBuilder();
-        private boolean isQuoted;
-        private boolean mayOpen = true;
+    /**
+     * Removes a line's spaces, which no address or chain id has, and marks a comment line with one leading space: the
+     * CSV parser supports only a single character as its comment marker.
+     */
+    private static String normalize(String line) {
+        return (COMMENT.matcher(line).lookingAt() ? " " : "") + line.replace(" ", "");
+    }
 
-        Row(char separator) {
-            this.separator = separator;
-        }
+    private static CSVFormat.Builder dialect(char separator) {
+        return CSVFormat.RFC4180
+                .builder()
+                .setDelimiter(separator)
+                .setCommentMarker(' ')
+                .setTrailingData(true);
+    }
 
-        Row append(String line) {
-            for (int i = 0; i < line.length(); i++) {
-                char next = line.charAt(i);
-                if (next == '"' && (isQuoted || mayOpen)) {
-                    isQuoted = !isQuoted;
-                    mayOpen = true;
-                } else if (next == separator && !isQuoted) {
-                    ended.add(bare());
-                    cell.setLength(0);
-                    mayOpen = true;
-                } else {
-                    cell.append(next);
-                    mayOpen &= next == ' ';
-                }
-            }
-            return this;
+    private static List<String> headerCells(String line, char separator) throws IOException {
+        CSVFormat format = dialect(separator).setLenientEof(true).get();
+        try (CSVParser parser = CSVParser.parse(normalize(line), format)) {
+            return withoutPadding(parser.stream().flatMap(CSVRecord::stream).toList());
         }
+    }
 
-        List<String> cells() {
-            List<String> cells = new ArrayList<>(ended);
-            cells.add(bare());
-            return cells;
-        }
-
-        private String bare() {
-            return PAD.matcher(cell).replaceAll("");
-        }
+    private static List<String> withoutPadding(List<String> cells) {
+        return cells.stream().map(cell -> PAD.matcher(cell).replaceAll("")).toList();
     }
 }

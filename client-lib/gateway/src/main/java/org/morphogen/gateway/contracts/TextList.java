@@ -1,5 +1,6 @@
 package org.morphogen.gateway.contracts;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ final class TextList {
         return URL.matcher(text).lookingAt();
     }
 
-    static void read(String text, ListEntries entries) {
+    static void read(String text, ListEntries entries) throws IOException {
         if (text.stripLeading().startsWith("<")) {
             throw entries.refusal("is a web page, not a list. Download the raw file.");
         }

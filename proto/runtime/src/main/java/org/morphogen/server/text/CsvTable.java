@@ -9,12 +9,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.commons.csv.CSVException;
+import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 
 /** Goes through the rows below a header, and skips the empty ones. Fails with {@link BadText}. Not thread-safe. */
 public final class CsvTable {
     private final CsvHeader header;
+    private final int maxRowChars;
     private final RowBound bound;
     private final CSVParser parser;
     private final Iterator<CSVRecord> records;
@@ -23,9 +25,15 @@ public final class CsvTable {
 
     /** Continues where the header was found. */
     public CsvTable(BufferedReader in, CsvHeader header) throws IOException {
+        this(in, header, header.format(), TextReader.MAX_LINE_CHARS);
+    }
+
+    /** Reads the rows below a header in another CSV dialect, and with another limit on a row's length. */
+    public CsvTable(Reader in, CsvHeader header, CSVFormat format, int maxRowChars) throws IOException {
         this.header = header;
+        this.maxRowChars = maxRowChars;
         this.bound = new RowBound(in);
-        this.parser = header.format().parse(bound);
+        this.parser = format.parse(bound);
         this.records = parser.iterator();
     }
 
@@ -69,7 +77,7 @@ public final class CsvTable {
         return true;
     }
 
-    /** Returns the line in which the row begins. */
+    /** Returns the line in which the row begins, or the comments right above it if the dialect has any. */
     public long line() {
         return line;
     }
@@ -80,6 +88,11 @@ public final class CsvTable {
         return cells.size() < width || !areBlankFrom(width)
                 ? Optional.of("has " + cells.size() + " fields, not " + width + " as the header")
                 : Optional.empty();
+    }
+
+    /** Returns all cells of the row, whether or not it fits the header. */
+    public List<String> cells() {
+        return cells;
     }
 
     /** Returns the cell at a {@link CsvHeader#place} of a row that fits. */
@@ -102,7 +115,7 @@ public final class CsvTable {
         @Override
         public int read(char[] into, int offset, int most) throws IOException {
             // The row before the one that is being read, that row, and what the parser has read ahead.
-            if (count - rowStart > 2 * TextReader.MAX_LINE_CHARS + SLACK) {
+            if (count - rowStart > 2L * maxRowChars + SLACK) {
                 throw unclosed();
             }
             int read = in.read(into, offset, most);

@@ -2,6 +2,8 @@ package org.morphogen.server.text;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_32BE;
+import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
@@ -20,16 +22,23 @@ public final class TextReader extends Reader {
     public static final int MAX_LINE_CHARS = 1 << 20;
 
     private final Reader in;
+    private final int maxLineChars;
     private long line = 1;
     private int length;
     private char previous;
 
-    private TextReader(Reader in) {
+    private TextReader(Reader in, int maxLineChars) {
         this.in = in;
+        this.maxLineChars = maxLineChars;
     }
 
     /** Returns the text without its byte order mark. Bytes that cannot be decoded show in {@link #isGarbled}. */
     public static BufferedReader open(InputStream bytes) throws IOException {
+        return open(bytes, MAX_LINE_CHARS);
+    }
+
+    /** As {@link #open(InputStream)}, with another limit on a line's length, as minified JSON needs. */
+    public static BufferedReader open(InputStream bytes, int maxLineChars) throws IOException {
         BOMInputStream marked = BOMInputStream.builder()
                 .setInputStream(new BufferedInputStream(bytes))
                 .setByteOrderMarks(
@@ -40,7 +49,7 @@ public final class TextReader extends Reader {
                         ByteOrderMark.UTF_32BE)
                 .get();
         Charset charset = marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : guess(marked);
-        return new BufferedReader(new TextReader(new InputStreamReader(marked, charset)));
+        return new BufferedReader(new TextReader(new InputStreamReader(marked, charset), maxLineChars));
     }
 
     private static Charset guess(InputStream in) throws IOException {
@@ -48,8 +57,11 @@ public final class TextReader extends Reader {
         byte[] first = in.readNBytes(4);
         in.reset();
         String hex = HexFormat.of().formatHex(first);
-        if (hex.equals("504b0304") || hex.equals("d0cf11e0")) {
+        if (hex.matches("504b0304|d0cf11e0|1f8b.*")) {
             throw new BadText(1, "begins a workbook or an archive, not text; save it as CSV");
+        }
+        if (hex.matches("(?!0{8})(0000....|..000000)")) {
+            return first[0] == 0 ? UTF_32BE : UTF_32LE;
         }
         // Every other byte of ASCII in UTF-16 is zero.
         if (first.length < 2 || (first[0] == 0) == (first[1] == 0)) {
@@ -71,8 +83,8 @@ public final class TextReader extends Reader {
             if (next == '\n' || next == '\r') {
                 line += next == '\n' && previous == '\r' ? 0 : 1;
                 length = 0;
-            } else if (++length > MAX_LINE_CHARS) {
-                throw new BadText(line, "is longer than " + MAX_LINE_CHARS + " characters");
+            } else if (++length > maxLineChars) {
+                throw new BadText(line, "is longer than " + maxLineChars + " characters");
             }
             previous = next;
         }
