@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getAddress } from 'ethers';
-import { contractListOf, type PublicContracts } from '../src/wallet/contracts/contract-list.js';
-import { MAINNET_CONTRACTS } from '../src/wallet/contracts/mainnet-contracts.js';
+import { contractListOf, MAINNET_CONTRACTS, type PublicContracts } from '../src/wallet/contracts/contract-list.js';
 import { requireValid } from '../src/wallet/settings.js';
 import { vectors } from './vectors.js';
 

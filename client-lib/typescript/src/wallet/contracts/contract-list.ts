@@ -2,7 +2,7 @@ import { MorphogenError } from '../../failure.js';
 import type { Hex } from '../../hex.js';
 import { addToken, beginsJson, isToken, parseJson, readJson } from './json-list.js';
 import { ListEntries, MAX_CONTRACTS } from './list-entries.js';
-import { MAINNET_CONTRACTS } from './mainnet-contracts.js';
+import mainnet from './mainnet-contracts.json' with { type: 'json' };
 import { readText } from './text-list.js';
 
 /** An entry of a Token List. Without `chainId`, it applies to every chain. */
@@ -21,6 +21,9 @@ export type ContractSource =
 
 /** The contracts to read without PIR: `'none'`, one source of addresses, or the union of several. */
 export type PublicContracts = ContractSource | readonly ContractSource[];
+
+/** The default list of public contracts on mainnet, as checksummed addresses. */
+export const MAINNET_CONTRACTS: readonly string[] = mainnet.groups.flatMap(({ contracts }) => contracts);
 
 const SETTING = 'publicContracts';
 const MAINNET = 1;

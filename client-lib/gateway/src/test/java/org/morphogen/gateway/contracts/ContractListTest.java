@@ -29,7 +29,7 @@ import org.morphogen.gateway.rpc.Hex;
 
 class ContractListTest {
     private static final Path VECTORS = Path.of("../../proto/src/test/resources/vectors/wallet/contract-lists.json");
-    private static final Path PROVIDERS_DEFAULT = Path.of("../typescript/src/wallet/contracts/mainnet-contracts.ts");
+    private static final Path PROVIDERS_DEFAULT = Path.of("../typescript/src/wallet/contracts/mainnet-contracts.json");
     private static final String ONE = "0x" + "a1".repeat(20);
 
     private final Path folder;
