@@ -22,7 +22,7 @@ interface Request {
   readonly found: Found;
 }
 
-const SIGN_OF_LIFE_MILLIS = 30_000;
+const HEARTBEAT_MILLIS = 30_000;
 
 const open = new Map<number, AbortController>();
 const reading = new Map<number, (found: Found | undefined) => void>();
@@ -69,7 +69,7 @@ async function answer(evm: Evm, { id, method, params, header, ancestors, found }
   }
 }
 
-setInterval(() => [...open.keys()].filter((id) => !reading.has(id)).forEach((id) => send({ id })), SIGN_OF_LIFE_MILLIS);
+setInterval(() => [...open.keys()].filter((id) => !reading.has(id)).forEach((id) => send({ id })), HEARTBEAT_MILLIS);
 
 let evm: Evm | undefined;
 for await (const line of createInterface({ input: process.stdin })) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Engine } from '../src/wallet/evm/engine.js';
 import { Environment } from '../src/wallet/evm/environment.js';
-import { Leaves, RememberedLeaves } from '../src/wallet/evm/leaves.js';
+import { Leaves, LeafCache } from '../src/wallet/evm/leaves.js';
 import { Machine } from '../src/wallet/evm/machine.js';
 import { Meter } from '../src/wallet/evm/meter.js';
 import { Reads } from '../src/wallet/evm/reads.js';
@@ -15,7 +15,7 @@ test('logs do not pile up in a run that has no use for them', async () => {
   const request = readRequest([{ to }, 'latest', { [to]: { code: `0x${'5f5fa0'.repeat(100)}00` } }], 1n);
   const attempt = {
     engine: await Engine.of('osaka', 1),
-    reads: new Reads(new Leaves(new RememberedLeaves(), block.header.hash), new RequestText([])),
+    reads: new Reads(new Leaves(new LeafCache(), block.header.hash), new RequestText([])),
     meter: new Meter(() => undefined),
   };
   const machine = new Machine(attempt, new Environment('osaka', block, request.block), request.accounts);

@@ -10,7 +10,7 @@ export interface Lanes {
 /** In place of the key of a row that has got none. */
 export const MISFIT = -1;
 
-/** For so many lookups and at least so many stripes: lanes, and keys in each. */
+/** Each row holds: maximum number of lookups, minimum number of stripes, number of lanes, and keys per lane. */
 export const LANE_TABLE: readonly (readonly number[])[] = [
   [16, 900, 5, 5],
   [16, 64, 8, 3],

@@ -33,7 +33,7 @@ export interface Wave {
   readonly codes?: readonly Hex[];
   /** Accounts that were proven at the same block. They take no place. */
   readonly known?: readonly Account[];
-  /** Tells the code hashes that are at hand. */
+  /** Whether the code with this hash is already cached. */
   readonly hasCode?: (hash: Hex) => boolean;
   /** Which replica of each shard is asked first, counted round. After a wrong seal, add 1 once the burst is over. */
   readonly replica?: number;

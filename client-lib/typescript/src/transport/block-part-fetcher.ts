@@ -56,7 +56,7 @@ export class BlockPartFetcher {
     return found;
   }
 
-  /** Returns up to so many headers before this one, newest first, as far as coordinators have them without a gap. */
+  /** Returns up to `count` headers before this one, newest first, as far as coordinators have them without a gap. */
   async ancestors(child: BlockHeader, count: number): Promise<BlockHeader[]> {
     const found: BlockHeader[] = [];
     const first = Math.max(0, child.number - count);

@@ -24,9 +24,9 @@ export function sleep(millis: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, millis));
 }
 
-/** Settles like `promise`, but rejects with `late()` after a timeout. */
-export function within<T>(millis: number, promise: Promise<T>, late: () => Error): Promise<T> {
+/** Settles like `promise`, but rejects with `timeoutError()` after a timeout. */
+export function within<T>(millis: number, promise: Promise<T>, timeoutError: () => Error): Promise<T> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const timeout = new Promise<never>((_, reject) => (timer = setTimeout(() => reject(late()), millis)));
+  const timeout = new Promise<never>((_, reject) => (timer = setTimeout(() => reject(timeoutError()), millis)));
   return Promise.race([promise, timeout]).finally(() => clearTimeout(timer));
 }

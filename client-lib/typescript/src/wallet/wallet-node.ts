@@ -20,7 +20,7 @@ import { chainMethods } from './methods/chain-methods.js';
 import { deadlineMethods } from './methods/deadline-methods.js';
 import { EvmCalls } from './methods/evm-calls.js';
 import { FilterMethods } from './methods/filter-methods.js';
-import { isOfTheWallet } from './methods/forwarding.js';
+import { isWalletMethod } from './methods/forwarding.js';
 import { nodeMethods } from './methods/node-methods.js';
 import { stateMethods } from './methods/state-methods.js';
 import { type Notification, Subscriptions } from './methods/subscriptions.js';
@@ -188,7 +188,7 @@ export class WalletNode {
 
   private async forward(method: string, params: unknown): Promise<unknown> {
     const { fallback } = this.peers;
-    if (!isOfTheWallet(method) && !this.settings.forward?.includes(method)) {
+    if (!isWalletMethod(method) && !this.settings.forward?.includes(method)) {
       throw refused(method, "the provider answers only what it can verify without telling anybody. See 'forward'.");
     }
     if (fallback === undefined || this.relay === undefined) {

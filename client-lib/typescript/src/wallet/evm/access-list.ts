@@ -12,7 +12,7 @@ import { quantity, word } from '../rpc/parameters.js';
 import { gasOf } from './call.js';
 import type { Frame } from './frame.js';
 import type { Machine } from './machine.js';
-import { EnoughGuesses } from './reads.js';
+import { SpeculationStopped } from './reads.js';
 import type { AccessList, Authorization, Message } from './request.js';
 import { InvalidMessage } from './validation.js';
 
@@ -70,7 +70,7 @@ export async function createAccessList(
         throw error instanceof InvalidMessage ? failed(`failed to apply transaction: ${error.message}`) : error;
       });
     if (!machine.reads.isProven) {
-      throw new EnoughGuesses();
+      throw new SpeculationStopped();
     }
     if (JSON.stringify(accessList) === JSON.stringify(listOf(accessed))) {
       return { accessList, ...(halt !== undefined && { error: halt }), gasUsed: quantity(gasUsed) };
@@ -85,7 +85,7 @@ function listOf(accessed: ReadonlyMap<Hex, Set<Hex>>): AccessList {
 /** Returns the accounts that are warm without an access list entry: sender, recipient and EIP-7702 authorities. */
 function alwaysWarm(machine: Machine, { from, to, nonce, authorizations = [] }: Message, chainId: number): Set<Hex> {
   const created = (): Hex =>
-    bytesToHex(generateAddress(hexToBytes(from), bigIntToBytes(nonce ?? machine.state().held(from)?.nonce ?? 0n)));
+    bytesToHex(generateAddress(hexToBytes(from), bigIntToBytes(nonce ?? machine.state().loadAccount(from)?.nonce ?? 0n)));
   const ofThisChain = authorizations.filter((one) => [0, chainId].includes(Number(one.chainId)));
   return new Set([from, to ?? created(), ...ofThisChain.flatMap(authorityOf)]);
 }

@@ -6,10 +6,10 @@ import { createVM, type VM } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
 import { failed } from '../rpc/rpc-error.js';
 import { type Fork, isAtLeast } from './forks.js';
-import { type Frame, type Opcode, quickenMemory, runFrame, type Watch } from './frame.js';
+import { type Frame, type Opcode, optimizeMemoryOpcodes, runFrame, type StepHook } from './frame.js';
 import type { Meter } from './meter.js';
 import { boundedPrecompiles, POINT_EVALUATION } from './precompiles.js';
-import { mendStateGas } from './state-gas.js';
+import { patchStateGas } from './state-gas.js';
 import type { RunState } from './state.js';
 
 const MAX_TRANSIENT_WRITES = 65_536;
@@ -25,14 +25,14 @@ export function rulesOf(fork: Fork, chainId: number): Common {
 }
 
 /** Middleware that wraps the execution of each call frame. */
-export type Around = (call: EVMRunCallOpts, run: () => Promise<EVMResult>) => Promise<EVMResult>;
+export type FrameMiddleware = (call: EVMRunCallOpts, run: () => Promise<EVMResult>) => Promise<EVMResult>;
 
 export interface EvmOptions {
   readonly state: RunState;
   readonly meter: Meter;
   readonly hashOf: (number: number) => Hex;
-  readonly watch?: Watch | undefined;
-  readonly around?: Around;
+  readonly watch?: StepHook | undefined;
+  readonly around?: FrameMiddleware;
 }
 
 /**
@@ -50,9 +50,9 @@ export class Engine {
     readonly rules: Readonly<Record<'limited' | 'unlimited', Common>>,
   ) {
     this.opcodes = evm['_opcodeMap'];
-    quickenMemory(this.opcodes);
+    optimizeMemoryOpcodes(this.opcodes);
     if (isAtLeast(fork, 'amsterdam')) {
-      mendStateGas(this.opcodes);
+      patchStateGas(this.opcodes);
     }
   }
 
@@ -64,18 +64,18 @@ export class Engine {
       return createVM({ common, evm, stateManager: evm.stateManager });
     };
     // Disable copy() and updateParams(): ethereumjs would otherwise copy and rebuild the rules for every transaction.
-    const settled = ({ common }: VM, params: typeof paramsTx): Common => {
+    const frozenRules = ({ common }: VM, params: typeof paramsTx): Common => {
       const rules = common.copy();
       rules.updateParams(params);
       return Object.assign(rules, { copy: () => rules, updateParams: ignore });
     };
     const vm = await build(paramsTx);
-    const rules = { unlimited: settled(vm, WITHOUT_GAS_LIMIT), limited: settled(vm, paramsTx) };
+    const rules = { unlimited: frozenRules(vm, WITHOUT_GAS_LIMIT), limited: frozenRules(vm, paramsTx) };
     return new Engine(fork, vm.evm as EVM, vm, rules);
   }
 
   newEvm({ state, meter, hashOf, watch, around = (_, run) => run() }: EvmOptions): EVM {
-    const { evm: pattern, opcodes } = this;
+    const { evm: template, opcodes } = this;
     const blockchain = new EVMMockBlockchain();
     blockchain.getBlock = async (number = 0) => {
       const hash = Uint8Array.from(hexToBytes(hashOf(number)));
@@ -88,20 +88,20 @@ export class Engine {
       opcodeInfo: { feeBigInt: 0n, dynamicGas: false, isAsync: true, isInvalid: false },
       opHandler: (frame: Frame, common: Common) => runFrame(frame, common, context),
     };
-    const evm: EVM = copyOf(pattern, {
+    const evm: EVM = copyOf(template, {
       stateManager: state,
       blockchain,
-      journal: another(pattern.journal, state, pattern.common),
-      transientStorage: withBound(another(pattern.transientStorage)),
+      journal: newInstanceLike(template.journal, state, template.common),
+      transientStorage: withWriteLimit(newInstanceLike(template.transientStorage)),
       blockLevelAccessList: NO_ACCESS_LIST,
       createdAccountStateGas: new Map(),
       createdAccountIntrinsicStateGas: new Map(),
       _stateGasSnapshots: [],
       _opcodeMap: new Proxy({}, { get: () => wholeFrame }),
-      _precompiles: boundedPrecompiles(pattern.precompiles, meter),
+      _precompiles: boundedPrecompiles(template.precompiles, meter),
       runCall: async (call: EVMRunCallOpts): Promise<EVMResult> => {
         const entries = evm.journal['journalDiff'].length;
-        const result = await around(call, () => pattern.runCall.call(evm, call));
+        const result = await around(call, () => template.runCall.call(evm, call));
         dropEmptyEntries(evm, entries);
         return result;
       },
@@ -114,17 +114,17 @@ export class Engine {
   }
 }
 
-function copyOf<T extends object>(pattern: T, own: object): T {
-  return Object.assign(Object.create(Object.getPrototypeOf(pattern) as object) as T, pattern, own);
+function copyOf<T extends object>(template: T, own: object): T {
+  return Object.assign(Object.create(Object.getPrototypeOf(template) as object) as T, template, own);
 }
 
 /** Creates a new instance of an object's class, for classes that ethereumjs does not export. */
-function another<T extends object>(one: T, ...parameters: unknown[]): T {
+function newInstanceLike<T extends object>(one: T, ...parameters: unknown[]): T {
   return new (one.constructor as new (...all: unknown[]) => T)(...parameters);
 }
 
 /** Limits transient storage writes. The gas cap alone would allow half a million, at about 400 bytes of memory each. */
-function withBound(storage: EVM['transientStorage']): EVM['transientStorage'] {
+function withWriteLimit(storage: EVM['transientStorage']): EVM['transientStorage'] {
   const put = storage.put.bind(storage);
   let writes = 0;
   storage.put = (...write) => {

@@ -5,7 +5,7 @@ import { quantity } from '../rpc/parameters.js';
 import { errorOf, OUT_OF_GAS } from './failures.js';
 import { GAS_CAP, type Machine, type Outcome } from './machine.js';
 import { GAS_PER_BLOB } from './next-fees.js';
-import { EnoughGuesses } from './reads.js';
+import { SpeculationStopped } from './reads.js';
 import type { Message } from './request.js';
 import { InvalidMessage, MAX_TRANSACTION_GAS } from './validation.js';
 
@@ -14,7 +14,7 @@ const CALL_STIPEND = 2300n;
 /** The binary search for a gas limit stops when its bounds differ by less than this, in thousandths. */
 const TOLERANCE = 15n;
 
-const least = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
+const min = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
 
 /**
  * Answers eth_estimateGas with a limit at which the transaction was seen to succeed. The gas used is not enough: refunds
@@ -22,13 +22,16 @@ const least = (...values: bigint[]): bigint => values.reduce((one, other) => (on
  */
 export async function estimate(machine: Machine, message: Message): Promise<Hex> {
   let enough = maxGas(machine, message);
-  if (isTransfer(machine, message)) {
+  const { to, data } = message;
+  const codeHash = to && data === '0x' && (machine.state().loadAccount(to)?.codeHash ?? KECCAK256_NULL_S);
+  const isTransfer = codeHash === KECCAK256_NULL_S;
+  if (isTransfer) {
     const plain = await machine.run(message, TRANSFER_GAS).catch(unlessInvalid);
     if (plain !== undefined && plain.halt === undefined) {
       return quantity(plain.gasUsed);
     }
   }
-  const ample = await tried(machine, message, enough);
+  const ample = await runWithGas(machine, message, enough);
   if (ample === undefined || ample.halt === OUT_OF_GAS) {
     throw failed(`gas required exceeds allowance (${enough})`);
   }
@@ -37,7 +40,7 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
   }
   let tooLittle = ample.gasUsed - 1n;
   const probe = async (gas: bigint): Promise<void> => {
-    const outcome = await tried(machine, message, gas);
+    const outcome = await runWithGas(machine, message, gas);
     [tooLittle, enough] = outcome !== undefined && outcome.halt === undefined ? [tooLittle, gas] : [gas, enough];
   };
   const likely = ((ample.peakGas + CALL_STIPEND) * 64n) / 63n;
@@ -46,14 +49,9 @@ export async function estimate(machine: Machine, message: Message): Promise<Hex>
   }
   while (tooLittle + 1n < enough && (enough - tooLittle) * 1000n >= enough * TOLERANCE) {
     // Bias the binary search downwards: most transactions need far less gas than the midpoint.
-    await probe(least((tooLittle + enough) / 2n, tooLittle * 2n));
+    await probe(min((tooLittle + enough) / 2n, tooLittle * 2n));
   }
   return quantity(enough);
-}
-
-function isTransfer(machine: Machine, { to, data }: Message): boolean {
-  const codeHash = to && data === '0x' && (machine.state().held(to)?.codeHash ?? KECCAK256_NULL_S);
-  return codeHash === KECCAK256_NULL_S;
 }
 
 function unlessInvalid(error: unknown): undefined {
@@ -71,18 +69,18 @@ function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, b
     limits.push(MAX_TRANSACTION_GAS);
   }
   if (feeCap > 0n) {
-    const funds = (machine.state().held(from)?.balance ?? 0n) - value;
+    const funds = (machine.state().loadAccount(from)?.balance ?? 0n) - value;
     const forBlobs = BigInt(blobHashes?.length ?? 0) * GAS_PER_BLOB * blobFeeCap;
     if (funds <= forBlobs) {
       throw failed(funds <= 0n ? 'insufficient funds for transfer' : 'insufficient funds for gas * price + value');
     }
     limits.push((funds - forBlobs) / feeCap);
   }
-  return least(...limits);
+  return min(...limits);
 }
 
 /** Executes the message with this gas limit. Returns undefined if that is below the intrinsic gas. */
-async function tried(machine: Machine, message: Message, gas: bigint): Promise<Outcome | undefined> {
+async function runWithGas(machine: Machine, message: Message, gas: bigint): Promise<Outcome | undefined> {
   const outcome = await machine.run(message, gas).catch((error: unknown) => {
     if (error instanceof InvalidMessage && !error.lacksGas) {
       throw failed(`failed with ${gas} gas: ${error.message}`);
@@ -90,7 +88,7 @@ async function tried(machine: Machine, message: Message, gas: bigint): Promise<O
     return unlessInvalid(error);
   });
   if (!machine.reads.isProven) {
-    throw new EnoughGuesses();
+    throw new SpeculationStopped();
   }
   return outcome;
 }

@@ -6,7 +6,7 @@ import { Engine } from './engine.js';
 import { type CallBlock, Environment } from './environment.js';
 import { estimate } from './estimate.js';
 import { type Fork, forkOf, FORKS } from './forks.js';
-import { type Found, type Leaf, Leaves, RememberedLeaves } from './leaves.js';
+import { type Found, type Leaf, Leaves, LeafCache } from './leaves.js';
 import { type Attempt, Machine } from './machine.js';
 import { MAX_PRECOMPILE_GAS, Meter } from './meter.js';
 import { PrecompileTooLong } from './precompile-bound.js';
@@ -75,7 +75,7 @@ export interface CallState {
    * Fetches missing state: waits for the first `needed` entries (at least one), and also returns any others available
    * by then.
    */
-  read(lacks: readonly Leaf[], needed: number): Promise<Found>;
+  read(missing: readonly Leaf[], needed: number): Promise<Found>;
   /**
    * Called when execution has finished, with the state that it read, except accounts and slots prefetched for public
    * contracts.
@@ -89,7 +89,7 @@ export interface CallState {
  * yields a result or an error.
  */
 export class Evm {
-  private readonly remembered = new RememberedLeaves();
+  private readonly remembered = new LeafCache();
   private readonly slices = new TimeSlices();
   private readonly engines = new Map<Fork, Promise<Engine>>();
 
@@ -124,7 +124,7 @@ export class Evm {
         sendsCover ? MAX_PRECOMPILE_GAS_UNDER_COVER : MAX_PRECOMPILE_GAS,
       );
       const [outcome] = await Promise.allSettled([turns.spend(() => attemptAt({ engine, reads, meter }, fork, block))]);
-      turns.requireWanted();
+      turns.throwIfAborted();
       if (reads.isProven) {
         state.done([...reads.all]);
         if (outcome.status === 'rejected') {
@@ -132,8 +132,8 @@ export class Evm {
         }
         return outcome.value;
       }
-      const { lacks, needed } = reads.lacks.wanted();
-      leaves.add(await state.read(lacks, needed));
+      const { missing, needed } = reads.missing.wanted();
+      leaves.add(await state.read(missing, needed));
     }
   }
 
@@ -146,7 +146,7 @@ export class Evm {
   async warmUp(
     contracts: readonly Hex[],
     { header }: CallBlock,
-    read: (lacks: readonly Leaf[]) => Promise<Found>,
+    read: (missing: readonly Leaf[]) => Promise<Found>,
   ): Promise<Record<Hex, Leaf[]>> {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
     // Pass no ancestor hashes: which ones are cached depends on the user's activity, and must not affect non-PIR reads.

@@ -14,12 +14,12 @@ export type Opcode = EVM['_opcodeMap'][number];
 /**
  * A tracer hook, called before each instruction that the interpreter's fast path skips, such as those with dynamic gas.
  */
-export type Watch = (frame: Frame) => void;
+export type StepHook = (frame: Frame) => void;
 
 export interface FrameContext {
   readonly opcodes: readonly Opcode[];
   readonly meter: Meter;
-  readonly watch: Watch | undefined;
+  readonly watch: StepHook | undefined;
 }
 
 const STOP = 0x00;
@@ -48,7 +48,7 @@ export async function runFrame(frame: Frame, common: Common, { opcodes, meter, w
   meter.instructions += frame.shouldDoJumpAnalysis ? 0 : WORK.ofDecodedByte * frame.code.length;
   frame.programCounter = 0;
   while (frame.programCounter < frame.code.length) {
-    if (runPlain(frame, common, opcodes, meter)) {
+    if (runFastPath(frame, common, opcodes, meter)) {
       const { opCode, gasLeft } = frame;
       const beginsFrame = opCode >= CREATE && opCode !== RETURN && opCode < REVERT;
       meter.instructions += beginsFrame ? WORK.ofFrame : WORK.ofStep;
@@ -69,7 +69,7 @@ export async function runFrame(frame: Frame, common: Common, { opcodes, meter, w
  * The interpreter's fast path: runs synchronous instructions with static gas. Returns whether it stopped at one that
  * needs the slow path.
  */
-function runPlain(frame: Frame, common: Common, opcodes: readonly Opcode[], meter: Meter): boolean {
+function runFastPath(frame: Frame, common: Common, opcodes: readonly Opcode[], meter: Meter): boolean {
   const { code, stack } = frame;
   const paidBytes = Number(frame.memoryWordCount) * WORD;
   let gas = Number(frame.gasLeft);
@@ -141,7 +141,7 @@ function numberAt(bytes: Uint8Array, at: number, size: number): bigint {
 }
 
 /** Replaces MLOAD and MSTORE with versions that avoid ethereumjs's conversion through hex strings. */
-export function quickenMemory(opcodes: Opcode[]): void {
+export function optimizeMemoryOpcodes(opcodes: Opcode[]): void {
   opcodes[MLOAD].opHandler = ({ stack, memory }: Frame): void => {
     const offset = Number(stack.pop());
     memory.extend(offset, WORD);

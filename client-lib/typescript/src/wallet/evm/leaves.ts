@@ -30,7 +30,7 @@ export type Value = AccountLeaf | null | bigint;
 /** The accounts and slots prefetched for a public contract by running its `balanceOf` and `decimals`. */
 export type WarmUp = ReadonlyMap<Leaf, Value>;
 
-export interface Known {
+export interface CachedValue {
   /**
    * The block at which the value is verified. A state root would not identify it, since any header can claim any root.
    */
@@ -47,8 +47,8 @@ const PUBLIC_CODE_BYTES = 48 << 20;
  * Caches the state that earlier calls read. A value is exact at its own block, and a guess for speculative execution at
  * any other. Must not be logged.
  */
-export class RememberedLeaves {
-  readonly values = new Recent<Leaf, Known>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
+export class LeafCache {
+  readonly values = new Recent<Leaf, CachedValue>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
   /**
    * Code prefetched for public contracts, by code hash. Like all state read without PIR, it is used only in calls into
@@ -62,11 +62,11 @@ export class RememberedLeaves {
  * shared cache. Must not be logged.
  */
 export class Leaves {
-  private readonly values = new Map<Leaf, Known>();
+  private readonly values = new Map<Leaf, CachedValue>();
   private readonly codes = new Map<Hex, Uint8Array>();
 
   constructor(
-    private readonly remembered: RememberedLeaves,
+    private readonly remembered: LeafCache,
     readonly blockHash: Hex,
   ) {}
 
@@ -85,7 +85,7 @@ export class Leaves {
   }
 
   /** Returns a cached account or slot: its value at this block if known, or else the last one seen at another block. */
-  find(leaf: Leaf): Known | undefined {
+  find(leaf: Leaf): CachedValue | undefined {
     const own = this.values.get(leaf);
     const known = own ?? this.remembered.values.get(leaf);
     if (own === undefined && known?.blockHash === this.blockHash) {

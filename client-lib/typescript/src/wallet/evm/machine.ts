@@ -3,10 +3,10 @@ import { createBlob4844Tx, createEOACode7702Tx, createFeeMarket1559Tx, type Type
 import { createAddressFromString } from '@ethereumjs/util';
 import { runTx } from '@ethereumjs/vm';
 import type { Hex } from '../../hex.js';
-import type { Around, Engine } from './engine.js';
+import type { FrameMiddleware, Engine } from './engine.js';
 import type { Environment } from './environment.js';
 import { haltOf } from './failures.js';
-import type { Watch } from './frame.js';
+import type { StepHook } from './frame.js';
 import type { Meter } from './meter.js';
 import { movePrecompiles } from './precompiles.js';
 import type { Reads } from './reads.js';
@@ -18,7 +18,7 @@ import { requireEnoughGas, requireValid } from './validation.js';
 export const GAS_CAP = 50_000_000n;
 
 /** CPU cost of setting up one execution, in units of one simple EVM instruction. */
-const WORK_OF_A_RUN = 20_000;
+const WORK_PER_RUN = 20_000;
 
 export interface Outcome {
   /** geth's message for a revert or an exceptional halt; undefined on success. */
@@ -47,8 +47,8 @@ export interface RunOptions {
   readonly keepsLogs?: boolean;
   /** Called with the EVM instance before execution starts. */
   readonly observe?: (evm: EVM) => void;
-  readonly watch?: Watch;
-  readonly around?: Around;
+  readonly watch?: StepHook;
+  readonly around?: FrameMiddleware;
 }
 
 /**
@@ -88,9 +88,9 @@ export class Machine {
     const { isCall = false, seesFees = false, keepsLogs = false, observe, watch, around } = options;
     const { engine, meter, reads } = this.attempt;
     const state = this.state();
-    meter.instructions += WORK_OF_A_RUN + message.data.length;
+    meter.instructions += WORK_PER_RUN + message.data.length;
     await meter.pace();
-    requireValid(message, gas, state.held(message.from)?.balance ?? 0n, this.environment);
+    requireValid(message, gas, state.loadAccount(message.from)?.balance ?? 0n, this.environment);
     const tx = this.transactionOf(message, gas, isCall || !this.environment.has('amsterdam'));
     const { intrinsic, floor } = requireEnoughGas(tx);
     const evm = engine.newEvm({

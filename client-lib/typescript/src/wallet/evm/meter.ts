@@ -6,7 +6,7 @@ import { failed } from '../rpc/rpc-error.js';
  */
 const MAX_INSTRUCTIONS = 1_000_000_000;
 /** Number of instructions between checks of the clock and the CPU budget. */
-const INSTRUCTIONS_OF_A_CHECK = 4096;
+const CHECK_INTERVAL = 4096;
 
 /** Maximum gas of one precompile call, which cannot be interrupted: about thirty pairings, or a second or two. */
 export const MAX_PRECOMPILE_GAS = 1_100_000n;
@@ -25,7 +25,7 @@ export class Meter {
 
   /** Yields to other requests if the time slice is used up. Throws if the request is aborted or over its CPU budget. */
   pace(): Promise<void> | undefined {
-    if (this.instructions - this.checkedAt < INSTRUCTIONS_OF_A_CHECK) {
+    if (this.instructions - this.checkedAt < CHECK_INTERVAL) {
       return undefined;
     }
     this.checkedAt = this.instructions;

@@ -10,7 +10,7 @@ type Precompile = (input: PrecompileInput) => ExecResult | Promise<ExecResult>;
 export class PrecompileTooLong extends Error {}
 
 /** CPU cost of one unit of precompile gas, in simple EVM instructions. */
-const WORK_OF_GAS = 16;
+const WORK_PER_GAS = 16;
 const WORD_BYTES = 32;
 const MODEXP = 0x05;
 /** Maximum length of each MODEXP operand (EIP-7823). */
@@ -32,7 +32,7 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
     const gasLimit = input.gasLimit < maxGas ? input.gasLimit : maxGas;
     const result = await precompile({ ...input, gasLimit });
     const error = result.exceptionError?.error;
-    meter.instructions += error === OUT_OF_GAS ? 0 : WORK_OF_GAS * Number(result.executionGasUsed);
+    meter.instructions += error === OUT_OF_GAS ? 0 : WORK_PER_GAS * Number(result.executionGasUsed);
     if (error === undefined) {
       return result;
     }
@@ -51,7 +51,7 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
     // too long.
     if (
       price <= maxGas ||
-      (maxGas === MAX_PRECOMPILE_GAS && (await refusesAnItem(address, precompile, input, meter)))
+      (maxGas === MAX_PRECOMPILE_GAS && (await probeForInvalidItem(address, precompile, input, meter)))
     ) {
       return failure(input, INVALID_INPUT);
     }
@@ -92,7 +92,7 @@ function exceedsModexpLimit({ common, data }: PrecompileInput): boolean {
  * Runs a pairing or MSM precompile on each input element separately, yielding to other requests in between. Returns
  * whether any is invalid, which makes the whole input invalid.
  */
-async function refusesAnItem(
+async function probeForInvalidItem(
   address: number,
   precompile: Precompile,
   input: PrecompileInput,

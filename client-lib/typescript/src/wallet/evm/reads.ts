@@ -3,40 +3,40 @@ import type { Hex } from '../../hex.js';
 import { word } from '../rpc/parameters.js';
 import { failed } from '../rpc/rpc-error.js';
 import { endOfFrame } from './failures.js';
-import { Lacks, RANK, type Rank } from './lacks.js';
+import { MissingLeaves, RANK, type Rank } from './missing-leaves.js';
 import { type AccountLeaf, CODE_OF, type Leaf, type Leaves, type Value, type WarmUp } from './leaves.js';
 import type { RequestText } from './request-text.js';
-import { isTokenView, resultFor, UNKNOWN_ACCOUNT, UNKNOWN_CODE } from './stand-ins.js';
+import { isTokenView, placeholderResult, UNKNOWN_ACCOUNT, UNKNOWN_CODE } from './placeholders.js';
 import { type ChainState, hexOf } from './state.js';
 
 const MAX_LEAVES = 65_536;
 const MAX_CODE_BYTES = 64 << 20;
-const MAX_LACKS = 16_384;
+const MAX_MISSING = 16_384;
 /**
  * Maximum number of missing slots that a call frame may guess as zero; on zeros, Uniswap V3 would scan hundreds of
  * empty bitmap words. A frame that has read more verified slots may guess that number instead.
  */
-const MAX_GUESSES_OF_A_FRAME = 40;
+const MAX_GUESSES_PER_FRAME = 40;
 /**
  * A call frame that has read this many verified slots is assumed to iterate over an array, so its next missing slots
  * are fetched with top priority.
  */
-const SLOTS_OF_A_LIST = 128;
+const ARRAY_SCAN_SLOTS = 128;
 /** Number of leading storage slots that usually hold a contract's simple state variables. */
 const FIRST_SLOTS = 8n;
 /**
  * Instruction budget for speculative execution after the first guess: a base, plus a bonus for each missing value
  * discovered.
  */
-const GUESSING = { base: 20_000_000, perLack: 30_000 };
+const SPECULATION_BUDGET = { base: 20_000_000, perMissing: 30_000 };
 
-const NOBODY: Hex = `0x${'00'.repeat(20)}`;
+const ZERO_ADDRESS: Hex = `0x${'00'.repeat(20)}`;
 
 /** Thrown to stop speculative execution, so that the missing state is fetched and the call restarted. */
-export class EnoughGuesses extends Error {}
+export class SpeculationStopped extends Error {}
 
 /** Tracks how far one call frame's execution depends on guessed state. */
-interface Path {
+interface FrameSpeculation {
   /** Whether this call frame was reached through guessed values, and so probably would not run on the real state. */
   readonly isDoubtful: boolean;
   readonly isDelegated: boolean;
@@ -59,8 +59,8 @@ interface Path {
 export class Reads implements ChainState {
   /** All state read so far, except accounts and slots prefetched for public contracts. */
   readonly all = new Set<Leaf>();
-  readonly lacks = new Lacks();
-  private path: Path = { isDoubtful: false, isDelegated: false, isCreation: false, warmUps: [], ...untouched() };
+  readonly missing = new MissingLeaves();
+  private path: FrameSpeculation = { isDoubtful: false, isDelegated: false, isCreation: false, warmUps: [], ...untouched() };
   private readonly codes = new Set<Uint8Array>();
   private codeBytes = 0;
   private provenUntil = 0;
@@ -71,44 +71,44 @@ export class Reads implements ChainState {
   ) {}
 
   get isProven(): boolean {
-    return this.lacks.size === 0;
+    return this.missing.size === 0;
   }
 
   account(address: Hex): AccountLeaf | null {
     const known = this.leaves.find(address);
     const isProven = known?.blockHash === this.leaves.blockHash;
-    const served = known?.warmUp === undefined ? this.served(address, address) : undefined;
-    if (served !== undefined) {
-      return served as AccountLeaf | null;
+    const fromWarmUp = known?.warmUp === undefined ? this.fromWarmUp(address, address) : undefined;
+    if (fromWarmUp !== undefined) {
+      return fromWarmUp as AccountLeaf | null;
     }
-    this.note(address);
+    this.recordRead(address);
     if (!isProven) {
-      this.lack(address, address);
+      this.addMissingAccount(address, address);
     }
     if (known !== undefined) {
       return known.value as AccountLeaf | null;
     }
     // During contract creation, guess that accounts not mentioned in the request do not exist. Placeholder code at the
     // new address would make a deployless call fail with an address collision.
-    return this.path.isCreation && address !== NOBODY && !this.text.names(address) ? null : UNKNOWN_ACCOUNT;
+    return this.path.isCreation && address !== ZERO_ADDRESS && !this.text.names(address) ? null : UNKNOWN_ACCOUNT;
   }
 
   slot(address: Hex, slot: Hex): bigint {
     const { path } = this;
     const leaf = address + slot;
-    const served = this.served(address, leaf);
-    if (served !== undefined) {
-      return served as bigint;
+    const fromWarmUp = this.fromWarmUp(address, leaf);
+    if (fromWarmUp !== undefined) {
+      return fromWarmUp as bigint;
     }
     const known = this.leaves.find(leaf);
-    const isNew = this.note(leaf);
+    const isNew = this.recordRead(leaf);
     if (known?.blockHash === this.leaves.blockHash) {
       path.provenSlots += isNew ? 1 : 0;
       return known.value as bigint;
     }
-    const inList = path.provenSlots < SLOTS_OF_A_LIST ? 0 : path.provenSlots / 4;
-    const isSure = !path.isDoubtful && !path.hasGuessedResult && path.guessedSlots <= inList;
-    this.addLack(leaf, isSure ? RANK.sure : RANK.guess);
+    const lookahead = path.provenSlots < ARRAY_SCAN_SLOTS ? 0 : path.provenSlots / 4;
+    const isSure = !path.isDoubtful && !path.hasGuessedResult && path.guessedSlots <= lookahead;
+    this.addMissing(leaf, isSure ? RANK.sure : RANK.guess);
     if (known !== undefined) {
       return known.value as bigint;
     }
@@ -116,22 +116,22 @@ export class Reads implements ChainState {
     if (BigInt(slot) < FIRST_SLOTS) {
       path.unread = address;
     }
-    if (path.guessedSlots >= Math.max(MAX_GUESSES_OF_A_FRAME, path.provenSlots)) {
+    if (path.guessedSlots >= Math.max(MAX_GUESSES_PER_FRAME, path.provenSlots)) {
       throw endOfFrame(EVMError.errorMessages.REVERT);
     }
     return 0n;
   }
 
   code(address: Hex, hash: Hex): Uint8Array {
-    const isPublic = this.leaves.find(address)?.warmUp !== undefined || this.served(address, address) !== undefined;
+    const isPublic = this.leaves.find(address)?.warmUp !== undefined || this.fromWarmUp(address, address) !== undefined;
     const code = this.leaves.code(hash, isPublic);
     if (code !== undefined && !this.codes.has(code)) {
       this.codes.add(code);
       this.codeBytes += code.length;
     }
-    this.note(CODE_OF + address);
+    this.recordRead(CODE_OF + address);
     if (code === undefined) {
-      this.lack(CODE_OF + address, address);
+      this.addMissingAccount(CODE_OF + address, address);
       this.path.hasGuessedResult = true;
     }
     return code ?? UNKNOWN_CODE;
@@ -164,15 +164,15 @@ export class Reads implements ChainState {
     if (message === undefined || to === undefined || (exceptionError === undefined && returnValue.length > 0)) {
       return result;
     }
-    return { execResult: { returnValue: resultFor(data), executionGasUsed: 0n, gasRefund: message.gasRefund } };
+    return { execResult: { returnValue: placeholderResult(data), executionGasUsed: 0n, gasRefund: message.gasRefund } };
   }
 
   /** Aborts a speculative execution that runs too many instructions for the missing state that it discovers. */
   requireProgress(instructions: number): void {
     if (this.isProven) {
       this.provenUntil = instructions;
-    } else if (instructions - this.provenUntil > GUESSING.base + GUESSING.perLack * this.lacks.size) {
-      throw new EnoughGuesses();
+    } else if (instructions - this.provenUntil > SPECULATION_BUDGET.base + SPECULATION_BUDGET.perMissing * this.missing.size) {
+      throw new SpeculationStopped();
     }
   }
 
@@ -180,10 +180,10 @@ export class Reads implements ChainState {
    * Creates a subcall's speculation state. Subcalls of a Multicall, balance checker or lens contract are assumed to be
    * independent of each other's results.
    */
-  private pathOf(to: Hex | undefined, data: Uint8Array, isDelegated: boolean): Path {
+  private pathOf(to: Hex | undefined, data: Uint8Array, isDelegated: boolean): FrameSpeculation {
     const { isDoubtful, guessedSlots, hasGuessedResult, warmUps } = this.path;
     const isIndependent = (): boolean =>
-      to !== undefined && to !== NOBODY && !isDelegated && (isTokenView(data) || this.text.names(to));
+      to !== undefined && to !== ZERO_ADDRESS && !isDelegated && (isTokenView(data) || this.text.names(to));
     const own = to && this.leaves.find(to)?.warmUp;
     return {
       isDoubtful: isDoubtful || guessedSlots > 0 || (hasGuessedResult && !isIndependent()),
@@ -199,14 +199,14 @@ export class Reads implements ChainState {
    * always needs its own PIR lookup: otherwise a malicious public contract could prefetch candidate addresses, and a
    * skipped lookup would confirm the user's.
    */
-  private served(address: Hex, leaf: Leaf): Value | undefined {
+  private fromWarmUp(address: Hex, leaf: Leaf): Value | undefined {
     const value = this.path.warmUps.find((warmUp) => warmUp.has(leaf))?.get(leaf);
     const mayServe = (): boolean => this.leaves.find(address)?.warmUp !== undefined || !this.text.names(address);
     return value !== undefined && mayServe() ? value : undefined;
   }
 
   /** Records a read of an account, slot or code, and returns whether it is the first read of it. */
-  private note(leaf: Leaf): boolean {
+  private recordRead(leaf: Leaf): boolean {
     if (this.all.has(leaf)) {
       return false;
     }
@@ -218,21 +218,21 @@ export class Reads implements ChainState {
   }
 
   /** Records a missing account or code, ranked by how surely the call needs it. */
-  private lack(leaf: Leaf, address: Hex): void {
+  private addMissingAccount(leaf: Leaf, address: Hex): void {
     const { isDoubtful, isDelegated, guessedSlots, hasGuessedResult } = this.path;
-    if (address === NOBODY && !this.isProven) {
+    if (address === ZERO_ADDRESS && !this.isProven) {
       // Do not fetch the zero address: it probably came from an address slot that was guessed to be zero.
       return;
     }
     const isSure = !isDoubtful && guessedSlots === 0 && (!hasGuessedResult || this.text.names(address));
-    this.addLack(leaf, !isSure ? RANK.guess : isDelegated ? RANK.implementation : RANK.sure);
+    this.addMissing(leaf, !isSure ? RANK.guess : isDelegated ? RANK.implementation : RANK.sure);
   }
 
-  private addLack(leaf: Leaf, rank: Rank): void {
-    if (this.lacks.size >= MAX_LACKS) {
-      throw new EnoughGuesses();
+  private addMissing(leaf: Leaf, rank: Rank): void {
+    if (this.missing.size >= MAX_MISSING) {
+      throw new SpeculationStopped();
     }
-    this.lacks.add(leaf, rank);
+    this.missing.add(leaf, rank);
   }
 
   /**
@@ -243,12 +243,12 @@ export class Reads implements ChainState {
     for (let slot = 0n; slot < FIRST_SLOTS; slot++) {
       const leaf = address + word(slot);
       if (this.leaves.find(leaf)?.blockHash !== this.leaves.blockHash) {
-        this.addLack(leaf, RANK.spare);
+        this.addMissing(leaf, RANK.spare);
       }
     }
   }
 }
 
-function untouched(): Pick<Path, 'provenSlots' | 'guessedSlots' | 'hasGuessedResult'> {
+function untouched(): Pick<FrameSpeculation, 'provenSlots' | 'guessedSlots' | 'hasGuessedResult'> {
   return { provenSlots: 0, guessedSlots: 0, hasGuessedResult: false };
 }

@@ -55,7 +55,7 @@ export interface CallRequest {
   readonly block: BlockOverrides;
 }
 
-const NOBODY: Hex = `0x${'00'.repeat(20)}`;
+const ZERO_ADDRESS: Hex = `0x${'00'.repeat(20)}`;
 /**
  * yParity must fit in a byte. With a value above 1, the authorization is skipped but the transaction stays valid
  * (EIP-7702).
@@ -80,7 +80,7 @@ export function messageOf(call: Fields, chainId: bigint): Message {
   const tip = optional('maxPriorityFeePerGas', call.maxPriorityFeePerGas, numberOf);
   const blobHashes = optional('blobVersionedHashes', call.blobVersionedHashes, listOf);
   const message: Message = {
-    from: optional('from', call.from, addressOf) ?? NOBODY,
+    from: optional('from', call.from, addressOf) ?? ZERO_ADDRESS,
     to: optional('to', call.to, addressOf),
     nonce: optional('nonce', call.nonce, uint64Of),
     gas: optional('gas', call.gas, uint64Of),

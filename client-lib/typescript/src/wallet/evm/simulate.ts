@@ -7,7 +7,7 @@ import { type CallBlock, Environment, HISTORY, HISTORY_BLOCKS } from './environm
 import type { Fork } from './forks.js';
 import { type Attempt, GAS_CAP, Machine, type Outcome } from './machine.js';
 import { type AccountOverride, NO_BLOCK_OVERRIDES } from './request.js';
-import { type Included, SimulatedBlock } from './simulated-block.js';
+import { type ExecutedCall, SimulatedBlock } from './simulated-block.js';
 import {
   type BlockPlan,
   requireWithin,
@@ -27,9 +27,9 @@ const MAX_NONCE = (1n << 64n) - 1n;
 const GWEI = 10n ** 9n;
 /** Maximum total size of a simulation's return data and logs. */
 const MAX_OUTPUT_BYTES = 8 << 20;
-const BYTES_OF_A_LOG = 256;
+const BYTES_PER_LOG = 256;
 /** CPU cost of building one simulated block, in units of one simple EVM instruction. */
-const WORK_OF_A_BLOCK = 50_000;
+const WORK_PER_BLOCK = 50_000;
 
 /** Maps the prefix of a transaction validation error to its eth_simulateV1 error code. */
 const CODES: readonly (readonly [string, number])[] = [
@@ -82,7 +82,7 @@ export class Simulation {
 
   private async runBlock(plan: BlockPlan, parent: BlockHeader, ancestors: readonly Hex[]) {
     const { attempt, state, fork, request } = this;
-    attempt.meter.instructions += WORK_OF_A_BLOCK;
+    attempt.meter.instructions += WORK_PER_BLOCK;
     await attempt.meter.pace();
     const block = new SimulatedBlock(plan, parent, fork, this.chainId, request);
     const overrides = { ...NO_BLOCK_OVERRIDES, blobBaseFee: plan.overrides.blobBaseFee };
@@ -97,13 +97,13 @@ export class Simulation {
       block.add(included);
     }
     for (const { address, amount } of environment.has('shanghai') ? plan.withdrawals : []) {
-      const balance = (state.held(address)?.balance ?? 0n) + amount * GWEI;
+      const balance = (state.loadAccount(address)?.balance ?? 0n) + amount * GWEI;
       state.override(new Map(amount > 0n ? [[address, { ...NO_CHANGE, balance }]] : []));
     }
     return block.finish(gas.used);
   }
 
-  private async runCall(machine: Machine, call: SimulatedCall, available: bigint, miner: Hex): Promise<Included> {
+  private async runCall(machine: Machine, call: SimulatedCall, available: bigint, miner: Hex): Promise<ExecutedCall> {
     const { validation, traceTransfers } = this.request;
     const wanted = call.gas ?? available;
     if (wanted > available) {
@@ -111,13 +111,13 @@ export class Simulation {
       throw new ProviderError(SIMULATION_CODE.blockIsFull, why);
     }
     const gas = wanted < this.gasLeft ? wanted : this.gasLeft;
-    const nonce = this.state.held(call.from)?.nonce ?? 0n;
+    const nonce = this.state.loadAccount(call.from)?.nonce ?? 0n;
     if (nonce === MAX_NONCE && !validation) {
       throw new ProviderError(SIMULATION_CODE.other, `nonce has max value, nonce: ${nonce}`);
     }
     if (call.tip > 0n) {
       // Load the fee recipient's account so that the tip is credited: later calls may read its balance.
-      this.state.held(miner);
+      this.state.loadAccount(miner);
     }
     try {
       if (validation) {
@@ -148,7 +148,7 @@ export class Simulation {
 
   private charge({ gasUsed, returned, logs }: Outcome): void {
     this.gasLeft -= gasUsed;
-    this.outputBytes += logs.reduce((sum, [, , data]) => sum + BYTES_OF_A_LOG + data.length, returned.length);
+    this.outputBytes += logs.reduce((sum, [, , data]) => sum + BYTES_PER_LOG + data.length, returned.length);
     requireWithin(
       this.outputBytes,
       MAX_OUTPUT_BYTES,

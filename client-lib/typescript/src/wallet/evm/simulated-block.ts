@@ -21,7 +21,7 @@ const UNKNOWN = word(0n);
 const NO_REQUESTS = '0xe3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 /** An executed call of a simulated block, with the nonce and gas limit assigned to it. */
-export interface Included {
+export interface ExecutedCall {
   readonly call: SimulatedCall;
   readonly nonce: bigint;
   readonly gas: bigint;
@@ -33,7 +33,7 @@ export interface Included {
 export class SimulatedBlock {
   /** The provisional header, with the fields that are known before the block's calls execute. */
   readonly draft: BlockHeader;
-  private readonly included: (Included & { readonly encoded: Uint8Array })[] = [];
+  private readonly included: (ExecutedCall & { readonly encoded: Uint8Array })[] = [];
   private readonly receipts: Uint8Array[] = [];
   private readonly bloom = new Bloom();
   private cumulativeGas = 0n;
@@ -78,7 +78,7 @@ export class SimulatedBlock {
     })!;
   }
 
-  add(included: Included): void {
+  add(included: ExecutedCall): void {
     const { call, outcome } = included;
     const logs = outcome.logs.filter((log) => !isTransferLog(log));
     const bloom = new Bloom();
@@ -143,7 +143,7 @@ export class SimulatedBlock {
     ]);
   }
 
-  private itemsOf({ call, nonce, gas }: Included): Input[] {
+  private itemsOf({ call, nonce, gas }: ExecutedCall): Input[] {
     const { type, to = '0x', value, data, tip, feeCap, blobFeeCap, blobHashes, authorizations = [] } = call;
     const accessList = call.accessList.map(({ address, storageKeys }) => [address, storageKeys]);
     const delegations = authorizations.map(({ chainId, address, nonce: ofAuthority, yParity, r, s }) => [
@@ -169,7 +169,7 @@ export class SimulatedBlock {
     ];
   }
 
-  private transactionOf({ call, nonce, gas }: Included): Fields {
+  private transactionOf({ call, nonce, gas }: ExecutedCall): Fields {
     const { type, from, to = null, value, data, tip, feeCap } = call;
     const paid = tip + HeaderJson.baseFee(this.draft);
     return withQuantities({
@@ -203,7 +203,7 @@ function withQuantities(fields: object): Fields {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, written(value)]));
 }
 
-function resultOf({ outcome: { halt, returned, gasUsed, peakGas }, isCapped }: Included): Fields {
+function resultOf({ outcome: { halt, returned, gasUsed, peakGas }, isCapped }: ExecutedCall): Fields {
   const gas = { gasUsed: quantity(gasUsed), maxUsedGas: quantity(peakGas) };
   if (halt === undefined) {
     return { returnData: bytesToHex(returned), ...gas, status: '0x1' };

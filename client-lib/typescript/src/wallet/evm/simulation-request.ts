@@ -30,7 +30,7 @@ export const SIMULATION_CODE = {
 } as const;
 
 const MAX_BLOCKS = 256;
-const MAX_CALLS_OF_A_BLOCK = 5000;
+const MAX_CALLS_PER_BLOCK = 5000;
 const MAX_CALLS = 10_000;
 const BLOCK_SECONDS = 12n;
 
@@ -89,7 +89,7 @@ export function readSimulation([payload]: readonly unknown[], chainId: bigint): 
   requireWithin(blocks.length, MAX_BLOCKS, 'too many blocks');
   let total = 0;
   for (const { length } of blocks.map(callsOf)) {
-    requireWithin(length, MAX_CALLS_OF_A_BLOCK, `too many calls in block: ${length} > ${MAX_CALLS_OF_A_BLOCK}`);
+    requireWithin(length, MAX_CALLS_PER_BLOCK, `too many calls in block: ${length} > ${MAX_CALLS_PER_BLOCK}`);
     total += length;
     requireWithin(total, MAX_CALLS, `too many calls: ${total} > ${MAX_CALLS}`);
   }

@@ -9,7 +9,7 @@ const MAX_DEPTH = 1024;
 const MAX_NONCE = (1n << 64n) - 1n;
 const PLENTY = 1n << 32n;
 
-export function mendStateGas(opcodes: Opcode[]): void {
+export function patchStateGas(opcodes: Opcode[]): void {
   for (const opcode of [...CALLS, ...CREATES]) {
     const { opHandler } = opcodes[opcode];
     // EIP-8037: state gas that a call frame paid out of its regular gas is refunded there when a subcall frees the

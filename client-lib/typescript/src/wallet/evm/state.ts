@@ -25,7 +25,7 @@ export interface ChainState {
   code(address: Hex, hash: Hex): Uint8Array;
 }
 
-interface Held {
+interface AccountState {
   readonly nonce: bigint;
   readonly balance: bigint;
   /** Whether unwritten slots are read from the chain's state; otherwise they are zero. */
@@ -38,7 +38,7 @@ interface Held {
   readonly incarnation: number;
 }
 
-const EMPTY: Held = {
+const EMPTY: AccountState = {
   nonce: 0n,
   balance: 0n,
   hasStorage: false,
@@ -60,7 +60,7 @@ export class RunState implements StateManagerInterface {
     get: async (address: Address, key: Uint8Array): Promise<Uint8Array> => this.storage(address, key, true),
     clear: (): void => {},
   };
-  private readonly accounts = new Map<Hex, Held | null>();
+  private readonly accounts = new Map<Hex, AccountState | null>();
   /** Pending state overrides. They are applied lazily, so that an account that is never read needs no PIR lookup. */
   private readonly overrides = new Map<Hex, AccountOverride[]>();
   /** Storage written by state overrides and earlier transactions: the current transaction's original values. */
@@ -91,32 +91,32 @@ export class RunState implements StateManagerInterface {
   }
 
   /** Returns an account with all overrides and writes applied, or null if it does not exist. */
-  held(address: Hex): Held | null {
+  loadAccount(address: Hex): AccountState | null {
     if (this.phase === 'fees') {
       return this.accounts.get(address) ?? null;
     }
     // Always consult the chain's state: a value prefetched for a public contract is available in that contract's call
     // frames, but may be missing in others.
     const leaf = this.chain.account(address);
-    let held = this.accounts.get(address);
-    if (held === undefined || this.overrides.has(address)) {
-      held = this.overridden(address, held === undefined ? leaf && heldOf(leaf) : held);
-      this.accounts.set(address, held);
+    let current = this.accounts.get(address);
+    if (current === undefined || this.overrides.has(address)) {
+      current = this.overridden(address, current === undefined ? leaf && accountStateOf(leaf) : current);
+      this.accounts.set(address, current);
     }
-    return held;
+    return current;
   }
 
   async getAccount(address: Address): Promise<Account | undefined> {
-    const held = this.held(hexOf(address));
+    const current = this.loadAccount(hexOf(address));
     // ethereumjs first reads the sender, to reject one with code (EIP-3607). Hide the code, since eth_call allows any
     // sender.
     const hidesCode = this.phase === 'sender';
     this.phase = hidesCode ? 'execution' : this.phase;
-    if (held === null) {
+    if (current === null) {
       return undefined;
     }
-    const root = held.hasStorage ? SOME_ROOT : KECCAK256_RLP;
-    return new Account(held.nonce, held.balance, root, hidesCode ? KECCAK256_NULL : held.codeHashBytes);
+    const root = current.hasStorage ? SOME_ROOT : KECCAK256_RLP;
+    return new Account(current.nonce, current.balance, root, hidesCode ? KECCAK256_NULL : current.codeHashBytes);
   }
 
   async putAccount(address: Address, account?: Account): Promise<void> {
@@ -124,15 +124,15 @@ export class RunState implements StateManagerInterface {
   }
 
   async deleteAccount(address: Address): Promise<void> {
-    if (this.held(hexOf(address)) !== null) {
+    if (this.loadAccount(hexOf(address)) !== null) {
       this.write(this.accounts, hexOf(address), null);
     }
   }
 
   async modifyAccountFields(address: Address, fields: AccountFields): Promise<void> {
-    const held = this.held(hexOf(address));
-    const { nonce = held?.nonce ?? 0n, balance = held?.balance ?? 0n } = fields;
-    if (nonce !== held?.nonce || balance !== held.balance) {
+    const current = this.loadAccount(hexOf(address));
+    const { nonce = current?.nonce ?? 0n, balance = current?.balance ?? 0n } = fields;
+    if (nonce !== current?.nonce || balance !== current.balance) {
       this.change(address, { nonce, balance });
     }
   }
@@ -143,7 +143,7 @@ export class RunState implements StateManagerInterface {
 
   async getCode(of: Address): Promise<Uint8Array> {
     const address = hexOf(of);
-    const { code, codeHash } = this.held(address) ?? EMPTY;
+    const { code, codeHash } = this.loadAccount(address) ?? EMPTY;
     return code ?? (codeHash === KECCAK256_NULL_S ? NO_CODE : this.chain.code(address, codeHash));
   }
 
@@ -157,12 +157,12 @@ export class RunState implements StateManagerInterface {
 
   async putStorage(of: Address, key: Uint8Array, value: Uint8Array): Promise<void> {
     const address = hexOf(of);
-    const { incarnation } = this.held(address) ?? EMPTY;
+    const { incarnation } = this.loadAccount(address) ?? EMPTY;
     this.write(this.slots, `${address}${bytesToHex(key)}${incarnation}`, bytesToBigInt(value));
   }
 
   async clearStorage(address: Address): Promise<void> {
-    if (this.held(hexOf(address)) !== null) {
+    if (this.loadAccount(hexOf(address)) !== null) {
       this.change(address, this.noStorage());
     }
   }
@@ -193,11 +193,11 @@ export class RunState implements StateManagerInterface {
   shallowCopy = noTrie;
   clearCaches(): void {}
 
-  private overridden(address: Hex, before: Held | null): Held | null {
-    let held = before;
+  private overridden(address: Hex, before: AccountState | null): AccountState | null {
+    let current = before;
     for (const { nonce, balance, code, slots, replacesStorage } of this.overrides.get(address) ?? []) {
-      const base = held ?? { ...EMPTY, ...this.noStorage() };
-      held = {
+      const base = current ?? { ...EMPTY, ...this.noStorage() };
+      current = {
         ...base,
         nonce: nonce ?? base.nonce,
         balance: balance ?? base.balance,
@@ -205,30 +205,30 @@ export class RunState implements StateManagerInterface {
         ...(replacesStorage && this.noStorage()),
       };
       for (const [slot, value] of slots) {
-        this.slotsBefore.set(`${address}${slot}${held.incarnation}`, value);
+        this.slotsBefore.set(`${address}${slot}${current.incarnation}`, value);
       }
     }
     this.overrides.delete(address);
-    return held;
+    return current;
   }
 
   private storage(of: Address, key: Uint8Array, isOriginal: boolean): Uint8Array {
     const [address, slot] = [hexOf(of), bytesToHex(key)];
-    const { incarnation, hasStorage } = this.held(address) ?? EMPTY;
+    const { incarnation, hasStorage } = this.loadAccount(address) ?? EMPTY;
     const name = `${address}${slot}${incarnation}`;
     const original = this.slotsBefore.get(name) ?? (hasStorage ? this.chain.slot(address, slot) : 0n);
     return bigIntToUnpaddedBytes(isOriginal ? original : (this.slots.get(name) ?? original));
   }
 
-  private noStorage(): Pick<Held, 'hasStorage' | 'incarnation'> {
+  private noStorage(): Pick<AccountState, 'hasStorage' | 'incarnation'> {
     return { hasStorage: false, incarnation: ++this.incarnations };
   }
 
-  private change(of: Address, fields: Partial<Held>): void {
+  private change(of: Address, fields: Partial<AccountState>): void {
     const address = hexOf(of);
-    const held = this.held(address) ?? { ...EMPTY, ...this.noStorage() };
+    const current = this.loadAccount(address) ?? { ...EMPTY, ...this.noStorage() };
     if (this.accounts.has(address)) {
-      this.write(this.accounts, address, { ...held, ...fields });
+      this.write(this.accounts, address, { ...current, ...fields });
     }
   }
 
@@ -251,7 +251,7 @@ export function hexOf(address: Address): Hex {
   return text;
 }
 
-function heldOf({ nonce, balance, storageHash, codeHash }: AccountLeaf): Held {
+function accountStateOf({ nonce, balance, storageHash, codeHash }: AccountLeaf): AccountState {
   return {
     nonce: BigInt(nonce),
     balance: BigInt(balance),
@@ -262,7 +262,7 @@ function heldOf({ nonce, balance, storageHash, codeHash }: AccountLeaf): Held {
   };
 }
 
-function withCode(code: Uint8Array): Pick<Held, 'code' | 'codeHash' | 'codeHashBytes'> {
+function withCode(code: Uint8Array): Pick<AccountState, 'code' | 'codeHash' | 'codeHashBytes'> {
   const codeHashBytes = keccak_256(code);
   return { code, codeHash: bytesToHex(codeHashBytes), codeHashBytes };
 }

@@ -52,7 +52,7 @@ export class Turns {
   async spend<T>(work: () => Promise<T>): Promise<T> {
     await this.begin();
     try {
-      this.requireWanted();
+      this.throwIfAborted();
       return await work();
     } finally {
       this.end();
@@ -65,10 +65,10 @@ export class Turns {
       return undefined;
     }
     this.end();
-    return this.begin().then(() => this.requireWanted());
+    return this.begin().then(() => this.throwIfAborted());
   }
 
-  requireWanted(): void {
+  throwIfAborted(): void {
     if (this.signal?.aborted) {
       throw failed('The call was given up.');
     }

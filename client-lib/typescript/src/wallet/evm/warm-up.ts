@@ -45,7 +45,7 @@ export class WarmUps {
   private readonly values = new Map<Leaf, Value>();
   readonly codes = new Map<Hex, Uint8Array>();
   private codeBytes = 0;
-  private readonly lacks = new Set<Leaf>();
+  private readonly missing = new Set<Leaf>();
 
   constructor(
     private readonly engine: Engine,
@@ -54,17 +54,17 @@ export class WarmUps {
   ) {}
 
   /** Returns, by contract, the accounts, slots and code that its `balanceOf` and `decimals` read. */
-  async run(contracts: readonly Hex[], read: (lacks: readonly Leaf[]) => Promise<Found>): Promise<Record<Hex, Leaf[]>> {
+  async run(contracts: readonly Hex[], read: (missing: readonly Leaf[]) => Promise<Found>): Promise<Record<Hex, Leaf[]>> {
     const all = [...new Set(contracts)].map((contract) => ({ contract, leaves: new Set<Leaf>([contract]) }));
     let open: Call[] = all.flatMap((one) => CALLS.map((data) => ({ ...one, data })));
-    all.forEach(({ contract }) => this.lackAccount(contract));
-    for (let round = 1; this.lacks.size > 0; round++) {
-      const found = await read([...this.lacks]);
+    all.forEach(({ contract }) => this.addMissingAccount(contract));
+    for (let round = 1; this.missing.size > 0; round++) {
+      const found = await read([...this.missing]);
       await this.turns.spend(async () => {
         await this.add(found);
         const unfinished = [];
         for (const call of open) {
-          if (await this.lacksMore(call)) {
+          if (await this.advance(call)) {
             unfinished.push(call);
           }
         }
@@ -78,13 +78,13 @@ export class WarmUps {
   }
 
   private async add(found: Found): Promise<void> {
-    const lacks = [...this.lacks];
-    this.lacks.clear();
-    if (lacks.some((leaf) => found[leaf] === undefined)) {
+    const missing = [...this.missing];
+    this.missing.clear();
+    if (missing.some((leaf) => found[leaf] === undefined)) {
       throw new Error('a warm-up has not got all that it asked for');
     }
-    lacks.filter(isValue).forEach((leaf) => this.values.set(leaf, valueOf(found[leaf])));
-    for (const leaf of lacks.filter((name) => !isValue(name))) {
+    missing.filter(isValue).forEach((leaf) => this.values.set(leaf, valueOf(found[leaf])));
+    for (const leaf of missing.filter((name) => !isValue(name))) {
       const account = this.values.get(leaf.slice(CODE_OF.length)) as AccountLeaf | null;
       if (account !== null && account.codeHash !== KECCAK256_NULL_S && !this.codes.has(account.codeHash)) {
         const code = hexToBytes(found[leaf] as Hex);
@@ -98,7 +98,7 @@ export class WarmUps {
   /**
    * Executes a call on the state fetched so far. Returns whether it found missing state, and so needs another round.
    */
-  private async lacksMore(call: Call): Promise<boolean> {
+  private async advance(call: Call): Promise<boolean> {
     const { contract, data, leaves, endsWithZeroAt } = call;
     // The slot assumed to be zero really is, so skip re-execution. That is the usual case: the dummy holder owns no
     // tokens.
@@ -120,18 +120,18 @@ export class WarmUps {
     const [{ status }] = await Promise.allSettled([
       evm.runCall({ to, caller: SENDER, data, block, gasLimit: MAX_GAS, skipNonceIncrement: true }),
     ]);
-    const { lack } = chain;
-    if (lack?.length === HOLDER.length) {
-      this.lackAccount(lack as Hex);
-    } else if (lack !== undefined) {
-      this.lacks.add(lack);
+    const { missing } = chain;
+    if (missing?.length === HOLDER.length) {
+      this.addMissingAccount(missing as Hex);
+    } else if (missing !== undefined) {
+      this.missing.add(missing);
     }
-    call.endsWithZeroAt = status === 'fulfilled' ? lack : undefined;
-    return lack !== undefined;
+    call.endsWithZeroAt = status === 'fulfilled' ? missing : undefined;
+    return missing !== undefined;
   }
 
-  private lackAccount(address: Hex): void {
-    this.lacks.add(address).add(CODE_OF + address);
+  private addMissingAccount(address: Hex): void {
+    this.missing.add(address).add(CODE_OF + address);
   }
 }
 
@@ -140,7 +140,7 @@ export class WarmUps {
  * after that.
  */
 class PublicReads implements ChainState {
-  lack: Leaf | undefined;
+  missing: Leaf | undefined;
 
   constructor(
     private readonly values: ReadonlyMap<Leaf, Value>,
@@ -149,7 +149,7 @@ class PublicReads implements ChainState {
   ) {}
 
   get isProven(): boolean {
-    return this.lack === undefined;
+    return this.missing === undefined;
   }
 
   account(address: Hex): AccountLeaf | null {
@@ -158,7 +158,7 @@ class PublicReads implements ChainState {
 
   slot(address: Hex, slot: Hex): bigint {
     const leaf = address + slot;
-    if (!this.values.has(leaf) && this.leaves.size < MAX_LEAVES && (this.lack ??= leaf) === leaf) {
+    if (!this.values.has(leaf) && this.leaves.size < MAX_LEAVES && (this.missing ??= leaf) === leaf) {
       return 0n;
     }
     return this.take(leaf, this.values.get(leaf)) as bigint;
@@ -174,7 +174,7 @@ class PublicReads implements ChainState {
       throw STOPPED;
     }
     if (value === undefined) {
-      this.lack = leaf;
+      this.missing = leaf;
       throw STOPPED;
     }
     this.leaves.add(leaf);

@@ -2,7 +2,7 @@ import type { Upstream } from '../blocks/upstream.js';
 import { late } from '../blocks/upstream-failure.js';
 import type { Method } from '../rpc/parameters.js';
 
-const OF_HISTORY = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter)|feeHistory)/;
+const HISTORY_METHODS = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter)|feeHistory)/;
 const MAX_OPEN_POLLS = 256;
 
 /**
@@ -48,7 +48,7 @@ export function deadlineMethods(
   return Object.fromEntries(
     Object.keys(methods).map((name) => [
       name,
-      upstream && OF_HISTORY.test(name) ? limited(name, upstream) : methods[name],
+      upstream && HISTORY_METHODS.test(name) ? limited(name, upstream) : methods[name],
     ]),
   );
 }

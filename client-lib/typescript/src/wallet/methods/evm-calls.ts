@@ -32,7 +32,7 @@ export class EvmCalls implements WarmUpRunner {
   async warmUp(...[contracts, block, read]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
     const header = await this.names.header(block);
     const ancestors = [header.parentHash];
-    return this.evm.warmUp(contracts, { header, ancestors }, async (lacks) => foundOf(await read(lacks)));
+    return this.evm.warmUp(contracts, { header, ancestors }, async (missing) => foundOf(await read(missing)));
   }
 }
 
@@ -54,7 +54,7 @@ async function callState(reading: Reading): Promise<CallState> {
       remembered.filter((leaf) => !isCode(leaf)),
       [],
     ),
-    read: (lacks, needed) => read(lacks.slice(0, needed), lacks),
+    read: (missing, needed) => read(missing.slice(0, needed), missing),
     done: (all) => reading.done(all),
     ...(signal && { signal }),
   };

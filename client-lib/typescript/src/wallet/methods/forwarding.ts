@@ -1,17 +1,17 @@
 /** The JSON-RPC methods that belong to the user's wallet: accounts, signing and sending. */
-const OF_THE_WALLET = new RegExp(
+const WALLET_METHODS = new RegExp(
   '^(wallet_\\w+|personal_\\w+|eth_(accounts|requestAccounts|coinbase|sign|signTransaction|signTypedData\\w*' +
     '|sendTransaction|sendRawTransaction|decrypt|getEncryptionPublicKey))$',
 );
 
 /** The JSON-RPC methods whose parameters reveal no account, transaction or log filter. */
-const OF_THE_CHAIN = new RegExp(
+const CHAIN_METHODS = new RegExp(
   '^(net_\\w+|web3_clientVersion|eth_(gasPrice|maxPriorityFeePerGas|blobBaseFee|feeHistory|syncing|newBlockFilter' +
     '|getFilterChanges|uninstallFilter|getBlock\\w+|getUncle\\w+))$',
 );
 
-export function isOfTheWallet(method: string): boolean {
-  return OF_THE_WALLET.test(method);
+export function isWalletMethod(method: string): boolean {
+  return WALLET_METHODS.test(method);
 }
 
 /**
@@ -19,5 +19,5 @@ export function isOfTheWallet(method: string): boolean {
  * to share.
  */
 export function isHarmless(method: string): boolean {
-  return isOfTheWallet(method) || OF_THE_CHAIN.test(method);
+  return isWalletMethod(method) || CHAIN_METHODS.test(method);
 }

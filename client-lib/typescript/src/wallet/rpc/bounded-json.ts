@@ -4,7 +4,7 @@ import { Turns } from '../../turns.js';
  * Default limit on JSON keys and values in a reply. The receipts of a block that spends 60 million gas on empty logs
  * have 3.5 million.
  */
-const USUAL_MAX_VALUES = 5_000_000;
+const DEFAULT_MAX_VALUES = 5_000_000;
 /** For replies allowed to exceed the usual 64 MiB, the limit on JSON values grows to one per this many bytes. */
 const BYTES_PER_VALUE = 16;
 const MAX_DEPTH = 64;
@@ -28,7 +28,7 @@ export async function boundedJson(response: Response, maxBytes: number): Promise
     text.add(new Uint8Array(await response.arrayBuffer()));
     return text.parse();
   }
-  const endsWithin = async (bytes: number): Promise<boolean> => {
+  const tryReadToEnd = async (bytes: number): Promise<boolean> => {
     while (text.bytes <= bytes) {
       const { done, value } = await reader.read();
       if (done) {
@@ -39,10 +39,10 @@ export async function boundedJson(response: Response, maxBytes: number): Promise
     return false;
   };
   try {
-    if (await endsWithin(LARGE_BYTES)) {
+    if (await tryReadToEnd(LARGE_BYTES)) {
       return text.parse();
     }
-    return await largeReplies.run(() => endsWithin(maxBytes).then(() => text.parse()));
+    return await largeReplies.run(() => tryReadToEnd(maxBytes).then(() => text.parse()));
   } finally {
     reader.cancel().catch(() => undefined);
   }
@@ -68,7 +68,7 @@ class BoundedText {
     for (const byte of piece) {
       this.count(byte);
     }
-    const maxValues = Math.max(USUAL_MAX_VALUES, Math.floor(this.maxBytes / BYTES_PER_VALUE));
+    const maxValues = Math.max(DEFAULT_MAX_VALUES, Math.floor(this.maxBytes / BYTES_PER_VALUE));
     if (this.values > maxValues) {
       throw new RangeError(`The node's reply has more than ${maxValues} values.`);
     }

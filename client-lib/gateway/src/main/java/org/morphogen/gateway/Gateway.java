@@ -43,7 +43,7 @@ import org.morphogen.transport.Endpoint;
  */
 public final class Gateway implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 256;
-    private static final Duration SILENCE = Duration.ofSeconds(70);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(70);
 
     private final Server server = new Server(new VirtualThreadPool());
     private final ServerConnector connector;
@@ -66,7 +66,7 @@ public final class Gateway implements AutoCloseable {
         connector = new ServerConnector(server, new HttpConnectionFactory(http));
         connector.setHost(access.host());
         connector.setPort(port);
-        connector.setIdleTimeout(SILENCE.toMillis());
+        connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
         JsonRpc rpc = new JsonRpc(new RpcCounts(services.methods(), registry));

@@ -43,7 +43,7 @@ public record GatewaySettings(
         HeadSettings head,
         HistoryLimits limits,
         ContractList publicContracts) {
-    private static final Duration USUAL_ROUND_PAUSE = Duration.ofMillis(20);
+    private static final Duration DEFAULT_ROUND_PAUSE = Duration.ofMillis(20);
 
     /**
      * The Ethereum nodes that the gateway uses besides the PIR servers.
@@ -89,7 +89,7 @@ public record GatewaySettings(
                 Optional.of(new Evm(launcher, Optional.empty())),
                 folder,
                 true,
-                USUAL_ROUND_PAUSE,
+                DEFAULT_ROUND_PAUSE,
                 new HeadSettings(Duration.ZERO, Duration.ZERO, HeadSettings.USUAL.timeout(), false, Optional.empty()),
                 HistoryLimits.USUAL,
                 ContractList.NONE);
@@ -110,28 +110,28 @@ public record GatewaySettings(
     }
 
     /** Returns a sentence for each thing that wallets cannot do with these settings, and how to change that. */
-    public List<String> lacks(boolean partiesServeBlocks) {
-        List<String> lacks = new ArrayList<>();
+    public List<String> limitations(boolean partiesServeBlocks) {
+        List<String> limitations = new ArrayList<>();
         if (evm.isEmpty()) {
-            lacks.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
+            limitations.add("Contracts do not run, so wallets show no tokens: leave out --no-evm.");
         }
         if (head.cover().isPresent()) {
-            lacks.add("With --cover, older state is refused, and so is history beyond the blocks at hand.");
+            limitations.add("With --cover, older state is refused, and so is history beyond the cached blocks.");
         } else if (peers.upstream().isEmpty()) {
-            lacks.add(
+            limitations.add(
                     partiesServeBlocks
                             ? "Blocks, logs and others' transactions reach " + PartyBlocks.reach(limits.searchBlocks())
                                     + " blocks back; for older ones, add --upstream URL."
                             : "Fees, blocks and past transactions are missing while neither party serves blocks: add --upstream URL.");
         }
         if (peers.upstream().isPresent() && !partiesServeBlocks) {
-            lacks.add(
+            limitations.add(
                     "While neither party serves blocks, they all come from --upstream, which then sees when you send.");
         }
         if (peers.relay().isEmpty()) {
-            lacks.add("Transactions cannot be sent: add --relay URL.");
+            limitations.add("Transactions cannot be sent: add --relay URL.");
         }
-        return lacks;
+        return limitations;
     }
 
     @Override

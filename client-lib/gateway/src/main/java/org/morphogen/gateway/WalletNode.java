@@ -110,7 +110,7 @@ final class WalletNode implements AutoCloseable {
      * Returns a sentence for the user on who must be trusted when cached state is updated to newer blocks, on a chain
      * without block access lists (EIP-7928).
      */
-    String carriedValues() {
+    String cacheTrustDescription() {
         if (!trust.hasSources()) {
             return "Values are carried from block to block by change lists that both parties state; from Amsterdam on, by access lists.";
         }

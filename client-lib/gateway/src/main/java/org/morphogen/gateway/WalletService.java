@@ -214,12 +214,12 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                         List.of("By --chain-id, the chain is " + chain + ". Answers rest on the word of "
                                 + trust.whose() + "."),
                         trust.caveats(),
-                        List.of(node.carriedValues(), proxy().description(), settings.coverDescription()),
+                        List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
                         node.state().lists().miss().stream().toList(),
                         node.state().suspectContracts(),
                         LogContract.caveats(settings.limits()),
-                        settings.lacks(parties.chain().servesBlocks()))
+                        settings.limitations(parties.chain().servesBlocks()))
                 .flatMap(List::stream)
                 .toList();
     }

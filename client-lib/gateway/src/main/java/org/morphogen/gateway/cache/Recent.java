@@ -45,7 +45,7 @@ public final class Recent<K, V> {
         return new LinkedHashMap<>(entries);
     }
 
-    public synchronized void removeIf(Predicate<V> goes) {
-        entries.values().removeIf(goes);
+    public synchronized void removeIf(Predicate<V> condition) {
+        entries.values().removeIf(condition);
     }
 }

@@ -24,7 +24,7 @@ import org.morphogen.server.ethereum.ReplyTooLargeException;
  */
 final class ReplyMemory implements AutoCloseable {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-    private static final long MAX_BYTES_WITHOUT_TURN = HEAP_BYTES / 64;
+    private static final long MAX_BYTES_WITHOUT_PERMIT = HEAP_BYTES / 64;
     private static final long MAX_BYTES = HEAP_BYTES / 5 * 2;
     /** Worst-case bytes per character: one character outside Latin-1 makes Java store the whole string as UTF-16. */
     private static final int CHAR_BYTES = 2;
@@ -34,9 +34,9 @@ final class ReplyMemory implements AutoCloseable {
     /** The token limit is three times what fits in memory, because up to two thirds of the tokens may be skipped. */
     private static final ObjectMapper JSON = BoundedJson.mapper(3 * MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
 
-    private static final Semaphore TURN = new Semaphore(1, true);
+    private static final Semaphore LARGE_REPLY_PERMIT = new Semaphore(1, true);
 
-    private volatile boolean hasTurn;
+    private volatile boolean hasPermit;
     private boolean isClosed;
 
     /** Parses a JSON reply, dropping the fields named in {@code skipped}. Returns a missing node for an empty body. */
@@ -102,31 +102,31 @@ final class ReplyMemory implements AutoCloseable {
             throw new ReplyTooLargeException("the reply would take more than " + (MAX_BYTES >> 20)
                     + " MiB of memory, two fifths of the Java heap");
         }
-        if (bytes > MAX_BYTES_WITHOUT_TURN && !hasTurn) {
+        if (bytes > MAX_BYTES_WITHOUT_PERMIT && !hasPermit) {
             try {
-                TURN.acquire();
+                LARGE_REPLY_PERMIT.acquire();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("nobody waits for the reply");
             }
-            keepTurn();
+            keepPermit();
         }
     }
 
-    private synchronized void keepTurn() throws InterruptedIOException {
+    private synchronized void keepPermit() throws InterruptedIOException {
         if (isClosed) {
-            TURN.release();
+            LARGE_REPLY_PERMIT.release();
             throw new InterruptedIOException("nobody waits for the reply");
         }
-        hasTurn = true;
+        hasPermit = true;
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        if (hasTurn) {
-            hasTurn = false;
-            TURN.release();
+        if (hasPermit) {
+            hasPermit = false;
+            LARGE_REPLY_PERMIT.release();
         }
     }
 }

@@ -18,7 +18,7 @@ public interface Evm {
          * Fetches missing state: waits for the first {@code needed} entries, and also returns any others available by
          * then.
          */
-        ObjectNode read(JsonNode lacks, int needed) throws InterruptedException;
+        ObjectNode read(JsonNode missing, int needed) throws InterruptedException;
 
         /** Returns the prefetched accounts and slots with which execution starts. */
         default ObjectNode first() throws InterruptedException {

@@ -30,7 +30,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
     /**
      * Timeout for the subprocess's next message. Long calls do not hit it: they are time-sliced, and send heartbeats.
      */
-    private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
+    private static final Duration MESSAGE_TIMEOUT = Duration.ofMinutes(3);
 
     private final NodeScript script;
 
@@ -63,13 +63,13 @@ public final class EvmProcess implements Evm, AutoCloseable {
         ArrayNode ancestors = request.putArray("ancestors");
         headers.forEach(header -> ancestors.add(header.parentHash().toString()));
         try (NodeScript.Exchange exchange = script.ask(request)) {
-            Runnable giveUp = () -> exchange.send(JSON.objectNode());
-            state.cancellation().listen(giveUp);
+            Runnable abort = () -> exchange.send(JSON.objectNode());
+            state.cancellation().listen(abort);
             JsonNode message;
             try {
-                message = last(exchange, state);
+                message = awaitResponse(exchange, state);
             } finally {
-                state.cancellation().forget(giveUp);
+                state.cancellation().forget(abort);
             }
             if (message.has("read")) {
                 state.done(message.path("read"));
@@ -82,9 +82,9 @@ public final class EvmProcess implements Evm, AutoCloseable {
     }
 
     /** Serves the EVM's requests for missing state until it sends a result or an error, and returns that message. */
-    private static JsonNode last(NodeScript.Exchange exchange, State state) throws InterruptedException {
+    private static JsonNode awaitResponse(NodeScript.Exchange exchange, State state) throws InterruptedException {
         while (true) {
-            JsonNode message = exchange.next(MAX_SILENCE);
+            JsonNode message = exchange.next(MESSAGE_TIMEOUT);
             if (message.has("result") || message.has("error")) {
                 return message;
             }

@@ -58,7 +58,7 @@ final class Checkpoints {
      */
     Bytes32 choose() throws InterruptedException {
         boolean isWithheld = false;
-        for (Bytes32 root : Stream.of(named, recentlyKept(), trusted)
+        for (Bytes32 root : Stream.of(named, savedIfRecent(), trusted)
                 .flatMap(Optional::stream)
                 .toList()) {
             try {
@@ -126,7 +126,7 @@ final class Checkpoints {
      * Returns the saved checkpoint, unless its file's age already shows that it has expired. That avoids asking the
      * consensus client for a block that it may have pruned.
      */
-    private Optional<Bytes32> recentlyKept() {
+    private Optional<Bytes32> savedIfRecent() {
         try {
             return isRecent(Files.getLastModifiedTime(file).toInstant())
                     ? Optional.of(Bytes32.parse(Files.readString(file).strip()))
@@ -139,7 +139,7 @@ final class Checkpoints {
     /** Saves a finalized block root as the checkpoint for Helios's next start. */
     void keep(Bytes32 root) {
         try {
-            if (!recentlyKept().equals(Optional.of(root))) {
+            if (!savedIfRecent().equals(Optional.of(root))) {
                 DurableFile.write(file, (root + "\n").getBytes(StandardCharsets.US_ASCII));
             }
         } catch (IOException e) {

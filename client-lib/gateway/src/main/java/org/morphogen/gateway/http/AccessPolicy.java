@@ -18,7 +18,7 @@ import org.eclipse.jetty.server.Request;
  */
 public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> origins) {
     /** Host names that DNS rebinding cannot produce: localhost and IP literals. */
-    private static final String NO_PAGE = "localhost|[0-9.]+|.*:.*";
+    private static final String LOCALHOST_OR_IP = "localhost|[0-9.]+|.*:.*";
 
     private static final String EXTENSION = "[a-z-]+-extension://.*";
     private static final String FORM = "application/x-www-form-urlencoded";
@@ -73,7 +73,7 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
 
     boolean isOwnHost(Request request) {
         String name = Request.getServerName(request);
-        return name.matches(NO_PAGE) || host.equals(name);
+        return name.matches(LOCALHOST_OR_IP) || host.equals(name);
     }
 
     /** Returns the part of a path after the secret, beginning with a slash; empty if the path lacks the secret. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpHandler extends Handler.Wrapper {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
     /** Maximum number of bytes drained from a rejected request's body. */
-    private static final int MAX_DROPPED_BYTES = 32 << 20;
+    private static final int MAX_DRAINED_BYTES = 32 << 20;
 
     private static final int PIECE_BYTES = 8 << 10;
     /**
@@ -146,26 +146,26 @@ public final class HttpHandler extends Handler.Wrapper {
     }
 
     private void answer(Request request, Response response, Callback callback) throws Exception {
-        RequestMemory.Share share = memory.open(request.getLength());
-        Request.addCompletionListener(request, _ -> share.close());
+        RequestMemory.Reservation reservation = memory.open(request.getLength());
+        Request.addCompletionListener(request, _ -> reservation.close());
         try {
-            byte[] body = read(request, share);
+            byte[] body = read(request, reservation);
             // Ignore the idle timeout: a call may wait long for PIR lookups, and has its own timeout.
             request.addIdleTimeoutListener(_ -> false);
-            send(response, callback, HttpStatus.OK_200, JSON, answer(body, share, request, response));
+            send(response, callback, HttpStatus.OK_200, JSON, answer(body, reservation, request, response));
         } catch (RefusedException e) {
-            share.close();
-            dropRest(request);
+            reservation.close();
+            drainBody(request);
             send(response, callback, e.httpStatus(), JSON, e.answer());
         }
     }
 
-    private byte[] answer(byte[] body, RequestMemory.Share share, Request request, Response response)
+    private byte[] answer(byte[] body, RequestMemory.Reservation reservation, Request request, Response response)
             throws IOException, InterruptedException {
         DisconnectWatch watch = DisconnectWatch.start(request);
         try {
             return new JsonRpc(rpc.methods(), watch.cancellation())
-                    .answer(body, share::holdsAnswer)
+                    .answer(body, reservation::tryReserveAnswer)
                     .orElse(new byte[0]);
         } finally {
             if (!watch.stop()) {
@@ -174,7 +174,7 @@ public final class HttpHandler extends Handler.Wrapper {
         }
     }
 
-    private static byte[] read(Request request, RequestMemory.Share share)
+    private static byte[] read(Request request, RequestMemory.Reservation reservation)
             throws IOException, RefusedException, InterruptedException {
         if (request.getLength() > JsonRpc.MAX_REQUEST_BYTES) {
             throw RefusedException.tooLarge();
@@ -187,15 +187,15 @@ public final class HttpHandler extends Handler.Wrapper {
             if (arrived - deadline > 0) {
                 throw RefusedException.tooSlow(MAX_TIME);
             }
-            share.add(piece, count);
+            reservation.add(piece, count);
             // Time spent waiting for memory does not count against the sender's deadline.
             deadline += System.nanoTime() - arrived;
         }
-        return share.request();
+        return reservation.request();
     }
 
     private static void refuse(Request request, Response response, Callback callback, int status, String reason) {
-        dropRest(request);
+        drainBody(request);
         send(response, callback, status, "text/plain", text(reason));
     }
 
@@ -204,7 +204,7 @@ public final class HttpHandler extends Handler.Wrapper {
      * the connection and lose the response. Skipped for "Expect: 100-continue", where the client has not started
      * sending.
      */
-    private static void dropRest(Request request) {
+    private static void drainBody(Request request) {
         if (request.getHeaders().contains(HttpHeader.EXPECT)) {
             return;
         }
@@ -214,7 +214,7 @@ public final class HttpHandler extends Handler.Wrapper {
         try {
             int dropped = 0;
             int count = in.read(piece);
-            while (count >= 0 && dropped <= MAX_DROPPED_BYTES && System.nanoTime() - deadline < 0) {
+            while (count >= 0 && dropped <= MAX_DRAINED_BYTES && System.nanoTime() - deadline < 0) {
                 dropped += count;
                 count = in.read(piece);
             }

@@ -28,7 +28,7 @@ final class RefusedException extends Exception {
 
     static RefusedException tooLarge() {
         return new RefusedException(
-                RpcError.noRequest("A request has at most " + (JsonRpc.MAX_REQUEST_BYTES >> 20)
+                RpcError.invalidRequest("A request has at most " + (JsonRpc.MAX_REQUEST_BYTES >> 20)
                         + " MiB. Send fewer or smaller calls."),
                 HttpStatus.PAYLOAD_TOO_LARGE_413,
                 StatusCode.MESSAGE_TOO_LARGE);
@@ -36,7 +36,7 @@ final class RefusedException extends Exception {
 
     static RefusedException tooSlow(Duration maxTime) {
         return new RefusedException(
-                RpcError.noRequest("A request must arrive within " + maxTime.toSeconds() + " s. Send it again."),
+                RpcError.invalidRequest("A request must arrive within " + maxTime.toSeconds() + " s. Send it again."),
                 HttpStatus.REQUEST_TIMEOUT_408,
                 StatusCode.POLICY_VIOLATION);
     }

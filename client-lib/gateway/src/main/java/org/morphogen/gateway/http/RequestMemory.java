@@ -60,21 +60,21 @@ public final class RequestMemory {
     }
 
     /** @param length the request's Content-Length, or -1 if unknown */
-    Share open(long length) {
-        return new Share(length < 0 ? JsonRpc.MAX_REQUEST_BYTES : (int) Math.min(length, JsonRpc.MAX_REQUEST_BYTES));
+    Reservation open(long length) {
+        return new Reservation(length < 0 ? JsonRpc.MAX_REQUEST_BYTES : (int) Math.min(length, JsonRpc.MAX_REQUEST_BYTES));
     }
 
     /** The memory reserved for one request, from its first byte until its response is sent. Thread-safe. */
-    final class Share implements AutoCloseable {
+    final class Reservation implements AutoCloseable {
         private final int maxBytes;
         private ByteArrayOutputStream received = new ByteArrayOutputStream();
-        private int ofSmall;
-        private int ofLarge;
-        private int ofAnswers;
+        private int reservedSmall;
+        private int reservedLarge;
+        private int reservedAnswers;
         private long answerBytes;
         private boolean isClosed;
 
-        private Share(int maxBytes) {
+        private Reservation(int maxBytes) {
             this.maxBytes = maxBytes;
         }
 
@@ -83,8 +83,8 @@ public final class RequestMemory {
             if (count > maxBytes - received.size()) {
                 throw RefusedException.tooLarge();
             }
-            if (received.size() + count > SMALL_BYTES && ofLarge == 0) {
-                ofLarge = take(large, estimate(maxBytes, maxBytes));
+            if (received.size() + count > SMALL_BYTES && reservedLarge == 0) {
+                reservedLarge = take(large, estimate(maxBytes, maxBytes));
             }
             received.write(piece, 0, count);
         }
@@ -94,11 +94,11 @@ public final class RequestMemory {
             byte[] request = received.toByteArray();
             received = new ByteArrayOutputStream();
             int needed = estimate(request.length, maxTokens(request));
-            if (ofLarge == 0) {
-                ofSmall = take(small, needed);
+            if (reservedLarge == 0) {
+                reservedSmall = take(small, needed);
             } else {
-                large.release(ofLarge - needed);
-                ofLarge = needed;
+                large.release(reservedLarge - needed);
+                reservedLarge = needed;
             }
             return request;
         }
@@ -112,13 +112,13 @@ public final class RequestMemory {
         }
 
         /** Reserves memory for additional bytes of a batch's responses; returns false if none is available. */
-        synchronized boolean holdsAnswer(int bytes) {
+        synchronized boolean tryReserveAnswer(int bytes) {
             int more = Math.clamp(answerBytes + bytes - SMALL_BYTES, 0, bytes);
             if (isClosed || !answers.tryAcquire(more)) {
                 return false;
             }
             answerBytes += bytes;
-            ofAnswers += more;
+            reservedAnswers += more;
             return true;
         }
 
@@ -126,9 +126,9 @@ public final class RequestMemory {
         public synchronized void close() {
             if (!isClosed) {
                 isClosed = true;
-                small.release(ofSmall);
-                large.release(ofLarge);
-                answers.release(ofAnswers);
+                small.release(reservedSmall);
+                large.release(reservedLarge);
+                answers.release(reservedAnswers);
             }
         }
     }

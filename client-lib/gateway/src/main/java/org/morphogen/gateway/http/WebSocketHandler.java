@@ -22,7 +22,7 @@ import org.morphogen.gateway.rpc.JsonRpc;
  */
 public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final int MAX_CONCURRENT = 100;
-    private static final Duration SILENCE = Duration.ofMinutes(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     private final JsonRpc rpc;
     private final RequestMemory memory;
@@ -30,7 +30,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
     /** The buffer of the partially received WebSocket message, if any. */
-    private final AtomicReference<Optional<RequestMemory.Share>> arriving = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<RequestMemory.Reservation>> arriving = new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
     private volatile boolean hasEnded;
@@ -46,7 +46,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     public static Handler.Wrapper handler(
             Server server, JsonRpc rpc, RequestMemory memory, Subscriptions.Source feeds) {
         return WebSocketUpgradeHandler.from(server, container -> {
-            container.setIdleTimeout(SILENCE);
+            container.setIdleTimeout(IDLE_TIMEOUT);
             container.addMapping("/*", (request, response, callback) -> new WebSocketHandler(rpc, memory, feeds));
         });
     }
@@ -75,7 +75,7 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     private void dropArriving() {
-        arriving.getAndSet(Optional.empty()).ifPresent(RequestMemory.Share::close);
+        arriving.getAndSet(Optional.empty()).ifPresent(RequestMemory.Reservation::close);
     }
 
     /**
@@ -87,35 +87,35 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         if (hasEnded) {
             return;
         }
-        RequestMemory.Share share = arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
+        RequestMemory.Reservation reservation = arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
         try {
             byte[] bytes = piece.getBytes(StandardCharsets.UTF_8);
-            share.add(bytes, bytes.length);
+            reservation.add(bytes, bytes.length);
             if (isLast) {
-                begin(share.request(), share);
+                begin(reservation.request(), reservation);
                 return;
             }
-            arriving.set(Optional.of(share));
+            arriving.set(Optional.of(reservation));
             if (hasEnded) {
                 dropArriving();
             }
         } catch (RefusedException e) {
-            share.close();
+            reservation.close();
             refuse(e);
         } catch (InterruptedException e) {
-            share.close();
+            reservation.close();
             session.ifPresent(Session::disconnect);
             Thread.currentThread().interrupt();
         }
     }
 
-    private void begin(byte[] request, RequestMemory.Share share) {
+    private void begin(byte[] request, RequestMemory.Reservation reservation) {
         free.acquireUninterruptibly();
         Thread.ofVirtual().name("websocket-call").start(() -> {
             CountDownLatch answered = new CountDownLatch(1);
-            try (share) {
+            try (reservation) {
                 new JsonRpc(subscriptions.around(rpc.methods(), answered), cancellation)
-                        .answer(request, share::holdsAnswer)
+                        .answer(request, reservation::tryReserveAnswer)
                         .ifPresent(this::send);
             } catch (InterruptedException | JsonProcessingException e) {
                 session.ifPresent(Session::disconnect);

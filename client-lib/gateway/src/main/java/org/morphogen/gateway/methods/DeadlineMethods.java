@@ -20,7 +20,7 @@ import org.morphogen.gateway.rpc.RpcMethods;
  * fetch continues in the background. Thread-safe.
  */
 public final class DeadlineMethods implements RpcMethods {
-    private static final Pattern OF_HISTORY =
+    private static final Pattern HISTORY_METHODS =
             Pattern.compile("eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter).*|feeHistory)");
     private static final int MAX_OPEN_POLLS = 256;
 
@@ -46,7 +46,7 @@ public final class DeadlineMethods implements RpcMethods {
 
     @Override
     public JsonNode answer(String method, Parameters parameters) throws InterruptedException {
-        if (!OF_HISTORY.matcher(method).matches()) {
+        if (!HISTORY_METHODS.matcher(method).matches()) {
             return others.answer(method, parameters);
         }
         Supplier<CompletableFuture<JsonNode>> begin =
@@ -58,7 +58,7 @@ public final class DeadlineMethods implements RpcMethods {
         while (true) {
             Poll poll = openPoll(filter, begin);
             WaitingRequests.Outcome<JsonNode> outcome = upstream.requests().await(poll.work());
-            if (!outcome.isInTime() || take(filter, poll)) {
+            if (!outcome.isInTime() || tryClaim(filter, poll)) {
                 return outcome.get();
             }
         }
@@ -73,7 +73,7 @@ public final class DeadlineMethods implements RpcMethods {
         return poll;
     }
 
-    private synchronized boolean take(String filter, Poll poll) {
+    private synchronized boolean tryClaim(String filter, Poll poll) {
         openPolls.remove(filter, poll);
         return !poll.isTaken().getAndSet(true);
     }

@@ -55,7 +55,7 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         ArrayNode addresses = JSON.arrayNode();
         contracts.forEach(contract -> addresses.add(Hex.of(contract)));
         JsonNode result = evm.answer(
-                "warmUp", addresses, List.of(names.header(block)), (lacks, _) -> json(read.apply(leaves(lacks))));
+                "warmUp", addresses, List.of(names.header(block)), (missing, _) -> json(read.apply(leaves(missing))));
         Map<Address, List<Leaf>> byContract = new HashMap<>();
         result.forEachEntry((contract, leaves) -> byContract.put(Address.parse(contract), leaves(leaves)));
         return byContract;
@@ -89,8 +89,8 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         }
 
         @Override
-        public ObjectNode read(JsonNode lacks, int needed) throws InterruptedException {
-            List<Leaf> leaves = leaves(lacks);
+        public ObjectNode read(JsonNode missing, int needed) throws InterruptedException {
+            List<Leaf> leaves = leaves(missing);
             return json(reading.read(
                     leaves.subList(0, needed),
                     Stream.concat(leaves.stream(), likely.stream()).toList()));

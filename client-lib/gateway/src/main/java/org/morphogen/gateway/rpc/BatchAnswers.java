@@ -7,17 +7,17 @@ import java.util.function.IntPredicate;
  * Thread-safe.
  */
 final class BatchAnswers {
-    private final IntPredicate holds;
+    private final IntPredicate tryReserve;
     private int left = JsonRpc.MAX_BATCH_ANSWER_BYTES;
 
     /** @param tryReserve reserves the given number of bytes of memory, and returns whether that succeeded */
-    BatchAnswers(IntPredicate holds) {
-        this.holds = holds;
+    BatchAnswers(IntPredicate tryReserve) {
+        this.tryReserve = tryReserve;
     }
 
-    synchronized boolean keeps(byte[] answer) {
+    synchronized boolean tryKeep(byte[] answer) {
         int counted = Math.min(answer.length, left);
-        if (left == 0 || !holds.test(counted)) {
+        if (left == 0 || !tryReserve.test(counted)) {
             return false;
         }
         left -= counted;

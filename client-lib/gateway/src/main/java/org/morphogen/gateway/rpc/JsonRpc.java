@@ -75,21 +75,21 @@ public final class JsonRpc {
      *
      * @param tryReserve reserves the given number of bytes for a batch's responses, and returns whether that succeeded
      */
-    public Optional<byte[]> answer(byte[] request, IntPredicate holds)
+    public Optional<byte[]> answer(byte[] request, IntPredicate tryReserve)
             throws InterruptedException, JsonProcessingException {
         JsonNode calls;
         try {
             calls = JSON.readTree(request);
         } catch (StreamConstraintsException e) {
-            return Optional.of(error(RpcError.unreadable("A request has at most " + MAX_REQUEST_TOKENS
+            return Optional.of(error(RpcError.parseError("A request has at most " + MAX_REQUEST_TOKENS
                     + " JSON tokens in " + BoundedJson.MAX_DEPTH + " levels, and no overlong name or number.")));
         } catch (IOException e) {
-            return Optional.of(error(RpcError.unreadable()));
+            return Optional.of(error(RpcError.parseError()));
         }
         if (calls.isMissingNode()) {
-            return Optional.of(error(RpcError.unreadable()));
+            return Optional.of(error(RpcError.parseError()));
         }
-        return calls.isArray() ? batch(calls, new BatchAnswers(holds)) : one(calls);
+        return calls.isArray() ? batch(calls, new BatchAnswers(tryReserve)) : answerCall(calls);
     }
 
     /**
@@ -100,7 +100,7 @@ public final class JsonRpc {
     private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
         if (calls.isEmpty() || calls.size() > MAX_BATCH_CALLS) {
-            return Optional.of(error(RpcError.noRequest("A batch has 1 to " + MAX_BATCH_CALLS + " calls.")));
+            return Optional.of(error(RpcError.invalidRequest("A batch has 1 to " + MAX_BATCH_CALLS + " calls.")));
         }
         long begin = System.nanoTime();
         List<byte[]> answers = new ArrayList<>();
@@ -112,7 +112,7 @@ public final class JsonRpc {
                 beginReads(calls, i, begun, kept);
             }
             FutureTask<Optional<byte[]>> read = begun.remove(i);
-            Optional<byte[]> answer = read != null ? await(read) : late ? tooMuch(call) : inBatch(call, kept);
+            Optional<byte[]> answer = read != null ? await(read) : late ? batchLimitError(call) : answerInBatch(call, kept);
             answer.ifPresent(answers::add);
         }
         return answers.isEmpty() ? Optional.empty() : Optional.of(array(answers));
@@ -135,7 +135,7 @@ public final class JsonRpc {
         for (int i = first; i < calls.size() && !isSending(calls.get(i)); i++) {
             JsonNode call = calls.get(i);
             if (STATE_METHODS.contains(call.path("method").asText())) {
-                FutureTask<Optional<byte[]>> read = new FutureTask<>(() -> inBatch(call, kept));
+                FutureTask<Optional<byte[]>> read = new FutureTask<>(() -> answerInBatch(call, kept));
                 begun.put(i, read);
                 Thread.ofVirtual().name("batch-read").start(read);
             }
@@ -146,10 +146,10 @@ public final class JsonRpc {
      * Answers one call of a batch. A response over the size limit is dropped immediately, not in batch order, since a
      * thousand concurrent reads may finish before the first.
      */
-    private Optional<byte[]> inBatch(JsonNode call, BatchAnswers kept)
+    private Optional<byte[]> answerInBatch(JsonNode call, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
-        Optional<byte[]> answer = one(call);
-        return answer.isEmpty() || kept.keeps(answer.get()) ? answer : tooMuch(call);
+        Optional<byte[]> answer = answerCall(call);
+        return answer.isEmpty() || kept.tryKeep(answer.get()) ? answer : batchLimitError(call);
     }
 
     private static boolean isSending(JsonNode call) {
@@ -164,18 +164,18 @@ public final class JsonRpc {
         }
     }
 
-    private static Optional<byte[]> tooMuch(JsonNode call) throws JsonProcessingException {
+    private static Optional<byte[]> batchLimitError(JsonNode call) throws JsonProcessingException {
         ObjectNode reply = failed(
                 reply(id(call)),
                 RpcError.failed("The batch takes too long, or its answers are too large. Send fewer calls."));
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }
 
-    private Optional<byte[]> one(JsonNode call) throws InterruptedException, JsonProcessingException {
+    private Optional<byte[]> answerCall(JsonNode call) throws InterruptedException, JsonProcessingException {
         ObjectNode reply = reply(id(call));
         if (!call.path("method").isTextual()) {
             return Optional.of(
-                    JSON.writeValueAsBytes(failed(reply, RpcError.noRequest("A call is an object with a method."))));
+                    JSON.writeValueAsBytes(failed(reply, RpcError.invalidRequest("A call is an object with a method."))));
         }
         try {
             reply.set(

@@ -30,17 +30,17 @@ public final class RpcError extends RuntimeException {
     }
 
     /** Returns a parse error (-32700) for invalid JSON. */
-    public static RpcError unreadable() {
-        return unreadable("The request is no JSON.");
+    public static RpcError parseError() {
+        return parseError("The request is no JSON.");
     }
 
     /** Returns a parse error (-32700) with this message. */
-    static RpcError unreadable(String why) {
+    static RpcError parseError(String why) {
         return new RpcError(PARSE, why, Optional.empty());
     }
 
     /** Returns an "invalid request" error (-32600). */
-    public static RpcError noRequest(String why) {
+    public static RpcError invalidRequest(String why) {
         return new RpcError(REQUEST, why, Optional.empty());
     }
 

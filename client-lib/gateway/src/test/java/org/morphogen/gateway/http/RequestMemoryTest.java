@@ -17,7 +17,7 @@ class RequestMemoryTest {
 
     @Test
     void aLargeRequestThatIsArrivingHoldsUpLargeOnesAlone() throws Exception {
-        try (RequestMemory.Share first = memory.open(-1)) {
+        try (RequestMemory.Reservation first = memory.open(-1)) {
             first.add(LARGEST, RequestMemory.SMALL_BYTES + 1);
 
             assertThatThrownBy(() -> receive(LARGEST)).hasMessageContaining("no memory");
@@ -28,14 +28,14 @@ class RequestMemoryTest {
 
     @Test
     void aRequestThatHasArrivedHoldsOnlyWhatItNeeds() throws Exception {
-        List<RequestMemory.Share> held = new ArrayList<>();
+        List<RequestMemory.Reservation> held = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             held.add(receive(new byte[200_000]));
         }
-        held.forEach(RequestMemory.Share::close);
-        held.forEach(RequestMemory.Share::close);
+        held.forEach(RequestMemory.Reservation::close);
+        held.forEach(RequestMemory.Reservation::close);
 
-        try (RequestMemory.Share _ = receive(LARGEST)) {
+        try (RequestMemory.Reservation _ = receive(LARGEST)) {
             assertThatThrownBy(() -> receive(LARGEST)).hasMessageContaining("no memory");
         }
     }
@@ -44,28 +44,28 @@ class RequestMemoryTest {
     void smallRequestsCountByTheirTokens() throws Exception {
         byte[] objects = ("[" + "{},".repeat(20_000) + "{}]").getBytes(StandardCharsets.US_ASCII);
 
-        try (RequestMemory.Share _ = receive(objects);
-                RequestMemory.Share _ = receive(objects);
-                RequestMemory.Share _ = receive(objects)) {
+        try (RequestMemory.Reservation _ = receive(objects);
+                RequestMemory.Reservation _ = receive(objects);
+                RequestMemory.Reservation _ = receive(objects)) {
             assertThatThrownBy(() -> receive(objects)).hasMessageContaining("no memory");
         }
     }
 
     @Test
     void batchesShareTheMemoryForAnswersBeyondTheirFirstFew() {
-        try (RequestMemory.Share second = memory.open(0)) {
-            try (RequestMemory.Share first = memory.open(0)) {
-                assertThat(first.holdsAnswer(JsonRpc.MAX_BATCH_ANSWER_BYTES)).isTrue();
+        try (RequestMemory.Reservation second = memory.open(0)) {
+            try (RequestMemory.Reservation first = memory.open(0)) {
+                assertThat(first.tryReserveAnswer(JsonRpc.MAX_BATCH_ANSWER_BYTES)).isTrue();
 
-                assertThat(second.holdsAnswer(RequestMemory.SMALL_BYTES)).isTrue();
-                assertThat(second.holdsAnswer(1 << 20)).isFalse();
+                assertThat(second.tryReserveAnswer(RequestMemory.SMALL_BYTES)).isTrue();
+                assertThat(second.tryReserveAnswer(1 << 20)).isFalse();
             }
-            assertThat(second.holdsAnswer(1 << 20)).isTrue();
+            assertThat(second.tryReserveAnswer(1 << 20)).isTrue();
         }
     }
 
-    private RequestMemory.Share receive(byte[] request) throws RefusedException, InterruptedException {
-        RequestMemory.Share share = memory.open(request.length);
+    private RequestMemory.Reservation receive(byte[] request) throws RefusedException, InterruptedException {
+        RequestMemory.Reservation share = memory.open(request.length);
         share.add(request, request.length);
         assertThat(share.request()).hasSameSizeAs(request);
         return share;

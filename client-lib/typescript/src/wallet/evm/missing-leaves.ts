@@ -13,7 +13,7 @@ export const RANK = { spare: 0, guess: 1, implementation: 2, sure: 3 } as const;
 export type Rank = (typeof RANK)[keyof typeof RANK];
 
 export interface Wanted {
-  readonly lacks: readonly Leaf[];
+  readonly missing: readonly Leaf[];
   /** Number of missing entries, from the first, that must be fetched before the call is executed again. */
   readonly needed: number;
 }
@@ -22,7 +22,7 @@ export interface Wanted {
  * The accounts, slots and code that a speculative execution found missing, in order of access. The first is certainly
  * needed, since no guess preceded it. Must not be logged.
  */
-export class Lacks {
+export class MissingLeaves {
   private readonly ranks = new Map<Leaf, Rank>();
 
   get size(): number {
@@ -52,7 +52,7 @@ export class Lacks {
     const places = { code: waves * WAVE.codes, account: waves * WAVE.codes, slot: waves * WAVE.slots };
     const needed = new Set(sure.filter((leaf) => places[kindOf(leaf)]-- > 0));
     const later = sure.filter((leaf) => !needed.has(leaf));
-    return { lacks: [...needed, ...later, ...ranked(RANK.guess), ...ranked(RANK.spare)], needed: needed.size };
+    return { missing: [...needed, ...later, ...ranked(RANK.guess), ...ranked(RANK.spare)], needed: needed.size };
   }
 }
 

@@ -33,7 +33,7 @@ export function isTokenView(data: Uint8Array): boolean {
  * Returns placeholder return data that the calling contract will accept: true for a transfer or approval, exactly one
  * word for a token view (balance checkers test the length), and otherwise zeros, which ABI-decode as most types.
  */
-export function resultFor(data: Uint8Array): Uint8Array {
+export function placeholderResult(data: Uint8Array): Uint8Array {
   if (ACTIONS.has(selectorOf(data))) {
     return new Uint8Array(32).fill(1, 31);
   }
