@@ -240,7 +240,7 @@ public final class MorphogenClient implements AutoCloseable {
     }
 
     /**
-     * Fetches up to so many headers before this one, newest first, as far as the parties have them without a gap. They keep
+     * Fetches up to {@code count} headers before this one, newest first, as far as the parties have them without a gap. They keep
      * those of 8,192 blocks. Both parties may see which.
      */
     public List<BlockHeader> ancestors(BlockHeader child, int count) {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BlockArchiving implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockArchiving.class);
-    /** Mainnet's blocks of so many hours take a gigabyte. */
+    /** Hours in which mainnet's blocks add up to a gigabyte. */
     private static final int HOURS_OF_A_GIGABYTE = 40;
 
     /** Headers and access lists stay while their blocks can be in the window: 512 blocks take less time than this. */

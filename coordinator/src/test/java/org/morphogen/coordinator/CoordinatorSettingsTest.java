@@ -27,7 +27,7 @@ class CoordinatorSettingsTest {
     Path folder;
 
     @Test
-    void mostKeysHaveDefaults() throws IOException {
+    void optionalKeysHaveDefaults() throws IOException {
         CoordinatorSettings settings = load(LEAST);
 
         assertThat(settings.replicas()).isEqualTo(2);

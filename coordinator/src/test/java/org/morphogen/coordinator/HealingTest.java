@@ -105,7 +105,7 @@ final class HealingTest {
                         .findFirst());
     }
 
-    /** Accepts a view in which each shard has so many ready replicas, and all replicas are such nodes. */
+    /** Accepts a view in which each shard has {@code replicas} ready replicas, and all replicas are such nodes. */
     private static Predicate<ClusterView> view(int replicas, Predicate<String> nodes) {
         return view -> view.getServing().getShardsCount() > 0
                 && view.getServing().getShardsList().stream()

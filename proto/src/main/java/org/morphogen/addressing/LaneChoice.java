@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A line of the table from which clients choose their lanes. For so many lookups in a way with at least so many stripes, some
- * row finds no key less than once in 10^9.
+ * A line of the table from which clients choose their lanes. For {@code lookups} lookups in a way with at
+ * least {@code stripes} stripes, some row finds no key less than once in 10^9.
  */
 public record LaneChoice(int lookups, int stripes, int lanes, int keysPerLane) {
     /** By lookups, then by falling stripes. docs/protocol.md and the TypeScript client have the same. */

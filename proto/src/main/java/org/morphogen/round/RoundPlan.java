@@ -57,7 +57,7 @@ public record RoundPlan(List<String> publishers, int valueBytes, Duration keep) 
         return new RoundPlan(List.of(publishers), Long.BYTES, USUAL);
     }
 
-    /** Returns the same plan for values of up to so many bytes. */
+    /** Returns the same plan with {@code bytes} as the maximum length of a value. */
     public RoundPlan valueBytes(int bytes) {
         return new RoundPlan(publishers, bytes, keep);
     }

@@ -17,7 +17,7 @@ public record RoundShape(int leavesPerWay) {
 
     private static final long PAIRS_OF_ROWS = 12_800;
 
-    /** Returns the size for so many pairs. */
+    /** Returns the size for the given number of pairs. */
     public static RoundShape of(int pairs) {
         return new RoundShape((int) Math.max(1, (ROWS_OF_PAIRS * pairs + PAIRS_OF_ROWS - 1) / PAIRS_OF_ROWS));
     }

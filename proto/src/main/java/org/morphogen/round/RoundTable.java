@@ -21,7 +21,7 @@ import org.morphogen.hash.Sha256;
  * <p>Takes 45 bytes of heap for each record, and {@value #SLICE_BYTES} bytes. Immutable.
  */
 public final class RoundTable {
-    /** After so many tables that do not exist, something is wrong. */
+    /** Maximum number of attempts to build a table. If all fail, something is wrong. */
     private static final int MAX_ATTEMPTS = 16;
 
     private static final int SLICE_BYTES = 32 << 20;

@@ -20,12 +20,12 @@ public final class TextFile {
      * Returns UTF-8, or the UTF-16 that PowerShell writes, without a byte order mark. A failure's message names the cause
      * in words that can follow "cannot be read:".
      */
-    public static String read(Path file, int mostMebibytes) throws IOException {
-        int most = mostMebibytes << 20;
+    public static String read(Path file, int maxMebibytes) throws IOException {
+        int most = maxMebibytes << 20;
         try (InputStream in = Files.newInputStream(file)) {
             ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(most + 1));
             if (bytes.limit() > most) {
-                throw new IOException("it is over " + mostMebibytes + " MiB");
+                throw new IOException("it is over " + maxMebibytes + " MiB");
             }
             char first = bytes.limit() < 2 ? 0 : bytes.getChar(0);
             boolean isUtf16 = first == BYTE_ORDER_MARK || first == Character.reverseBytes(BYTE_ORDER_MARK);

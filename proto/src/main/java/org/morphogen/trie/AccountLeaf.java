@@ -8,7 +8,7 @@ import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
 
 /**
- * What a leaf of the world trie says about an account. The trie itself holds it as a list of four items, the pieces as
+ * What a leaf of the state trie says about an account. The trie itself holds it as a list of four items, the pieces as
  * the same list, in which the two hashes that most accounts have are empty strings.
  *
  * @param nonce number of transactions, not negative

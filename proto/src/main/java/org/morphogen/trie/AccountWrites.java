@@ -66,8 +66,8 @@ public record AccountWrites(
         return Optional.of(last.string());
     }
 
-    private static BigInteger unsigned(byte[] number, int mostBytes) {
-        requireAtMost(mostBytes, number);
+    private static BigInteger unsigned(byte[] number, int maxBytes) {
+        requireAtMost(maxBytes, number);
         return new BigInteger(1, number);
     }
 

@@ -13,7 +13,7 @@ import org.morphogen.hash.ManyKeccak256;
  * JVM was started with the Vector API. Not thread-safe.
  */
 final class PendingHashes {
-    /** Before so many hashes it takes longer to compile the code for several at a time than that saves. */
+    /** Below this number of hashes, compiling the code for several at a time takes longer than it saves. */
     private static final int FEW = 1 << 17;
 
     /** Earlier versions of Java have another Vector API, and applications use this class too. */

@@ -28,7 +28,9 @@ public final class TrieBuilder {
     private final Deque<Fork> forks = new ArrayDeque<>();
     /** The newest leaves. Groups below the lowest fork wait here, since many are hashed faster together. */
     private final Leaves newest = new Leaves();
-    /** So many of the newest leaves are whole groups. The others are below one child, and fit into a group so far. */
+    /**
+     * Number of the newest leaves that are whole groups. The others are below one child, and fit into a group so far.
+     */
     private int grouped;
 
     private final byte[] lastKey = new byte[Bytes32.LENGTH];

@@ -13,7 +13,7 @@ public interface TrieKind {
         return MerklePatricia.KIND;
     }
 
-    /** Returns the key of an account's leaf in the world trie. */
+    /** Returns the key of an account's leaf in the state trie. */
     Bytes32 accountKey(byte[] address);
 
     /** Returns the key of a slot's leaf in the storage trie of its contract. */

@@ -90,7 +90,7 @@ class LanesTest {
         return bound;
     }
 
-    /** Returns for each number of balls the chance that they fill so many bins. */
+    /** Returns the probability of each number of occupied bins, for each number of balls. */
     private static double[][] occupancy(int balls, int bins) {
         double[][] chance = new double[balls + 1][balls + 1];
         chance[0][0] = 1;

@@ -140,8 +140,8 @@ class PackedEntriesTest {
     /** Returns a random difference with gaps of all lengths, or without. */
     private byte[] difference(int rowBytes) {
         byte[] difference = new byte[rowBytes];
-        int mostZeros = 1 + random.nextInt(random.nextBoolean() ? 12 : rowBytes);
-        for (int at = random.nextInt(mostZeros); at < rowBytes; at += 1 + random.nextInt(mostZeros)) {
+        int maxZeros = 1 + random.nextInt(random.nextBoolean() ? 12 : rowBytes);
+        for (int at = random.nextInt(maxZeros); at < rowBytes; at += 1 + random.nextInt(maxZeros)) {
             difference[at] = (byte) (1 + random.nextInt(255));
         }
         difference[random.nextInt(rowBytes)] = 1;

@@ -141,7 +141,7 @@ public final class BuildBench {
     }
 
     /** Returns the most bytes of heap that were in use at once. */
-    public static long mostHeapBytes() {
+    public static long peakHeapBytes() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
                 .map(MemoryPoolMXBean::getPeakUsage)

@@ -35,7 +35,7 @@ public final class SlotCounts {
         this.step = mixingStep(contracts);
     }
 
-    /** Returns the counts of so many contracts that they have some {@code slots} slots together. */
+    /** Returns the counts of enough contracts to hold about {@code slots} slots together. */
     public static SlotCounts of(long slots) {
         long most = Math.max(1, (long) (LARGEST * slots));
         long low = 1;

@@ -27,7 +27,7 @@ final class SortedKeys {
 
     /** Returns the next key, in an array that the next call changes. */
     byte[] next() {
-        // The least of so many uniform numbers in the rest of the space.
+        // The minimum of the remaining keys, which are uniform in the rest of the space.
         double step = -Math.expm1(Math.log(random.nextDouble()) / left--);
         last = Math.min(Long.MAX_VALUE - left, last + 1 + (long) (step * (SPACE - last)));
         random.nextBytes(key);

@@ -33,8 +33,9 @@ final class Crowd implements AutoCloseable {
     }
 
     /**
-     * Returns a wallet's actions within some time, each at a random time from now. Every so many wallets have one, so that a short
-     * trial has the load of its crowd, and not by chance a tenth less. A wallet has the same in every crowd.
+     * Returns a wallet's actions within some time, each at a random time from now. Actions are spread evenly over the
+     * wallets, so that a short trial has the load of its crowd, and not by chance a tenth less. A wallet has the same
+     * in every crowd.
      */
     static List<Action> actionsOf(int wallet, Script script, Duration length) {
         long period = Script.LENGTH.toNanos();

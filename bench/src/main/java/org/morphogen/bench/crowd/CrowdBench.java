@@ -31,7 +31,7 @@ import org.morphogen.transport.Endpoint;
 
 /** Records a real gateway's half hour at two parties, stops party 1, and has crowds replay it at party 0. Not thread-safe. */
 public final class CrowdBench implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** A block changes as much as one of mainnet. */
     private static final int CHANGED_ACCOUNTS = 500;
 
@@ -63,7 +63,7 @@ public final class CrowdBench implements AutoCloseable {
      */
     public CrowdBench(Path folder, Path kept, int leaves, int shards, boolean withFailover)
             throws IOException, InterruptedException {
-        parties = new WalletBench(folder, kept, leaves, PATIENCE, new WalletBench.Nodes(shards, this::before));
+        parties = new WalletBench(folder, kept, leaves, TIMEOUT, new WalletBench.Nodes(shards, this::before));
         try {
             LocalCluster cluster = parties.chain().cluster();
             script = record();

@@ -19,7 +19,7 @@ final class IdleConnections implements AutoCloseable {
 
     private final List<SocketChannel> sockets = new ArrayList<>();
 
-    /** Opens so many, one address after another; the server may close any of them. */
+    /** Opens {@code count} connections, one address after another; the server may close any of them. */
     IdleConnections(Endpoint to, int count) throws IOException {
         try {
             for (int i = 0; i < count; i++) {

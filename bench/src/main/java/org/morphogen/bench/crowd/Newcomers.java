@@ -25,7 +25,7 @@ import org.morphogen.transport.TlsSettings;
  * @param open how many the node had open then
  */
 public record Newcomers(Duration client, Duration node, Duration administrator, int idle, long open) {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Fails if one of them does not get in. */
     static Newcomers measure(LocalParty party, MeteredNode node) throws IOException {
@@ -38,13 +38,13 @@ public record Newcomers(Duration client, Duration node, Duration administrator, 
             view = time(
                     Target.channel(0, coordinator),
                     channel -> ClusterViewServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(PATIENCE)
+                            .withDeadlineAfter(TIMEOUT)
                             .get(GetViewRequest.getDefaultInstance()));
             fromNode = time(member(coordinator), Newcomers::check);
             status = time(
                     member(coordinator),
                     channel -> AdminServiceGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(PATIENCE)
+                            .withDeadlineAfter(TIMEOUT)
                             .status(StatusRequest.getDefaultInstance()));
         }
         try (IdleConnections _ = new IdleConnections(node.clients(), idle)) {
@@ -68,7 +68,7 @@ public record Newcomers(Duration client, Duration node, Duration administrator, 
 
     private static void check(ManagedChannel channel) {
         var _ = HealthGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(PATIENCE)
+                .withDeadlineAfter(TIMEOUT)
                 .check(HealthCheckRequest.getDefaultInstance());
     }
 

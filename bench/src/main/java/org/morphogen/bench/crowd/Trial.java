@@ -20,7 +20,7 @@ public record Trial(
         Load load,
         int checkedAnswers,
         Troubles troubles) {
-    /** A party carries a crowd while the p99 of a wave is at most so many times a lone wave's time. */
+    /** A party carries a crowd while the p99 of a wave's time, divided by a lone wave's, is at most this. */
     public static final double MAX_SLOWDOWN = 3;
 
     static final Duration BLOCK_TIME = Duration.ofSeconds(12);

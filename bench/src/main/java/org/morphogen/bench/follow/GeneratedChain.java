@@ -50,7 +50,7 @@ final class GeneratedChain implements AutoCloseable {
     private static final String FEE_RECIPIENT = "0x00000000000000000000000000000000000fee00";
     private static final int BLOOM_BYTES = 256;
     private static final long GAS_LIMIT = 60_000_000;
-    /** One in so many accounts that a block changes is new, and one in so many slots. */
+    /** Accounts that a block changes for each one that it creates; likewise for slots. */
     private static final int OLD_PER_NEW = 20;
     /** Blocks change the storage of contracts with at least this many slots, as far as there are any. */
     private static final int MANY_SLOTS = 50;

@@ -18,7 +18,7 @@ import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
 
-/** Makes a block's access list (EIP-7928), with so many slots that were only read that it is as long as one of mainnet. */
+/** Makes a block's access list (EIP-7928), padded to mainnet's length with slots that were only read. */
 final class GeneratedList {
     /** Mainnet's lists take some 70 KiB compressed. */
     private static final int READ_SLOTS = 1700;

@@ -53,7 +53,10 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
     private static final byte[] NOTHING = new byte[0];
     private static final int SLOTS_OF_A_FULL_GROUP = slotsOfAFullGroup();
 
-    /** Returns a state with so many accounts, and some {@code slots} slots beside those of the prepared contracts. */
+    /**
+     * Returns a state with {@code accounts} accounts, and about {@code slots} slots beside those of the prepared
+     * contracts.
+     */
     static GeneratedState of(int accounts, int slots, int prepared) {
         return new GeneratedState(accounts, SlotCounts.of(Math.max(1, slots)), prepared);
     }

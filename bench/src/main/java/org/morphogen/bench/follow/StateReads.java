@@ -26,7 +26,7 @@ import org.morphogen.snapshot.BlockInfo;
  * lead to the header's state root. Not thread-safe.
  */
 final class StateReads implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int SLOTS = 3;
 
     private final GeneratedChain chain;
@@ -125,7 +125,7 @@ final class StateReads implements AutoCloseable {
                 block.asOf();
                 return block;
             } catch (MorphogenException e) {
-                if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+                if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
                     throw e;
                 }
                 Thread.sleep(Duration.ofMillis(10));

@@ -82,7 +82,7 @@ final class BuildCommand implements Callable<Integer> {
                 ratio(rounds, Round::building),
                 Optional.of(GOAL_SPEED),
                 speed(bench, rounds, Round::building)
-                        + String.format(Locale.ROOT, ", heap %.2f GB", BuildBench.mostHeapBytes() / GIGA)));
+                        + String.format(Locale.ROOT, ", heap %.2f GB", BuildBench.peakHeapBytes() / GIGA)));
         results.add(Result.ratio(
                 name + ", whole build from a snapshot's tables",
                 ratio(rounds, Round::renewing),

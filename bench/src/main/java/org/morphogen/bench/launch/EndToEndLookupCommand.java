@@ -41,7 +41,7 @@ final class EndToEndLookupCommand implements Callable<Integer> {
     private static final Goal AT_REST = Goal.atMost(1.10);
     private static final Goal PROOF_AT_REST = Goal.atMost(1.25);
     private static final Goal PROOFS_IN_ONE_SCAN = Goal.atLeast(20);
-    /** What the tables of the world trie take for each account; see the command {@code build}. */
+    /** What the tables of the state trie take for each account; see the command {@code build}. */
     private static final double BRANCH_BYTES = 2.0;
 
     private static final double GROUP_BYTES = 60.1;

@@ -58,7 +58,7 @@ final class FollowChainCommand implements Callable<Integer> {
             names = "--questions",
             paramLabel = "BLOCKS",
             description = {
-                "Start both parties, and after so many further blocks ask for accounts, slots and code.",
+                "Start both parties, and after this number of further blocks ask for accounts, slots and code.",
                 "Every answer must be right, with a proof that leads to the block's state root."
             })
     private int questions;
@@ -72,7 +72,7 @@ final class FollowChainCommand implements Callable<Integer> {
             names = "--prepared",
             paramLabel = "CONTRACTS",
             description = {
-                "Then add adversarial blocks: in each of so many contracts one write joins 16 groups, and one splits them.",
+                "Then add adversarial blocks for this number of contracts: in each, one write joins 16 groups, and one splits them.",
                 "12000 writes take 60 million gas. The processes need MORPHOGEN_JAVA_OPTS=-Xmx6g for them."
             })
     private int prepared;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         description = "Queries with mainnet's lanes against the same with plain keys: on a saturated node, and alone.",
         mixinStandardHelpOptions = true)
 final class LanesCommand implements Callable<Integer> {
-    /** So many queries keep the processors busy with arithmetic, with lanes too. */
+    /** Number of queries that keeps the processors busy with arithmetic, with lanes too. */
     private static final int SATURATING_KEYS = 256;
 
     private static final int ROUNDS = 3;

@@ -8,7 +8,7 @@ import org.morphogen.bench.scan.RandomMatrix;
 import org.morphogen.node.EngineChoice;
 import org.morphogen.node.engine.ScanEngine;
 
-/** Measures a pass: a bare scan of so many bytes. Not thread-safe. */
+/** Measures a pass: a bare scan of a given number of bytes. Not thread-safe. */
 final class PassTimes {
     private static final int WAYS = 3;
     private static final int ROW_BYTES = 4096;

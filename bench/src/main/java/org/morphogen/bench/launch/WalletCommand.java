@@ -70,7 +70,7 @@ final class WalletCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "1800",
             description = "A request that takes longer has failed (${DEFAULT-VALUE}).")
-    private int patienceSeconds;
+    private int timeoutSeconds;
 
     @Option(
             names = "--against",
@@ -96,7 +96,7 @@ final class WalletCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         int leaves = state.leaves();
-        if (minutes < 1 || minutes > MAX_MINUTES || patienceSeconds < 1) {
+        if (minutes < 1 || minutes > MAX_MINUTES || timeoutSeconds < 1) {
             throw FailureReason.SETTINGS_INVALID.because(
                     "--minutes must be 1 to " + MAX_MINUTES + ", and --patience at least 1.");
         }
@@ -113,7 +113,7 @@ final class WalletCommand implements Callable<Integer> {
                         folder.path(),
                         state.keep().orElse(folder.path()),
                         leaves,
-                        Duration.ofSeconds(patienceSeconds),
+                        Duration.ofSeconds(timeoutSeconds),
                         WalletBench.Nodes.ONE)) {
             bench.warmUp(own.build());
             report.progress("the parties are ready");

@@ -127,7 +127,7 @@ record WalletResults(
         List<Cost> refreshes = costs(Journey.REFRESH);
         List<Cost> whole = costs(Journey.SESSION);
         List<Cost> withLists = withAccessLists.of(Journey.SESSION);
-        double mostKeys = spread(refreshes, this::keys).most();
+        double maxKeys = spread(refreshes, this::keys).most();
         List<Result> rows = new ArrayList<>(List.of(
                 row(
                         Journey.REFRESH.text(),
@@ -136,7 +136,7 @@ record WalletResults(
                         Unit.SECONDS,
                         Optional.of(Goal.atMost(0.3)),
                         detail(Journey.REFRESH, Played::loopback)),
-                row("  the most keys a row for one", refreshes, _ -> mostKeys, Unit.RATIO, NO_LOOKUP, ""),
+                row("  the most keys a row for one", refreshes, _ -> maxKeys, Unit.RATIO, NO_LOOKUP, ""),
                 row(
                         "the session: keys a row",
                         whole,

@@ -31,7 +31,7 @@ import org.morphogen.settings.SettingsFile;
 
 /** Two parties of real processes that take rounds, and a client. */
 public final class PartiesBench implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** Lookups in one full message. */
     public static final int BATCH = 255;
 
@@ -88,7 +88,7 @@ public final class PartiesBench implements AutoCloseable {
     public long untilFirstLookupNanos() {
         Round round = round(1_000);
         long start = System.nanoTime();
-        round.await(PATIENCE);
+        round.await(TIMEOUT);
         if (round.lookup(key(1)).isEmpty()) {
             throw new IllegalStateException("a key is not there");
         }
@@ -98,7 +98,7 @@ public final class PartiesBench implements AutoCloseable {
     /** Starts a large round, whose table is not worth fetching, and returns what reads it. */
     public Reading reading(int pairs) {
         Round round = round(pairs);
-        round.await(PATIENCE);
+        round.await(TIMEOUT);
         List<ProcessHandle> nodes = cluster.processes().stream()
                 .filter(process -> process.name().contains(" node"))
                 .map(process -> ProcessHandle.of(process.pid()).orElseThrow())

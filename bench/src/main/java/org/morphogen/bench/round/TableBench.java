@@ -30,7 +30,7 @@ public final class TableBench {
         }
     }
 
-    /** Generates the records of so many pairs. */
+    /** Generates the records of {@code pairs} pairs. */
     public TableBench(int pairs, int rowBytes) {
         this.rowBytes = rowBytes;
         int recordBytes = RoundRecords.HANDLE_BYTES + rowBytes;
@@ -39,7 +39,7 @@ public final class TableBench {
         this.source = new Records(ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN), recordBytes);
     }
 
-    /** Measures so many rounds. */
+    /** Measures the given number of rounds. */
     public Iterations run(int rounds) throws Exception {
         Bytes32 master = Sha256.of(new byte[] {1});
         return Iterations.run(

@@ -81,7 +81,7 @@ public final class CarouselBench {
     }
 
     /**
-     * Measures so many queries at once with their keys in lanes. The baseline is the same with plain keys, one for each of
+     * Measures concurrent queries with their keys in lanes. The baseline is the same with plain keys, one for each of
      * the load's rows.
      */
     public static Iterations lanes(Load load, int queries, int lanes, int keysPerLane, ScanEngine engine)

@@ -16,7 +16,7 @@ import org.morphogen.gateway.rpc.Hex;
 /** A gateway as users start it, and a wallet's connection to it. Not thread-safe. */
 final class GatewayProcess implements AutoCloseable {
     private static final Pattern URL = Pattern.compile("RPC URL for wallets: (\\S+)");
-    private static final Duration LEAST_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(50);
     /** Longer than the time between two bursts. */
     private static final int QUIET_POLLS = 8;
@@ -24,7 +24,7 @@ final class GatewayProcess implements AutoCloseable {
     private final Process process;
     private final URI url;
     private final WalletConnection wallet;
-    private final Duration patience;
+    private final Duration timeout;
     private Optional<Long> frozenPeak = Optional.empty();
 
     private interface Condition {
@@ -35,11 +35,11 @@ final class GatewayProcess implements AutoCloseable {
      * Starts it, and waits until its EVM runs.
      *
      * @param list of public contracts
-     * @param patience how long a request may take
+     * @param timeout how long a request may take
      */
-    GatewayProcess(GatewayBuild build, Path settings, Path list, Path folder, Duration patience, List<String> flags)
+    GatewayProcess(GatewayBuild build, Path settings, Path list, Path folder, Duration timeout, List<String> flags)
             throws IOException, InterruptedException {
-        this.patience = patience;
+        this.timeout = timeout;
         Path log = folder.resolve("gateway.log");
         List<String> command = new ArrayList<>(List.of(
                 build.launcher().toString(),
@@ -75,7 +75,7 @@ final class GatewayProcess implements AutoCloseable {
     private void await(String what, Condition condition) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         while (!condition.holds()) {
-            if (System.nanoTime() - begin > Math.max(LEAST_PATIENCE.toNanos(), patience.toNanos())) {
+            if (System.nanoTime() - begin > Math.max(MIN_TIMEOUT.toNanos(), timeout.toNanos())) {
                 throw new IllegalStateException(what + " has not come in time");
             }
             Thread.sleep(POLL);
@@ -86,7 +86,7 @@ final class GatewayProcess implements AutoCloseable {
         List<Ask> ask = List.of(new Ask("eth_blockNumber", List.of(), Hex.of(number)::equals));
         await(
                 "block " + number,
-                () -> wallet.ask(ask, false, LEAST_PATIENCE).join().isEmpty());
+                () -> wallet.ask(ask, false, MIN_TIMEOUT).join().isEmpty());
     }
 
     /** Waits until a burst runs, or a request has ended. */
@@ -109,7 +109,7 @@ final class GatewayProcess implements AutoCloseable {
 
     /** As {@link WalletConnection#ask}. */
     CompletableFuture<Optional<String>> ask(List<Ask> asks, boolean isBatch) {
-        return wallet.ask(asks, isBatch, patience);
+        return wallet.ask(asks, isBatch, timeout);
     }
 
     /** Returns whether it has ended, or may still work on a request that the wallet gave up. */

@@ -15,7 +15,7 @@ import org.morphogen.gateway.rpc.Hex;
 
 /**
  * Plays the chosen journeys once, under Osaka's rules. Each is a first call, of users whom its gateway has not read. Journeys share
- * a gateway only if their tokens differ, since one without a list would have the code at hand.
+ * a gateway only if their tokens differ, since one without a list would have the code cached.
  */
 record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs costs) {
     private static final int FEW = 20;
@@ -61,7 +61,7 @@ record Itinerary(Stage stage, GatewayBuild build, Set<Journey> chosen, Costs cos
         return stage.portfolio();
     }
 
-    /** Returns a visit whose gateway has read a list with the first so many tokens. */
+    /** Returns a visit whose gateway has read a list with the first {@code listed} tokens. */
     private Visit visit(int listed) throws IOException, InterruptedException {
         Visit visit = new Visit(stage, build, costs, listed, false);
         var _ = visit.readList();

@@ -24,7 +24,10 @@ final class Portfolio {
         this.contracts = contracts;
     }
 
-    /** Returns a list of public contracts: Multicall3, the checkers, the quote's contracts, and the first so many tokens. */
+    /**
+     * Returns a list of public contracts: Multicall3, the checkers, the quote's contracts, and the first {@code count}
+     * tokens.
+     */
     List<String> list(int count) {
         return Stream.of(
                         Stream.of(contracts.multicall()),

@@ -13,10 +13,10 @@ import org.morphogen.coordinator.feed.account.SlotChange;
  * What all gateways of a run share.
  *
  * @param settings the client settings that lead to the parties, through the meter
- * @param patience how long a request may take
+ * @param timeout how long a request may take
  */
 record Stage(
-        Path folder, Path settings, FollowChainBench parties, Meter meter, Portfolio portfolio, Duration patience) {
+        Path folder, Path settings, FollowChainBench parties, Meter meter, Portfolio portfolio, Duration timeout) {
     private static final int CHANGED_ACCOUNTS = 100;
     private static final int CHANGED_SLOTS = 200;
     private static final String EVM_SCRIPTS = "evm-*.mjs";

@@ -24,7 +24,7 @@ import org.morphogen.hash.Keccak256;
  * behind a proxy. No two balances of users are equal, so a result from the wrong token or block shows. Not thread-safe.
  */
 final class Tokens {
-    /** The first so many have further holders. */
+    /** Number of tokens, from the first on, that have further holders. */
     static final int POPULAR = 1000;
 
     static final int ALL = 2000;
@@ -87,7 +87,7 @@ final class Tokens {
         return Keccak256.of(HexFormat.of().parseHex(Abi.word(user(user)) + Abi.word(0)));
     }
 
-    /** Returns these accounts and the deployed ones before any change, for a state of so many leaves. */
+    /** Returns these accounts and the deployed ones before any change, for a state of {@code leaves} leaves. */
     static List<RealAccount> accounts(Contracts contracts, int leaves) {
         SharedHolders others = new SharedHolders(Math.clamp(leaves / LEAVES_PER_HOLDER, USERS, MAX_HOLDERS) - USERS);
         List<RealAccount> accounts = new ArrayList<>(contracts.accounts());

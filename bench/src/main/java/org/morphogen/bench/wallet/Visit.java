@@ -38,7 +38,7 @@ final class Visit implements AutoCloseable {
     private record Answer(long nanos, Optional<String> problem) {}
 
     /**
-     * Starts a gateway whose list has the first so many tokens.
+     * Starts a gateway whose list has the first {@code listed} tokens.
      *
      * @param costs gets the gateway's memory
      * @param withAccessLists whether the blocks are of Amsterdam, and not of Osaka
@@ -60,7 +60,7 @@ final class Visit implements AutoCloseable {
 
     private GatewayProcess start() throws IOException, InterruptedException {
         long block = stage.addBlock(List.of(), withAccessLists);
-        GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.patience(), flags);
+        GatewayProcess started = new GatewayProcess(build, stage.settings(), list, folder, stage.timeout(), flags);
         stage.keepEvm(folder);
         started.awaitBlock(block);
         Thread.sleep(SETTLING);

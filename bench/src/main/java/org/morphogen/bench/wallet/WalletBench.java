@@ -16,7 +16,7 @@ import org.morphogen.transport.Endpoint;
 
 /** Runs a wallet's journeys through a gateway and two parties of real processes. Every result is checked. Not thread-safe. */
 public final class WalletBench implements AutoCloseable {
-    /** One leaf in so many is an account, as on mainnet. */
+    /** Ratio of all leaves to accounts, as on mainnet. */
     private static final int LEAVES_PER_ACCOUNT = 5;
 
     private static final int BLOCKS_A_MINUTE = 5;
@@ -41,9 +41,9 @@ public final class WalletBench implements AutoCloseable {
      *
      * @param folder must be new
      * @param kept where the state is kept for later runs
-     * @param patience how long a request may take before it counts as failed
+     * @param timeout how long a request may take before it counts as failed
      */
-    public WalletBench(Path folder, Path kept, int leaves, Duration patience, Nodes nodes)
+    public WalletBench(Path folder, Path kept, int leaves, Duration timeout, Nodes nodes)
             throws IOException, InterruptedException {
         Contracts contracts = Contracts.deploy();
         List<RealAccount> real = Tokens.accounts(contracts, leaves);
@@ -63,7 +63,7 @@ public final class WalletBench implements AutoCloseable {
                 new FollowChainBench.Additions(
                         real, Optional.of(state), (cluster, party) -> meter.prepare(cluster, party, nodes)));
         Path settings = Files.writeString(folder.resolve("client.yaml"), meter.clientSettings());
-        stage = new Stage(folder, settings, parties, meter, new Portfolio(contracts), patience);
+        stage = new Stage(folder, settings, parties, meter, new Portfolio(contracts), timeout);
     }
 
     /** Returns the parties, and the chain that they follow. */
@@ -100,7 +100,7 @@ public final class WalletBench implements AutoCloseable {
      * Runs a wallet on loopback, faster than in real time: it opens, refreshes once a minute, and makes two new calls. All its
      * balances change each minute.
      *
-     * @param unplayed so many further minutes are counted with the cost of the last refresh
+     * @param unplayed number of further minutes, which are counted with the cost of the last refresh
      * @param withAccessLists whether the blocks are of Amsterdam; no block of Osaka can follow those
      */
     public void session(GatewayBuild build, int minutes, int unplayed, boolean withAccessLists, Costs costs)

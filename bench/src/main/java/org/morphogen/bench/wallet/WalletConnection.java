@@ -37,7 +37,7 @@ final class WalletConnection implements AutoCloseable {
     }
 
     /** Sends requests at once, each by itself or all as a batch. Completes with the first problem, never exceptionally. */
-    CompletableFuture<Optional<String>> ask(List<Ask> asks, boolean isBatch, Duration patience) {
+    CompletableFuture<Optional<String>> ask(List<Ask> asks, boolean isBatch, Duration timeout) {
         List<JsonNode> requests = IntStream.range(0, asks.size())
                 .mapToObj(id -> request(asks.get(id), id))
                 .toList();
@@ -45,7 +45,7 @@ final class WalletConnection implements AutoCloseable {
                 ? List.of(post(JSON.valueToTree(requests)))
                 : requests.stream().map(this::post).toList();
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
-                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(_ -> IntStream.range(0, asks.size())
                         .mapToObj(id -> problem(
                                 asks.get(id),
@@ -54,7 +54,7 @@ final class WalletConnection implements AutoCloseable {
                                         : sent.get(id).join()))
                         .flatMap(Optional::stream)
                         .findFirst())
-                .exceptionally(failure -> Optional.of(giveUp(Throwables.getRootCause(failure), patience)));
+                .exceptionally(failure -> Optional.of(giveUp(Throwables.getRootCause(failure), timeout)));
     }
 
     /** Returns whether a request has had no reply. */
@@ -62,9 +62,9 @@ final class WalletConnection implements AutoCloseable {
         return hasUnanswered;
     }
 
-    private String giveUp(Throwable cause, Duration patience) {
+    private String giveUp(Throwable cause, Duration timeout) {
         hasUnanswered = true;
-        return cause instanceof TimeoutException ? "no reply in " + patience.toSeconds() + " s" : "no reply: " + cause;
+        return cause instanceof TimeoutException ? "no reply in " + timeout.toSeconds() + " s" : "no reply: " + cause;
     }
 
     /** A batch that is refused whole has one error for all. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.morphogen.bench.crowd.Script.Action;
 
 class CapacitySearchTest {
-    /** Of 200 waves, so many are slow. */
+    /** Of 200 waves, {@code slow} are slow. */
     private static Trial trial(int wallets, int slow, int failures) {
         List<Double> slowdowns = new ArrayList<>(Collections.nCopies(200 - slow, 3.0));
         slowdowns.addAll(Collections.nCopies(slow, 3.1));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class WalletConnectionTest {
     private static final Ask SEVEN = Ask.of("eth_getBalance", "0x", "0x7");
     /** Only keeps a failure from hanging. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final HttpServer gateway = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final WalletConnection wallet = new WalletConnection(
@@ -60,6 +60,6 @@ class WalletConnectionTest {
 
     private Optional<String> problem(String text, boolean isBatch) {
         reply = Optional.of(text);
-        return wallet.ask(List.of(SEVEN, SEVEN), isBatch, PATIENCE).join();
+        return wallet.ask(List.of(SEVEN, SEVEN), isBatch, TIMEOUT).join();
     }
 }

@@ -17,9 +17,9 @@ import org.morphogen.hash.Bytes32;
  *
  * @param leaves the accounts, each once, with the slots that are wanted
  * @param codes those of these accounts whose code is wanted. There may be more than places: the first distinct codes that are
- *     not at hand are fetched
+ *     not cached are fetched
  * @param known accounts that were proven at the same block. They take no place
- * @param hasCode tells the code hashes that are at hand
+ * @param hasCode whether the code with a given hash is cached
  * @param replica which replica of each shard is asked first, counted round. After a wrong seal, add 1 once the burst is over
  * @param begin when the caller began to choose the content, as {@link System#nanoTime} tells it. The first pause counts from
  *     then, and so hides how long that took

@@ -52,7 +52,7 @@ final class ProblemChecks {
      */
     private static final long MAX_BLOCKS_BEHIND = 5;
 
-    /** A renewal within so many blocks, a day, comes soon enough for tables that fill. */
+    /** A day in blocks. A renewal within that time comes soon enough for tables that fill. */
     private static final long RENEWAL_SOON_BLOCKS = 7_200;
 
     /** Problems that make wallets' lookups fail. */

@@ -20,11 +20,11 @@ public final class BlockRows implements RowReader {
      * Creates a memory without rows.
      *
      * @param rowBytes length of each row
-     * @param mostBytes maximum of memory that the rows may take; if a block needs more, some are read again
+     * @param maxBytes maximum of memory that the rows may take; if a block needs more, some are read again
      * @param reader reads the rows that are not known
      */
-    public BlockRows(int rowBytes, long mostBytes, RowReader reader) {
-        this.known = new RecentRows(rowBytes, mostBytes);
+    public BlockRows(int rowBytes, long maxBytes, RowReader reader) {
+        this.known = new RecentRows(rowBytes, maxBytes);
         this.reader = reader;
     }
 

@@ -14,7 +14,7 @@ public final class RecentRows {
 
     private static final float LOAD = 0.75f;
 
-    private final int mostRows;
+    private final int maxRows;
     /** Rows by their places, those that were needed last at the end. */
     private final Map<RowPlace, byte[]> rows = new LinkedHashMap<>(16, LOAD, true);
 
@@ -22,10 +22,10 @@ public final class RecentRows {
      * Creates a memory without rows.
      *
      * @param rowBytes length of each row
-     * @param mostBytes maximum of memory that the rows may take
+     * @param maxBytes maximum of memory that the rows may take
      */
-    public RecentRows(int rowBytes, long mostBytes) {
-        this.mostRows = Math.toIntExact(mostBytes / (rowBytes + OVERHEAD_PER_ROW));
+    public RecentRows(int rowBytes, long maxBytes) {
+        this.maxRows = Math.toIntExact(maxBytes / (rowBytes + OVERHEAD_PER_ROW));
     }
 
     /** Returns a reader that asks {@code reader} only for rows that are not kept. */
@@ -77,7 +77,7 @@ public final class RecentRows {
 
     private void forgetOldest() {
         Iterator<RowPlace> oldest = rows.keySet().iterator();
-        while (rows.size() > mostRows) {
+        while (rows.size() > maxRows) {
             oldest.next();
             oldest.remove();
         }

@@ -27,7 +27,7 @@ record LoadCheck(Manifest manifest) {
     /** Rows of several items can be filled further; LoadCheckTest shows that every item still finds a row here. */
     private static final int BINS_LIMIT = 940;
 
-    /** So many rows of each way give the load within some 0.4%. */
+    /** Sample size for each way, which gives the load within about 0.4%. */
     private static final int SAMPLED_ROWS = 2048;
 
     private static final int SAMPLED_BYTES = 2 << 20;

@@ -16,7 +16,7 @@ public enum StallReason {
     /** The changes that the Ethereum node reports for the next block do not lead to the block's state root. */
     WRONG_STATE("What the execution client says about a block does not lead to the block's state root."),
     /** The coordinator has too little heap for the delta of the next block. */
-    HEAP_LACKING("A block changes so many rows that the coordinator needs more memory."),
+    HEAP_LACKING("The coordinator needs more memory for the rows that a block changes."),
     /** The next block changes more than a delta can hold. */
     TOO_LARGE("A block changes more than a delta holds; a newer snapshot is needed."),
     /** Neither the tables nor the overflow have room for what the next block adds. */

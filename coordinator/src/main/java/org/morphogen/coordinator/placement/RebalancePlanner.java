@@ -109,7 +109,7 @@ public record RebalancePlanner(
         return true;
     }
 
-    /** Returns how many of the first chunks fit into so many bytes. */
+    /** Returns how many of the first chunks fit into {@code bytes}. */
     private static int fitting(List<SizedChunk> chunks, long bytes) {
         long left = bytes;
         int count = 0;

@@ -6,10 +6,10 @@ import org.morphogen.coordinator.building.state.StateTables;
 
 /** What wallets ask of each table. The mix is that of {@code bench crowd}, where nearly all waves are small ones. */
 final class WalletLoad {
-    /** A small wave has places for so many accounts, and as many slots. */
+    /** Capacity of a small wave in accounts, and also in slots. */
     private static final int PLACES = 8;
 
-    /** About so many branches are looked up for each place. */
+    /** Approximate number of branches that are looked up for each account or slot. */
     private static final int LEVELS = 8;
 
     private static final int CODE_PAGES = 13;

@@ -29,14 +29,17 @@ public final class PublicationFolder {
         }
     }
 
-    /** Returns an empty file for up to so many bytes, which the caller closes; fails with BUSY while there are too many. */
-    PublicationFile create(long mostBytes) {
+    /**
+     * Returns an empty file for up to {@code maxBytes}, which the caller closes; fails with BUSY while there are too
+     * many.
+     */
+    PublicationFile create(long maxBytes) {
         if (!free.tryAcquire()) {
             throw FailureReason.BUSY.because(
                     "This coordinator passes on " + MAX_FILES + " publications already. Try again later.");
         }
         try {
-            return new PublicationFile(path, mostBytes, free::release);
+            return new PublicationFile(path, maxBytes, free::release);
         } catch (RuntimeException e) {
             free.release();
             throw e;

@@ -98,7 +98,7 @@ public record RoundRecord(
         return publications.stream().mapToInt(Publication::records).sum();
     }
 
-    /** Returns the bytes of the table if the round has so many records more. */
+    /** Returns the bytes of the table after {@code more} records are added to the round. */
     long tableBytes(int more) {
         return (long) RoundShape.of(records() + more).rows() * plan().rowBytes();
     }

@@ -34,7 +34,7 @@ import org.morphogen.trie.TrieShape;
 
 /**
  * Applies a block to the state: first to the storage tries of all contracts, whose roots are part of the accounts, then to
- * the world trie. What a feed does not tell, such as the balance before a withdrawal, comes from the accounts' leaves
+ * the state trie. What a feed does not tell, such as the balance before a withdrawal, comes from the accounts' leaves
  * before the block. Used for one block; not thread-safe.
  */
 public final class BlockApplier {
@@ -59,7 +59,7 @@ public final class BlockApplier {
     /**
      * Creates an editor.
      *
-     * @param accounts the shape of the world trie
+     * @param accounts the shape of the state trie
      * @param slots the shape of all storage tries
      * @param pieces reads pieces as they are before the block
      */

@@ -9,7 +9,7 @@ import org.morphogen.trie.PieceKey;
 /**
  * The state after a block.
  *
- * @param root the root of the world trie
+ * @param root the root of the state trie
  * @param pieces the pieces of all tries that the block changes
  * @param codes hashes of the code that accounts have since this block
  */

@@ -9,7 +9,7 @@ import org.morphogen.snapshot.TrieManifest;
 /**
  * The tries that hold the state of a chain.
  *
- * @param accounts the world trie
+ * @param accounts the state trie
  * @param slots the storage tries of all contracts
  */
 public record StateTries(TrieTables accounts, TrieTables slots) {

@@ -22,7 +22,7 @@ public final class TablePieces implements PieceReader {
     private final Side accounts;
     private final Side slots;
 
-    /** The tables of the world trie, or those of all storage tries. */
+    /** The tables of the state trie, or those of all storage tries. */
     private record Side(PieceTable branches, PieceTable groups, int levels) {}
 
     /**

@@ -42,7 +42,7 @@ class DeltaPlannerModelTest {
     private static final class Model {
         private final Random random;
         /** Number of keys up to which the table is filled: nine tenths of its rows, or more than there are. */
-        private final double mostKeys;
+        private final double maxKeys;
 
         private final TestTable table;
         private final Map<Long, Long> values = new HashMap<>();
@@ -51,7 +51,7 @@ class DeltaPlannerModelTest {
             random = new Random(seed);
             boolean overflows = seed % 3 == 1;
             int rowsPerWay = 1 + random.nextInt(seed % 3 == 0 ? 8 : overflows ? 25 : 150);
-            mostKeys = TestTable.WAYS * rowsPerWay * (overflows ? 1 + 3 * random.nextDouble() : 0.9);
+            maxKeys = TestTable.WAYS * rowsPerWay * (overflows ? 1 + 3 * random.nextDouble() : 0.9);
             table = new TestTable(rowsPerWay);
         }
 
@@ -72,12 +72,12 @@ class DeltaPlannerModelTest {
             return plan;
         }
 
-        /** Fills the table up to {@link #mostKeys}; later blocks delete and update as many keys as they insert. */
+        /** Fills the table up to {@link #maxKeys}; later blocks delete and update as many keys as they insert. */
         private List<RowEdit> edits(Map<Long, Long> wanted, Set<Long> touched) {
             List<RowEdit> edits = new ArrayList<>();
-            int size = 1 + random.nextInt(Math.max(2, (int) mostKeys / 4));
+            int size = 1 + random.nextInt(Math.max(2, (int) maxKeys / 4));
             for (int i = 0; i < size; i++) {
-                boolean fresh = values.size() + i < mostKeys && random.nextInt(3) > 0;
+                boolean fresh = values.size() + i < maxKeys && random.nextInt(3) > 0;
                 long key = fresh || values.isEmpty() ? random.nextLong() : anyKey();
                 if (!touched.add(key)) {
                     continue;

@@ -21,7 +21,7 @@ class EvictionSearchTest {
     @ParameterizedTest
     @CsvSource({"0.85, 5, 25, 8", "0.90, 20, 120, 10", "0.91, 50, 350, 11"})
     @Tag("slow")
-    void examinesFewRows(double load, double leastMean, double mostMean, int mostSteps) {
+    void examinesFewRows(double load, double minMean, double maxMean, int maxSteps) {
         TestTable table = BuiltTable.of((int) (load * TestTable.WAYS * ROWS_PER_WAY), ROWS_PER_WAY);
         PlannedRows rows =
                 new PlannedRows(new ParentEpochRows(table, TestTable.SCHEMA, new PlanningBounds(8192, 1 << 18, 0)));
@@ -38,9 +38,9 @@ class EvictionSearchTest {
             rows.shift(path.places(), table.rowOf(key, i));
             examined += path.examined();
             assertThat(path.places()).as("seed %d, key %d", SEED, i).doesNotHaveDuplicates();
-            assertThat(path.places().size() - 1).as("seed %d, key %d", SEED, i).isLessThanOrEqualTo(mostSteps);
+            assertThat(path.places().size() - 1).as("seed %d, key %d", SEED, i).isLessThanOrEqualTo(maxSteps);
         }
-        assertThat((double) examined / KEYS).as("seed %d", SEED).isBetween(leastMean, mostMean);
+        assertThat((double) examined / KEYS).as("seed %d", SEED).isBetween(minMean, maxMean);
     }
 
     /** Every row is occupied, and the table has more rows than a search examines. */

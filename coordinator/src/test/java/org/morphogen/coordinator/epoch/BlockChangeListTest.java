@@ -35,7 +35,7 @@ class BlockChangeListTest {
     private static final AccountAddress CONTRACT = address(1);
     private static final AccountAddress OTHER = address(2);
 
-    /** So many that the storage trie has several groups. */
+    /** Enough for a storage trie with several groups. */
     private static final int SLOTS = 300;
 
     private final ScriptedChain chain = new ScriptedChain();

@@ -43,7 +43,7 @@ class CrowdedTriesTest {
 
     private final ScriptedChain chain = new ScriptedChain();
 
-    /** So many slots with long words are one group of more than half a row, or else need a branch. */
+    /** With long words, 40 slots are one group of more than half a row, and 50 need a branch. */
     @ParameterizedTest
     @CsvSource({"slot-groups, 40", "slot-branches, 50"})
     void chosenContractsStopNoBlockAndHaveProofs(String table, int slots) throws IOException {

@@ -98,7 +98,7 @@ class FollowedStateTest {
         return FollowedTables.snapshot(chain.head(), genesis, folder.resolve(name));
     }
 
-    /** So many writes take 120 million gas. {@link FullestBlockTest} shows what they change in larger tables. */
+    /** These writes take 120 million gas. {@link FullestBlockTest} shows what they change in larger tables. */
     @Test
     @Tag("long")
     void aBlockMayRewriteEveryRowManyTimes() throws IOException {

@@ -86,7 +86,7 @@ final class FollowedTables {
         return manifest;
     }
 
-    /** Returns the load of the tables, if a check after every so many blocks is due now. */
+    /** Returns the load of the tables, if a check after every {@code checkBlocks} blocks is due now. */
     Optional<TableLoad> load(long checkBlocks) {
         Manifest checked = new Manifest(
                 manifest.format(),

@@ -130,7 +130,7 @@ class FullestBlockTest {
         return block(contracts, i -> new SlotChange(address(1 + i), number(1), Optional.of(word(length))));
     }
 
-    /** Returns tables with one contract of so many long words. */
+    /** Returns tables with one contract of {@code slots} long words. */
     private FollowedTables tables(int slots) throws IOException {
         putContract(LARGE, slots, 0);
         return new FollowedTables(chain, folder.resolve("first"));
@@ -148,7 +148,7 @@ class FullestBlockTest {
         return chain.next(List.of(), LongStream.range(0, writes).mapToObj(write).toList());
     }
 
-    /** Returns a random word that has so many bytes without its leading zeros. */
+    /** Returns a random word that has {@code length} bytes without its leading zeros. */
     private Bytes32 word(int length) {
         byte[] word = new byte[Bytes32.LENGTH];
         for (int i = word.length - length; i < word.length; i++) {

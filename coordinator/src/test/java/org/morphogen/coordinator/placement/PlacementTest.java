@@ -289,9 +289,9 @@ class PlacementTest {
                 .toList();
     }
 
-    private static List<NodeCapacity> nodes(Random random, int count, int mostBytes) {
+    private static List<NodeCapacity> nodes(Random random, int count, int maxBytes) {
         return IntStream.range(0, count)
-                .mapToObj(i -> node("n" + i, random.nextInt(mostBytes)))
+                .mapToObj(i -> node("n" + i, random.nextInt(maxBytes)))
                 .toList();
     }
 

@@ -82,7 +82,7 @@ final class RoundNode extends NodeControlServiceGrpc.NodeControlServiceImplBase 
                 "");
     }
 
-    /** Forgets what is in memory, and answers nothing for so many calls. */
+    /** Forgets what is in memory, and answers nothing for the next {@code calls} calls. */
     synchronized void die(int calls) {
         tables.clear();
         deaths++;

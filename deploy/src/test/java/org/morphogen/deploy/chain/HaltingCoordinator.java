@@ -42,21 +42,21 @@ final class HaltingCoordinator implements ChainStepListener {
     /** Returns timings with short polling intervals, which otherwise take half of the time that a new leader needs. */
     private static LeaderTimings quick() {
         Duration look = Duration.ofMillis(100);
-        Duration patience = Duration.ofSeconds(60);
+        Duration timeout = Duration.ofSeconds(60);
         return new LeaderTimings(
                 look,
-                patience,
+                timeout,
                 look,
                 look,
                 Duration.ofSeconds(10),
-                patience,
-                patience,
-                patience,
-                patience,
-                patience,
-                patience,
+                timeout,
+                timeout,
+                timeout,
+                timeout,
+                timeout,
+                timeout,
                 look,
-                patience,
+                timeout,
                 MonotonicClock.SYSTEM);
     }
 

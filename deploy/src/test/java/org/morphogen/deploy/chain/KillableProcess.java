@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A process that a test kills. If it reads its standard input, it also ends with this JVM, which closes the input. */
 final class KillableProcess implements AutoCloseable {
-    private static final int PATIENCE_SECONDS = 180;
+    private static final int TIMEOUT_SECONDS = 180;
     private static final Path PRODUCT = Path.of("target", "morphogen");
 
     private final String name;
@@ -57,7 +57,7 @@ final class KillableProcess implements AutoCloseable {
 
     /** Waits until the process has halted by itself. */
     void awaitHalt(String what) throws InterruptedException, IOException {
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw new AssertionError(what + ": " + name + " did not halt. It says:\n" + said());
         }
         assertThat(process.exitValue())

@@ -44,7 +44,7 @@ class CarriedValuesIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int PHASES = 6;
     private static final int BLOCKS_OF_A_PHASE = 42;
-    /** So many of the contracts that transactions will create are watched, from before they exist. */
+    /** Number of contracts that are watched from before transactions create them. */
     private static final int CREATED = 60;
 
     @TempDir
@@ -192,7 +192,7 @@ class CarriedValuesIT {
             this.requests = requests;
         }
 
-        /** Makes at least so many blocks, and compares after each. */
+        /** Makes at least the given number of blocks, and compares after each. */
         void mine(long blocks) throws IOException, InterruptedException {
             for (long end = parties.geth().head() + blocks; parties.geth().head() < end; ) {
                 programs.mine(parties.geth());

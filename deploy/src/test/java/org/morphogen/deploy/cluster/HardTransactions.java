@@ -52,7 +52,7 @@ final class HardTransactions {
         return Map.of("to", contract, "gas", RandomPrograms.GAS);
     }
 
-    /** Creates a contract with so many bytes of code. On Amsterdam each takes 1,530 gas. */
+    /** Creates a contract with code of the given length. On Amsterdam each byte takes 1,530 gas. */
     static Map<String, Object> createsCode(int bytes) {
         return Map.of("data", "0x62%06x5ff3".formatted(bytes), "gas", Anvil.hex(1_000_000 + 1_600L * bytes));
     }

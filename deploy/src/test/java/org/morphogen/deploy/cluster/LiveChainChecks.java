@@ -42,7 +42,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 final class LiveChainChecks implements AutoCloseable {
     private static final int WINDOW = 128;
     private static final int OTHERS = 10;
-    /** So many slots are hashed to find some whose hashes begin alike; some ten pairs are among them. */
+    /** Number of slots that are hashed to find hashes with a common prefix; about ten pairs are among them. */
     private static final int LOOKED_THROUGH = 300_000;
 
     /** The slots that random transactions write. */
@@ -101,7 +101,7 @@ final class LiveChainChecks implements AutoCloseable {
     }
 
     /**
-     * Creates a contract and gives it so many slots. The hashes of some share their first eight nibbles, and half of those
+     * Creates a contract with {@code slots} slots. The hashes of some share their first eight nibbles, and half of those
      * get small values. Such a leaf takes less than 32 bytes, so it is embedded in its parent.
      */
     void growStorage(int slots) {
@@ -114,8 +114,8 @@ final class LiveChainChecks implements AutoCloseable {
                 .mapToObj(LiveTraffic::slot)
                 .forEach(all::add);
         Collections.shuffle(all, random);
-        for (int i = 0; i < all.size(); i += LiveTraffic.mostSlots()) {
-            List<Bytes32> set = all.subList(i, Math.min(all.size(), i + LiveTraffic.mostSlots()));
+        for (int i = 0; i < all.size(); i += LiveTraffic.maxSlots()) {
+            List<Bytes32> set = all.subList(i, Math.min(all.size(), i + LiveTraffic.maxSlots()));
             follow(traffic.mineSlots(writer, set, small), large);
             List<Bytes32> asked = new ArrayList<>(alike);
             asked.addAll(set.subList(0, OTHERS));

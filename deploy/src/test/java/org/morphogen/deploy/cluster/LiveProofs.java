@@ -17,7 +17,7 @@ import org.morphogen.hash.Bytes32;
 
 /** Compares the proofs that a client gets with those of a live node, node for node, and counts them. */
 final class LiveProofs {
-    /** anvil hashes its whole state for each proof, so only so many of a block's accounts are compared. */
+    /** Maximum number of a block's accounts to compare, since anvil hashes its whole state for each proof. */
     private static final int SAMPLED = 6;
 
     private static final int UNUSED = 2;

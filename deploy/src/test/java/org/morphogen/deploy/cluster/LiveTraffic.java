@@ -138,7 +138,7 @@ final class LiveTraffic {
     }
 
     /**
-     * Makes a block in which that contract gets these slots, at most {@link #mostSlots}.
+     * Makes a block in which that contract gets these slots, at most {@link #maxSlots}.
      *
      * @param small the slots whose values are to take a single byte in the trie
      */
@@ -155,7 +155,7 @@ final class LiveTraffic {
     }
 
     /** Returns how many new slots fit in a block. */
-    static int mostSlots() {
+    static int maxSlots() {
         return CALLS_PER_BLOCK * SLOTS_PER_CALL;
     }
 

@@ -24,7 +24,7 @@ import org.morphogen.protocol.v1.Shard;
  */
 final class Misfortunes {
     /** Far longer than anything takes on a slow machine: only a party that hangs fails by it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
     private static final int REPLICAS = 2;
     private static final int ONE_PAGE = 4096;
@@ -114,7 +114,7 @@ final class Misfortunes {
         String id = parties.nodeId(node);
         parties.admin(0, "drain", id);
         await(id + " drained")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> parties.nodes().stream()
                         .anyMatch(each -> each.getNodeId().equals(id) && each.getState() == NodeInfo.State.DRAINED));
@@ -173,8 +173,8 @@ final class Misfortunes {
         return "every process";
     }
 
-    private void pause(int mostSeconds) throws InterruptedException {
-        Thread.sleep(Duration.ofMillis(random.nextInt(1000 * mostSeconds)));
+    private void pause(int maxSeconds) throws InterruptedException {
+        Thread.sleep(Duration.ofMillis(random.nextInt(1000 * maxSeconds)));
     }
 
     /** Waits until no coordinator tells clients to ask the node any more. */
@@ -241,7 +241,7 @@ final class Misfortunes {
 
     /** Looks again and again until nothing hinders; fails with the last hindrance. */
     private static void awaitThat(String what, Look look) {
-        await(what).atMost(PATIENCE).pollInterval(Duration.ofMillis(250)).untilAsserted(() -> {
+        await(what).atMost(TIMEOUT).pollInterval(Duration.ofMillis(250)).untilAsserted(() -> {
             String hindrance;
             try {
                 hindrance = look.hindrance();

@@ -42,7 +42,7 @@ class WeekIT {
     private static final long SEED = Seeds.seed();
     private static final int MINUTES = Integer.getInteger("morphogen.minutes", 10);
     private static final int RENEW_BLOCKS = 100;
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final String FOR_COORDINATORS = """
             healAfter: 15s
             retiredGenerationGrace: 5s
@@ -123,7 +123,7 @@ class WeekIT {
     /** Waits until both parties are at the newest block with the same snapshot, and compares their chunks. */
     private static void assertSame(UnevenParties parties) {
         long head = parties.chain().head().number();
-        await("the same at both parties").atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+        await("the same at both parties").atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             for (int party = 0; party < 2; party++) {
                 PartyStatus status = parties.status(party);
                 assertThat(status.getView().getServing().getHead().getBlockNumber())

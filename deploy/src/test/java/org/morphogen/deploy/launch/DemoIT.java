@@ -35,7 +35,7 @@ import org.morphogen.gateway.ethereum.EthereumNodeClient;
  * ends.
  */
 class DemoIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     /** What the demo prints when its processes run, and when it has told everything. */
     private static final String QUESTIONS = "3. The lookups";
 
@@ -77,7 +77,7 @@ class DemoIT {
         Path out = folder.resolve("story.txt");
         Process demo = Launched.start(temporaryFiles(), out, folder.resolve("err"), "demo", "--keep", "--nodes=1");
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> !demo.isAlive() || Files.readString(out).contains("execution client is at"));
             String story = Files.readString(out);
             Matcher told = Pattern.compile(
@@ -101,7 +101,7 @@ class DemoIT {
                             "[\"DEMO\",\"100000000000000000000\",\"1000000000000000000000\",\"success\",\"success\",\"5\",\"0\"]");
             demo.destroy();
             assertThat(demo.waitFor(3, TimeUnit.MINUTES)).isTrue();
-            await().atMost(PATIENCE).until(() -> pids(story).stream().allMatch(DemoIT::isGone));
+            await().atMost(TIMEOUT).until(() -> pids(story).stream().allMatch(DemoIT::isGone));
         } finally {
             demo.destroyForcibly();
         }
@@ -154,7 +154,7 @@ class DemoIT {
         arguments.addAll(List.of(options));
         Process demo = Launched.start(temporaryFiles(), out, folder.resolve("err"), arguments.toArray(String[]::new));
         try {
-            await().atMost(PATIENCE).until(() -> Files.readString(out).contains(at));
+            await().atMost(TIMEOUT).until(() -> Files.readString(out).contains(at));
             List<Long> pids = pids(Files.readString(out, StandardCharsets.UTF_8));
             assertThat(pids).hasSize(processes).noneMatch(DemoIT::isGone);
             if (at.equals(TOLD)) {
@@ -167,7 +167,7 @@ class DemoIT {
                     .start()
                     .waitFor();
             assertThat(demo.waitFor(3, TimeUnit.MINUTES)).isTrue();
-            await().atMost(PATIENCE).until(() -> pids.stream().allMatch(DemoIT::isGone));
+            await().atMost(TIMEOUT).until(() -> pids.stream().allMatch(DemoIT::isGone));
         } finally {
             demo.destroyForcibly();
         }
@@ -194,7 +194,7 @@ class DemoIT {
     /** Asks the endpoint for wallets for a balance that the story tells too. */
     private static void requireEndpoint(Path story) throws IOException {
         Pattern url = Pattern.compile("RPC URL.*\n +(http://127.0.0.1:\\d+)\n");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> url.matcher(Files.readString(story)).find());
         Matcher found = url.matcher(Files.readString(story));
         assertThat(found.find()).isTrue();

@@ -22,7 +22,7 @@ import org.morphogen.transport.TlsSettings;
 
 /** What a client sent to a party's node, and what came back, kept in a file. */
 record RecordedQueries(List<QueryRequest> requests, List<QueryAnswer> answers) {
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     /** Sends these requests to a node again. */
     static RecordedQueries ask(Endpoint node, List<QueryRequest> requests) throws Exception {
@@ -35,7 +35,7 @@ record RecordedQueries(List<QueryRequest> requests, List<QueryAnswer> answers) {
                 StreamObserver<QueryRequest> to =
                         QueryServiceGrpc.newStub(channel).query(first(answer));
                 to.onNext(request.toBuilder().clearDeadlineMillis().build());
-                answers.add(answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                answers.add(answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
                 to.onCompleted();
             }
             return new RecordedQueries(requests, answers);

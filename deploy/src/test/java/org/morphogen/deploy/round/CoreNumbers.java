@@ -49,7 +49,7 @@ final class CoreNumbers {
         return tries;
     }
 
-    /** Computes all numbers in one program, in so many steps. */
+    /** Computes all numbers in one program, in the given number of steps. */
     static Map<Integer, Integer> plain(Map<Integer, List<Integer>> friends, int steps, IntUnaryOperator first) {
         Map<Integer, Integer> numbers = new TreeMap<>();
         friends.keySet().forEach(member -> numbers.put(member, first.applyAsInt(member)));

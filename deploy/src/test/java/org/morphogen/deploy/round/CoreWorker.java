@@ -24,7 +24,7 @@ import org.morphogen.round.RoundPlan;
  * @param name this worker among all workers
  */
 record CoreWorker(Rounds rounds, String job, String name, List<String> workers, Map<Integer, List<Integer>> mine) {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     Map<Integer, Integer> compute(int steps, IntUnaryOperator first) {
         Map<Integer, Integer> numbers = new TreeMap<>();
@@ -51,7 +51,7 @@ record CoreWorker(Rounds rounds, String job, String name, List<String> workers, 
         numbers.forEach((member, number) -> pairs.put(
                 key(member), ByteBuffer.allocate(Integer.BYTES).putInt(number).array()));
         round.publish(name, pairs);
-        round.await(PATIENCE);
+        round.await(TIMEOUT);
 
         Set<Integer> others = new TreeSet<>();
         mine.values().forEach(others::addAll);

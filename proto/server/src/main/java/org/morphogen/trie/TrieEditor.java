@@ -25,7 +25,7 @@ public final class TrieEditor {
     /**
      * Creates an editor for one block.
      *
-     * @param world the shape of the world trie
+     * @param world the shape of the state trie
      * @param storage the shape of all storage tries
      * @param reader reads pieces as they are before the block
      */
@@ -114,14 +114,14 @@ public final class TrieEditor {
     }
 
     /**
-     * Returns a trie after all of its leaves are gone, or empty if its pieces have more bytes than {@code mostBytes}.
+     * Returns a trie after all of its leaves are gone, or empty if its pieces have more bytes than {@code maxBytes}.
      * Takes two rounds for each branch on the longest path.
      *
      * @param root the trie's root before the block
      */
-    public Optional<ChangedTrie> remove(TrieId trie, Bytes32 root, long mostBytes) {
+    public Optional<ChangedTrie> remove(TrieId trie, Bytes32 root, long maxBytes) {
         while (true) {
-            TrieRemoval removal = new TrieRemoval(trie(trie), mostBytes).remove(root);
+            TrieRemoval removal = new TrieRemoval(trie(trie), maxBytes).remove(root);
             if (removal.isTooLarge()) {
                 return Optional.empty();
             }

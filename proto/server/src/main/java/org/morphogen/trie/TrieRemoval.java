@@ -11,14 +11,14 @@ import org.morphogen.hash.Bytes32;
  */
 final class TrieRemoval {
     private final KnownTrie trie;
-    private final long mostBytes;
+    private final long maxBytes;
     private final Map<PieceKey, PieceChange> pieces = new HashMap<>();
     private long bytes;
     private boolean isComplete = true;
 
-    TrieRemoval(KnownTrie trie, long mostBytes) {
+    TrieRemoval(KnownTrie trie, long maxBytes) {
         this.trie = trie;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     /** Lists the pieces of the trie with this root. Fails with SNAPSHOT_INVALID if one is missing. */
@@ -31,7 +31,7 @@ final class TrieRemoval {
 
     /** Returns whether the pieces found so far have more bytes than allowed. */
     boolean isTooLarge() {
-        return bytes > mostBytes;
+        return bytes > maxBytes;
     }
 
     /** Returns whether all pieces are known. */

@@ -43,7 +43,9 @@ final class TrieVectors {
         }
     }
 
-    /** What a trie says about a key; the group's prefix has so many nibbles, -1 if no group is needed. */
+    /**
+     * What a trie says about a key; {@code group} is the group's prefix length in nibbles, -1 if no group is needed.
+     */
     record ProofVector(String why, Bytes32 key, int group, Optional<String> value, List<String> nodes) {}
 
     /** Changes to a trie, one set after another. */

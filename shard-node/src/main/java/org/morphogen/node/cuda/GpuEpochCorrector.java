@@ -73,8 +73,8 @@ final class GpuEpochCorrector implements AutoCloseable {
         private final long diffsAt;
         private int count;
         private int stretches;
-        private int mostEntries;
-        private int mostKeys = 1;
+        private int maxEntries;
+        private int maxKeys = 1;
         private int firstKey;
         private int keyCount;
         private int firstEntry;
@@ -117,8 +117,8 @@ final class GpuEpochCorrector implements AutoCloseable {
                 pinned.set(WORD, at + 8, firstKey);
                 pinned.set(WORD, at + 12, keyCount);
                 stretches++;
-                mostEntries = Math.max(mostEntries, count - firstEntry);
-                mostKeys = Math.max(mostKeys, keyCount);
+                maxEntries = Math.max(maxEntries, count - firstEntry);
+                maxKeys = Math.max(maxKeys, keyCount);
                 firstEntry = count;
             }
         }
@@ -132,9 +132,9 @@ final class GpuEpochCorrector implements AutoCloseable {
                 return;
             }
             driver.copyToDevice(buffer.device(), buffer.pinned(diffsAt + (long) count * rowBytes), stream);
-            int spread = (mostEntries + facts.multiprocessors() - 1) / facts.multiprocessors();
-            int blockEntries = Math.clamp(spread, 1, MAX_MASKS / mostKeys);
-            int sharedBytes = ScanLaunchConfig.TABLE_BYTES + blockEntries * mostKeys * Integer.BYTES;
+            int spread = (maxEntries + facts.multiprocessors() - 1) / facts.multiprocessors();
+            int blockEntries = Math.clamp(spread, 1, MAX_MASKS / maxKeys);
+            int sharedBytes = ScanLaunchConfig.TABLE_BYTES + blockEntries * maxKeys * Integer.BYTES;
             MemorySegment struct = arguments
                     .begin()
                     .put(keys)
@@ -146,15 +146,15 @@ final class GpuEpochCorrector implements AutoCloseable {
                     .put(height)
                     .put(blockEntries)
                     .bytes();
-            int blocks = Math.min((mostEntries + blockEntries - 1) / blockEntries, facts.multiprocessors());
+            int blocks = Math.min((maxEntries + blockEntries - 1) / blockEntries, facts.multiprocessors());
             driver.launch("correct", blocks, stretches, ScanLaunchConfig.THREADS, sharedBytes, stream, struct);
             if (count == room) {
                 driver.await(stream);
             }
             count = 0;
             stretches = 0;
-            mostEntries = 0;
-            mostKeys = 1;
+            maxEntries = 0;
+            maxKeys = 1;
             firstEntry = 0;
         }
     }

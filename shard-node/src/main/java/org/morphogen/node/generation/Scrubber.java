@@ -14,9 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through all rows in memory again and again, slowly, and checks their seals. So a bit that has changed by itself is
- * found; the chunk is then loaded again from disk. Reads each chunk's file once a week too, and has a damaged one written
- * again from memory. Has a thread of its own.
+ * Scrubs memory and disk: reads all data in the background, to find silent corruption while a good copy still exists.
+ *
+ * <p>Rows in memory are checked against their seals continuously, at a limited rate. That detects bit flips, such as
+ * those of DRAM without ECC; the chunk is then reloaded from disk. Each chunk's file is read once a week. That detects
+ * bit rot and latent sector errors; the file is then rewritten from memory. Has a thread of its own.
  */
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
@@ -37,7 +39,7 @@ public final class Scrubber implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("check-rows").daemon().unstarted(this::run);
 
-    /** Creates a checker of so many bytes a second; it does nothing until {@link #start}. */
+    /** Creates a scrubber that reads at the given rate; it does nothing until {@link #start}. */
     public Scrubber(HeldGenerations generations, ByteSize perSecond) {
         this(generations, perSecond, BETWEEN_FILE_CHECKS);
     }

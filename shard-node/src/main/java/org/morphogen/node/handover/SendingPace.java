@@ -11,13 +11,13 @@ public final class SendingPace {
     private final double nanosPerByte;
     private long nextNanos = System.nanoTime();
 
-    /** Creates a pace of at most so many bytes a second; without a limit if there is none. */
+    /** Limits sending to {@code perSecond}; there is no limit if that is empty. */
     public SendingPace(Optional<ByteSize> perSecond) {
         this.nanosPerByte =
                 perSecond.map(rate -> NANOS_PER_SECOND / rate.bytes()).orElse(0.0);
     }
 
-    /** Waits until so many more bytes may be sent. */
+    /** Waits until the given number of bytes may be sent. */
     public void await(int bytes) throws InterruptedException {
         long waitNanos = reserve(bytes) - System.nanoTime();
         if (waitNanos > 0) {

@@ -32,7 +32,7 @@ public record SegmentGeometry(int rowBytes, int level, int segmentRows, int segm
                 chunkLeaves / leaves);
     }
 
-    /** Returns the division of the same chunks into segments of at most so many rows, a power of two. */
+    /** Returns the division of the same chunks into segments of at most {@code rows} rows, a power of two. */
     public SegmentGeometry withAtMost(int rows) {
         if (rows >= segmentRows) {
             return this;

@@ -110,16 +110,16 @@ public final class MemoryBudget {
     /** Returns the least used memory bank among those with room for {@code bytes}. */
     private int leastUsed(long bytes) {
         int least = NONE;
-        long mostRoom = 0;
+        long maxRoom = 0;
         for (int bank = 0; bank < usedOfBank.length; bank++) {
             long room = bankLimitBytes.get(bank) - usedOfBank[bank];
             if (bytes <= room && (least == NONE || load(bank) < load(least))) {
                 least = bank;
             }
-            mostRoom = Math.max(mostRoom, room);
+            maxRoom = Math.max(maxRoom, room);
         }
         if (least == NONE) {
-            throw noBankHasRoom(bytes, mostRoom);
+            throw noBankHasRoom(bytes, maxRoom);
         }
         return least;
     }

@@ -34,7 +34,7 @@ final class PartDownloader {
     private static final int MAX_REQUESTS = 8;
     /** The same for requests to other nodes. */
     private static final int MAX_NODE_REQUESTS = 4;
-    /** A process that fails so many times in a row is not asked again in this attempt to download a chunk. */
+    /** Consecutive failures after which a process is not asked again in this attempt to download a chunk. */
     private static final int MAX_FAILURES = 3;
     /** Time after which a node that had nothing new is asked again. */
     private static final Duration BETWEEN_LISTS = Duration.ofMillis(200);
@@ -182,7 +182,7 @@ final class PartDownloader {
         while (failures < MAX_FAILURES && !chunk.isOver()) {
             try {
                 boolean last = !coordinatorsGive.get();
-                Optional<PartList> theirs = node.list(target.chunk(), node.patience());
+                Optional<PartList> theirs = node.list(target.chunk(), node.timeout());
                 if (theirs.isEmpty()) {
                     return;
                 }

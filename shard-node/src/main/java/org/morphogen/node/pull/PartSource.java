@@ -28,9 +28,9 @@ import org.morphogen.snapshot.ChunkId;
  *
  * @param name what messages call the process
  * @param channel returns the connection to the process
- * @param patience time without an answer after which a request for a part counts as lost
+ * @param timeout time without an answer after which a request for a part counts as lost
  */
-record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> channel, Duration patience) {
+record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> channel, Duration timeout) {
     /**
      * Returns which parts of a chunk the process has; empty if it is of version 0.2, which does not know parts.
      *
@@ -65,7 +65,7 @@ record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> cha
             return collect(chunk, call, bytes);
         } catch (TimeoutException e) {
             throw FailureReason.DEADLINE_PASSED.because(
-                    name + ", chunk " + chunk + ": nothing came for " + patience.toSeconds() + " s.");
+                    name + ", chunk " + chunk + ": nothing came for " + timeout.toSeconds() + " s.");
         } catch (StatusException e) {
             throw failure(chunk, e);
         } finally {
@@ -78,7 +78,7 @@ record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> cha
         byte[] data = new byte[bytes];
         int length = 0;
         boolean packed = false;
-        PartPiece piece = call.read(patience.toMillis(), TimeUnit.MILLISECONDS);
+        PartPiece piece = call.read(timeout.toMillis(), TimeUnit.MILLISECONDS);
         while (piece != null) {
             packed = piece.getPacked();
             if (piece.getData().size() > bytes - length) {
@@ -86,7 +86,7 @@ record PartSource(String name, Bytes32 snapshot, Supplier<? extends Channel> cha
             }
             piece.getData().copyTo(data, length);
             length += piece.getData().size();
-            piece = call.read(patience.toMillis(), TimeUnit.MILLISECONDS);
+            piece = call.read(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
         byte[] sent = length == bytes ? data : Arrays.copyOf(data, length);
         return packed ? PartCompression.unpack(sent, bytes).orElse(sent) : sent;

@@ -72,8 +72,8 @@ final class SnapshotPeer implements AutoCloseable {
     }
 
     /** Returns this process as one that gives parts of the snapshot's chunks. */
-    PartSource parts(Bytes32 snapshot, Duration patience) {
-        return new PartSource("Snapshot source " + endpoint, snapshot, this::channel, patience);
+    PartSource parts(Bytes32 snapshot, Duration timeout) {
+        return new PartSource("Snapshot source " + endpoint, snapshot, this::channel, timeout);
     }
 
     private void consume(Iterator<FilePiece> pieces, RequestedFile file, long from, Sink sink) throws IOException {

@@ -22,34 +22,34 @@ public final class SnapshotSources implements AutoCloseable {
     static final Duration LONGEST_CALL = Duration.ofSeconds(60);
 
     /** Time without an answer after which a request for a part of a chunk counts as lost. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Bytes32 snapshot;
     private final List<SnapshotPeer> sources;
     private final Map<Endpoint, SnapshotPeer> nodes = new ConcurrentHashMap<>();
     private final Function<Endpoint, SnapshotPeer> opener;
-    private final Duration patience;
+    private final Duration timeout;
 
     private SnapshotSources(
-            Bytes32 snapshot, List<Endpoint> coordinators, Function<Endpoint, SnapshotPeer> opener, Duration patience) {
+            Bytes32 snapshot, List<Endpoint> coordinators, Function<Endpoint, SnapshotPeer> opener, Duration timeout) {
         this.snapshot = snapshot;
         this.sources = coordinators.stream().map(opener).toList();
         this.opener = opener;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Prepares connections to the coordinators at {@code endpoints}; each opens when it is first used. */
     public static SnapshotSources open(Bytes32 snapshot, List<Endpoint> endpoints, TlsSettings tls, Executor executor) {
-        return open(snapshot, endpoints, tls, executor, PATIENCE);
+        return open(snapshot, endpoints, tls, executor, TIMEOUT);
     }
 
     static SnapshotSources open(
-            Bytes32 snapshot, List<Endpoint> endpoints, TlsSettings tls, Executor executor, Duration patience) {
+            Bytes32 snapshot, List<Endpoint> endpoints, TlsSettings tls, Executor executor, Duration timeout) {
         return new SnapshotSources(
                 snapshot,
                 endpoints,
                 endpoint -> new SnapshotPeer(endpoint, () -> GrpcChannels.channel(endpoint, tls, executor)),
-                patience);
+                timeout);
     }
 
     /** Returns the digest of the snapshot that the coordinators serve. */
@@ -59,12 +59,12 @@ public final class SnapshotSources implements AutoCloseable {
 
     /** Returns another node as one that gives parts of chunks. */
     PartSource node(Endpoint endpoint) {
-        return nodes.computeIfAbsent(endpoint, opener).parts(snapshot, patience);
+        return nodes.computeIfAbsent(endpoint, opener).parts(snapshot, timeout);
     }
 
     /** Returns the coordinators as processes that give parts of chunks. */
     List<PartSource> coordinators() {
-        return sources.stream().map(source -> source.parts(snapshot, patience)).toList();
+        return sources.stream().map(source -> source.parts(snapshot, timeout)).toList();
     }
 
     /**

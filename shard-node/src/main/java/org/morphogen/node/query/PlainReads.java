@@ -36,7 +36,10 @@ public final class PlainReads {
         this.admitted = new FairShares(maxAdmitted, FairShares.Victim.NEWEST);
     }
 
-    /** Waits for a turn and reads so many keys, in the call's own thread. Fails with BUSY if the read has no room, or is evicted. */
+    /**
+     * Waits for a turn and runs a read of {@code keys} keys in the call's own thread. Fails with BUSY if the read has
+     * no room, or is evicted.
+     */
     PlainResponse run(int keys, Supplier<PlainResponse> read) {
         Peer from = Peer.current();
         try (Turns.Turn turn = turns.request(from, keys + 1);

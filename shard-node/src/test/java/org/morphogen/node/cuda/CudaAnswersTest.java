@@ -152,11 +152,11 @@ class CudaAnswersTest {
         checkVectors(MAX_VECTOR_ROWS + 1, Long.MAX_VALUE, 4);
     }
 
-    private void checkVectors(long leastRows, long mostRows, int count) throws IOException {
+    private void checkVectors(long minRows, long maxRows, int count) throws IOException {
         int checked = 0;
         for (JsonNode vector : new ObjectMapper().readTree(VECTORS.toFile()).required("vectors")) {
             long rows = vector.required("num_rows").asLong();
-            if (rows >= leastRows && rows <= mostRows) {
+            if (rows >= minRows && rows <= maxRows) {
                 List<DpfKey> keys = new ArrayList<>();
                 vector.required("keys").forEach(key -> keys.add(key(key)));
                 int whole = (int) ((rows + 127) & -128);

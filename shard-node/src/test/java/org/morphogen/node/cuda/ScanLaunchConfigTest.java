@@ -63,8 +63,8 @@ class ScanLaunchConfigTest {
                         .as("%s", shape)
                         .isGreaterThanOrEqualTo(Math.min(gpu.multiprocessors() * 9 / 10, tiles * shape.gridY()));
                 if (shape.gridX() * shape.gridY() <= 3 * gpu.multiprocessors()) {
-                    double mostTiles = Math.ceil((double) tiles / shape.gridX());
-                    assertThat(mostTiles * shape.gridX() / tiles)
+                    double maxTiles = Math.ceil((double) tiles / shape.gridX());
+                    assertThat(maxTiles * shape.gridX() / tiles)
                             .as("what the longest block takes, %d keys, rows of %d: %s", keys, rowBytes, shape)
                             .isLessThan(1.5);
                 }

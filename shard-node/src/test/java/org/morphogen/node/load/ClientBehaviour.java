@@ -105,15 +105,15 @@ enum ClientBehaviour {
     }
 
     /**
-     * Sends up to {@code most} queries without waiting. If {@code mostMillis} is above 0, each has a deadline of at
+     * Sends up to {@code most} queries without waiting. If {@code maxMillis} is above 0, each has a deadline of at
      * most that.
      */
-    private static List<SentQuery> questions(ClientSession visit, int most, int mostKeys, int mostMillis) {
+    private static List<SentQuery> questions(ClientSession visit, int most, int maxKeys, int maxMillis) {
         List<SentQuery> asked = new ArrayList<>();
         int count = 1 + visit.random().nextInt(most);
         for (int i = 0; i < count; i++) {
             asked.add(
-                    visit.ask(mostKeys, mostMillis == 0 ? 0 : 1 + visit.random().nextInt(mostMillis)));
+                    visit.ask(maxKeys, maxMillis == 0 ? 0 : 1 + visit.random().nextInt(maxMillis)));
         }
         return asked;
     }

@@ -52,16 +52,16 @@ final class ClientSession implements AutoCloseable {
         return random;
     }
 
-    /** Queries random rows of a random table, up to {@code mostKeys} of each way. */
-    SentQuery ask(int mostKeys) {
-        return ask(mostKeys, 0);
+    /** Queries random rows of a random table, up to {@code maxKeys} of each way. */
+    SentQuery ask(int maxKeys) {
+        return ask(maxKeys, 0);
     }
 
     /** Does the same as {@link #ask(int)}, with a deadline; 0 means none. */
-    SentQuery ask(int mostKeys, int deadlineMillis) {
+    SentQuery ask(int maxKeys, int deadlineMillis) {
         List<TableManifest> tables = nodes.tables();
         TableManifest table = tables.get(random.nextInt(tables.size()));
-        int keys = 1 + random.nextInt(mostKeys);
+        int keys = 1 + random.nextInt(maxKeys);
         List<List<Long>> wanted = new ArrayList<>();
         ByteString rows = ByteString.EMPTY;
         for (int way = 0; way < table.ways(); way++) {
@@ -202,9 +202,9 @@ final class ClientSession implements AutoCloseable {
         outcomes.count("streams left");
     }
 
-    /** Waits for a random time, at most {@code mostMillis}. */
-    void waitUpTo(int mostMillis) {
-        pause(random.nextInt(mostMillis + 1));
+    /** Waits for a random time, at most {@code maxMillis}. */
+    void waitUpTo(int maxMillis) {
+        pause(random.nextInt(maxMillis + 1));
     }
 
     private static void pause(int millis) {

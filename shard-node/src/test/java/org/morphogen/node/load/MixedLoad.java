@@ -22,8 +22,8 @@ final class MixedLoad {
 
     private final TwoNodes nodes;
     private final Outcomes outcomes = new Outcomes();
-    private int mostQueries;
-    private int mostKeys;
+    private int maxQueries;
+    private int maxKeys;
 
     MixedLoad(TwoNodes nodes) {
         this.nodes = nodes;
@@ -72,8 +72,8 @@ final class MixedLoad {
             CarouselState state = node.state();
             assertThat(state.queries()).isBetween(0, TwoNodes.LIMITS.maxQueriesInFlight());
             assertThat(state.keys()).isBetween(0, TwoNodes.LIMITS.maxKeysInFlight());
-            mostQueries = Math.max(mostQueries, state.queries());
-            mostKeys = Math.max(mostKeys, state.keys());
+            maxQueries = Math.max(maxQueries, state.queries());
+            maxKeys = Math.max(maxKeys, state.keys());
         }
         pause(1, () -> false);
     }
@@ -100,6 +100,6 @@ final class MixedLoad {
 
     /** Returns a summary as text. */
     String report() {
-        return outcomes + "; at most " + mostQueries + " queries with " + mostKeys + " keys aboard";
+        return outcomes + "; at most " + maxQueries + " queries with " + maxKeys + " keys aboard";
     }
 }

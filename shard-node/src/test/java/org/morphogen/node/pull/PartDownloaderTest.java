@@ -229,11 +229,11 @@ class PartDownloaderTest {
         pull(Waits.TIMEOUT, opener, from);
     }
 
-    private void pull(Duration patience, UnfinishedFile.Opener opener, SnapshotServer... from) {
+    private void pull(Duration timeout, UnfinishedFile.Opener opener, SnapshotServer... from) {
         List<Endpoint> endpoints =
                 Arrays.stream(from).map(SnapshotServer::endpoint).toList();
         try (SnapshotSources sources =
-                SnapshotSources.open(Bytes32.ZERO, endpoints, TlsSettings.NONE, executor, patience)) {
+                SnapshotSources.open(Bytes32.ZERO, endpoints, TlsSettings.NONE, executor, timeout)) {
             new ChunkDownloader(sources, opener, new ConcurrentHashMap<>()).pull(target);
         }
     }

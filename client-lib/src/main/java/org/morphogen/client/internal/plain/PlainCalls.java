@@ -24,7 +24,7 @@ import org.morphogen.transport.Endpoint;
 
 /** Sends the plain reads of one client, no more at once than a line of 8 Mbit/s brings in time. Thread-safe. */
 final class PlainCalls {
-    /** A call takes one permit for each so many bytes of items that it can expect. */
+    /** Bytes of expected items for which a call takes one permit. */
     private static final int PERMIT_BYTES = 256 << 10;
 
     /** 6 MiB, and fewer calls than a connection may have. */

@@ -14,7 +14,7 @@ public final class BatchSizes {
 
     private BatchSizes() {}
 
-    /** Returns the size of a batch for so many keys. */
+    /** Returns the size of a batch for the given number of keys. */
     public static int sizeFor(int keys) {
         return SMALL.stream().filter(small -> small >= keys).findFirst().orElse((keys + LARGE - 1) / LARGE * LARGE);
     }

@@ -71,11 +71,11 @@ public final class Overflows {
     /**
      * Waits for a list.
      *
-     * @param patience longest time to wait; the list is still being fetched then, for later lookups
+     * @param timeout longest time to wait; the list is still being fetched then, for later lookups
      */
-    public static Overflow await(CompletableFuture<Overflow> list, Duration patience) throws InterruptedException {
+    public static Overflow await(CompletableFuture<Overflow> list, Duration timeout) throws InterruptedException {
         try {
-            return list.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return list.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw FailureReason.DEADLINE_PASSED.because(
                     "The list of keys without a row did not come in time. It is still being fetched: ask again.");

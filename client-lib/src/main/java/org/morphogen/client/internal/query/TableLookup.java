@@ -25,7 +25,7 @@ record TableLookup(String table, TableQueryPlan plan, List<Integer> order, List<
     /**
      * Shuffles the keys and divides them. Fails with REQUEST_INVALID if the table cannot have one of them.
      *
-     * @param lanes chooses those of a message with so many lookups
+     * @param lanes chooses a message's lanes from its number of lookups
      */
     static TableLookup of(
             TableQueryPlan plan,

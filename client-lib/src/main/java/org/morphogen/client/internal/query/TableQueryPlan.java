@@ -50,11 +50,13 @@ record TableQueryPlan(
                 view.asOf(block),
                 table.addressing(),
                 table.rowSchema(),
-                Math.min(maxKeysPerMessage, mostKeys(table, shards)),
+                Math.min(maxKeysPerMessage, maxKeys(table, shards)),
                 List.copyOf(shards));
     }
 
-    /** Returns the lanes for so many lookups in one message, if all replicas of both parties have lanes, and they pay. */
+    /**
+     * Returns the lanes for a message's number of lookups, if all replicas of both parties have lanes, and they pay.
+     */
     Optional<LaneChoice> lanes(int lookups, LaneChoice.Chooser chooser) {
         return chooser.of(lookups, addressing.rowsPerWay(), schema.rowBytes())
                 .filter(line -> shards.stream()
@@ -97,7 +99,7 @@ record TableQueryPlan(
      * Returns the maximum number of DPF keys per way with which no request and no answer of any shard exceeds the
      * limits on messages.
      */
-    private static int mostKeys(TableManifest table, List<ShardPlan> shards) {
+    private static int maxKeys(TableManifest table, List<ShardPlan> shards) {
         int keyBytes = DpfKeyCodec.encodedBytes(table.geometry().domain().depth()) + FRAMING_BYTES;
         int aroundKeys = FRAMING_BYTES * (1 + table.ways())
                 + shards.stream()

@@ -137,18 +137,18 @@ public final class BothParties {
         Round at0 = SameRound.as(known, ready(id, party0, time));
         while (true) {
             long begun = System.nanoTime();
-            Duration patience =
+            Duration pollTimeout =
                     Duration.ofMillis(ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
             try {
                 Duration left = Duration.ofNanos(Math.max(1, end - begun));
-                Round at1 = ready(id, party1, left.compareTo(patience) < 0 ? left : patience);
+                Round at1 = ready(id, party1, left.compareTo(pollTimeout) < 0 ? left : pollTimeout);
                 return checked(at0, SameRound.as(known, at1));
             } catch (MorphogenException e) {
                 if (!isBehindOrAway(e) || System.nanoTime() >= end) {
                     throw e;
                 }
             }
-            pause.accept(patience.minusNanos(Math.min(patience.toNanos(), System.nanoTime() - begun)));
+            pause.accept(pollTimeout.minusNanos(Math.min(pollTimeout.toNanos(), System.nanoTime() - begun)));
             mend(known);
         }
     }

@@ -172,7 +172,7 @@ public final class OpenRound {
         }
     }
 
-    /** Returns how many rows are asked for to read so many keys. */
+    /** Returns how many rows are asked for to read the given number of keys. */
     private static int askedFor(int keys) {
         int rest = keys % MAX_KEYS;
         return keys / MAX_KEYS * (MAX_KEYS + 1) + (rest == 0 ? 0 : BatchSizes.sizeFor(rest + 1));

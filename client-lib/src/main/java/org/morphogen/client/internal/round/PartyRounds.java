@@ -35,9 +35,9 @@ import org.morphogen.transport.Upload;
  * repeated. Thread-safe.
  *
  * @param token what the party's operator has given to those who take part
- * @param patience how long a call may take
+ * @param callTimeout how long a call may take
  */
-public record PartyRounds(Coordinators coordinators, Optional<String> token, Duration patience) implements RoundParty {
+public record PartyRounds(Coordinators coordinators, Optional<String> token, Duration callTimeout) implements RoundParty {
     private static final Duration SENDING = Duration.ofMinutes(5);
 
     @Override
@@ -52,7 +52,7 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
                 .setId(ByteString.copyFrom(id.bytes()))
                 .setPlan(plan)
                 .build();
-        return ask(patience, rounds -> rounds.start(request));
+        return ask(callTimeout, rounds -> rounds.start(request));
     }
 
     @Override
@@ -74,13 +74,13 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
                 .setId(ByteString.copyFrom(id.bytes()))
                 .addAllWithout(without)
                 .build();
-        return ask(patience, rounds -> rounds.finish(request));
+        return ask(callTimeout, rounds -> rounds.finish(request));
     }
 
     @Override
     public void delete(RoundId id) {
         var ignored = ask(
-                patience,
+                callTimeout,
                 rounds -> rounds.delete(DeleteRoundRequest.newBuilder()
                         .setId(ByteString.copyFrom(id.bytes()))
                         .build()));
@@ -103,7 +103,7 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
 
     @Override
     public List<Round> all() {
-        return ask(patience, rounds -> {
+        return ask(callTimeout, rounds -> {
             List<Round> all = new ArrayList<>();
             rounds.list(ListRoundsRequest.getDefaultInstance()).forEachRemaining(all::add);
             return all;
@@ -124,7 +124,7 @@ public record PartyRounds(Coordinators coordinators, Optional<String> token, Dur
 
     private Optional<Round> found(WatchRoundRequest request) {
         try {
-            return Optional.of(watch(request, round -> true, patience));
+            return Optional.of(watch(request, round -> true, callTimeout));
         } catch (MorphogenException e) {
             if (e.reason() == FailureReason.ROUND_UNKNOWN) {
                 return Optional.empty();

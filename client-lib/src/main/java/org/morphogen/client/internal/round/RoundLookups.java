@@ -71,7 +71,7 @@ final class RoundLookups {
                 table.getAttempt());
     }
 
-    /** Returns whether asking for so many rows, with those that fill up, takes more bytes than the whole table. */
+    /** Returns whether asking for {@code rows} rows, plus padding, takes more bytes than the whole table. */
     boolean isTableShorterThan(int rows) {
         long keyBytes = DpfKeyCodec.encodedBytes(finder.shape().domain().depth());
         long asking = 2L * rows * (RoundShape.WAYS * keyBytes + rowBytes);

@@ -10,10 +10,10 @@ import org.morphogen.client.internal.query.BatchSizes;
  * only that, and not how long the client has thought.
  */
 record RoundTripPause(Duration pause) {
-    /** The pause is meant for checking the proofs of so many accounts and slots. */
+    /** Number of accounts and slots whose proofs can be checked within one pause. */
     private static final int LEAVES_PER_PAUSE = 16;
 
-    /** And for making the keys of so many slots' branches, which are about one message. */
+    /** Number of slots for whose branches keys can be generated within one pause: about one message. */
     private static final int SLOTS_PER_FIRST_PAUSE = 32;
 
     /** Returns the pause for a question of this size. It follows from the sizes of the batches, which the parties see anyway. */
@@ -21,12 +21,12 @@ record RoundTripPause(Duration pause) {
         return forLeaves(BatchSizes.sizeFor(accounts) + BatchSizes.sizeFor(slots));
     }
 
-    /** Returns the pause for so many accounts and slots, random ones included. */
+    /** Returns the pause for {@code leaves} accounts and slots, random ones included. */
     RoundTripPause forLeaves(int leaves) {
         return new RoundTripPause(pause.multipliedBy(Math.max(1, Math.ceilDiv(leaves, LEAVES_PER_PAUSE))));
     }
 
-    /** Returns the pause before the first round trip of a wave with so many places for slots. */
+    /** Returns the pause before the first round trip of a wave with capacity for {@code slots} slots. */
     RoundTripPause beforeWave(int slots) {
         return new RoundTripPause(pause.multipliedBy(Math.max(1, slots / SLOTS_PER_FIRST_PAUSE)));
     }

@@ -100,12 +100,12 @@ public final class StateReader {
         pause.await(question.answeredAt());
         int pageCount = settings.codePages(at.maxCodeBytes());
         Optional<Bytes32> hash = account.map(ProvenAccount::codeHash);
-        Optional<byte[]> atHand =
+        Optional<byte[]> cached =
                 hash.flatMap(one -> one.equals(AccountLeaf.NO_CODE) ? Optional.of(new byte[0]) : knownCode.find(one));
-        Optional<Bytes32> wanted = hash.filter(one -> atHand.isEmpty());
+        Optional<Bytes32> wanted = hash.filter(one -> cached.isEmpty());
         CodePages pages = new CodePages(at, wanted.stream().toList(), 1, pageCount);
         boolean intact = pages.ask();
-        Optional<byte[]> code = intact ? atHand.or(() -> wanted.flatMap(pages::code)) : Optional.empty();
+        Optional<byte[]> code = intact ? cached.or(() -> wanted.flatMap(pages::code)) : Optional.empty();
         code.ifPresent(bytes -> wanted.ifPresent(one -> knownCode.add(one, bytes)));
         MorphogenException invalid = ProofVerifier.invalid();
         MorphogenException tooLong = tooLong(pageCount);

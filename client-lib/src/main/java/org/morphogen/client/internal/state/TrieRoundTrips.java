@@ -67,7 +67,7 @@ final class TrieRoundTrips {
     /**
      * Prepares the rounds.
      *
-     * @param accounts leaves of the world trie, which are filled up to {@code accountCount}
+     * @param accounts leaves of the state trie, which are filled up to {@code accountCount}
      * @param slots leaves of storage tries, likewise
      */
     TrieRoundTrips(

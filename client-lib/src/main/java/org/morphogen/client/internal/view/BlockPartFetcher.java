@@ -108,7 +108,10 @@ public final class BlockPartFetcher {
         return headers;
     }
 
-    /** Returns up to so many headers before this one, newest first, as far as coordinators have them without a gap. */
+    /**
+     * Returns up to {@code count} headers before this one, newest first, as far as coordinators have them without a
+     * gap.
+     */
     public List<BlockHeader> ancestors(BlockHeader child, int count) {
         List<BlockHeader> found = new ArrayList<>();
         BlockHeader oldest = child;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.morphogen.client.internal.view.ViewFollower.Patience;
+import org.morphogen.client.internal.view.ViewFollower.Timeouts;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.Bytes32;
@@ -35,8 +35,8 @@ public final class CommonViewFollower implements AutoCloseable {
         this.separation = separation;
         this.last = first;
         this.followers = List.of(
-                ViewFollower.start(parties.get(0), first.parties().get(0), Patience.USUAL),
-                ViewFollower.start(parties.get(1), first.parties().get(1), Patience.USUAL));
+                ViewFollower.start(parties.get(0), first.parties().get(0), Timeouts.USUAL),
+                ViewFollower.start(parties.get(1), first.parties().get(1), Timeouts.USUAL));
     }
 
     /**

@@ -10,15 +10,15 @@ import org.morphogen.protocol.v1.FilePiece;
 final class PartialFile {
     private final Coordinators from;
     private final String file;
-    private final long mostBytes;
+    private final long maxBytes;
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private long totalBytes = -1;
 
-    /** Prepares to receive a file of at most {@code mostBytes} bytes. */
-    PartialFile(Coordinators from, String file, long mostBytes) {
+    /** Prepares to receive a file of at most {@code maxBytes} bytes. */
+    PartialFile(Coordinators from, String file, long maxBytes) {
         this.from = from;
         this.file = file;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     /** Returns the offset of the next byte of the file to fetch. */
@@ -42,7 +42,7 @@ final class PartialFile {
         if (totalBytes < 0) {
             totalBytes = piece.getTotalBytes();
         }
-        if (totalBytes != piece.getTotalBytes() || totalBytes < 0 || totalBytes > mostBytes) {
+        if (totalBytes != piece.getTotalBytes() || totalBytes < 0 || totalBytes > maxBytes) {
             throw from.misbehaves(file + " has a reported length of " + Long.toUnsignedString(piece.getTotalBytes())
                     + " bytes, which is too long or contradicts an earlier piece");
         }

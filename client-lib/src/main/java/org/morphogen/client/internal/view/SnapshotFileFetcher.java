@@ -28,10 +28,10 @@ final class SnapshotFileFetcher {
     /**
      * Fetches a whole file of the snapshot. Fails with PARTY_MISBEHAVES unless its SHA-256 is {@code sha256}.
      *
-     * @param mostBytes a longer file is refused before it is read
+     * @param maxBytes a longer file is refused before it is read
      */
-    byte[] fetch(String file, Bytes32 sha256, long mostBytes, Deadline deadline) {
-        PartialFile partial = new PartialFile(coordinators, file, mostBytes);
+    byte[] fetch(String file, Bytes32 sha256, long maxBytes, Deadline deadline) {
+        PartialFile partial = new PartialFile(coordinators, file, maxBytes);
         int failures = 0;
         int fruitless = 0;
         for (int attempt = 0; !partial.isWhole(); attempt++) {

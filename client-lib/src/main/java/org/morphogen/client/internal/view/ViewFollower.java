@@ -51,9 +51,9 @@ final class ViewFollower implements AutoCloseable {
      * @param firstView time after which a coordinator that has sent nothing counts as hung; keepalive does not notice that
      *     before the connection is ready
      */
-    record Patience(Duration lag, Duration watch, Duration firstView) {
-        static final Patience USUAL =
-                new Patience(Duration.ofSeconds(10), Duration.ofMinutes(5), Limits.UNARY_DEADLINE);
+    record Timeouts(Duration lag, Duration watch, Duration firstView) {
+        static final Timeouts USUAL =
+                new Timeouts(Duration.ofSeconds(10), Duration.ofMinutes(5), Limits.UNARY_DEADLINE);
     }
 
     /** The time and the attempt since which the coordinators have sent only views older than the newest known one. */
@@ -65,7 +65,7 @@ final class ViewFollower implements AutoCloseable {
     private record Seen(PartyView view, long nanos) {}
 
     private final Coordinators coordinators;
-    private final Patience patience;
+    private final Timeouts timeouts;
     private final Thread thread;
     private volatile LatestView latest;
     /** The last view of another cluster than the present one, if some coordinator has sent one. */
@@ -80,9 +80,9 @@ final class ViewFollower implements AutoCloseable {
     private int attempt;
     private Optional<Behind> behind = Optional.empty();
 
-    private ViewFollower(Coordinators coordinators, PartyView first, Patience patience) {
+    private ViewFollower(Coordinators coordinators, PartyView first, Timeouts timeouts) {
         this.coordinators = coordinators;
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.latest = new LatestView(first, Optional.empty());
         this.thread = Thread.ofVirtual()
                 .name("morphogen-view-" + coordinators.party())
@@ -90,8 +90,8 @@ final class ViewFollower implements AutoCloseable {
     }
 
     /** Starts following a party's cluster view. {@code first} is the view that was already read. */
-    static ViewFollower start(Coordinators coordinators, PartyView first, Patience patience) {
-        ViewFollower follower = new ViewFollower(coordinators, first, patience);
+    static ViewFollower start(Coordinators coordinators, PartyView first, Timeouts timeouts) {
+        ViewFollower follower = new ViewFollower(coordinators, first, timeouts);
         follower.thread.start();
         return follower;
     }
@@ -120,8 +120,8 @@ final class ViewFollower implements AutoCloseable {
     List<PartyView> candidates() {
         PartyView newest = latest.newest();
         // A coordinator that still sends it is watched again within this time.
-        long valid = patience.lag()
-                .plus(patience.watch().multipliedBy(coordinators.endpoints().size()))
+        long valid = timeouts.lag()
+                .plus(timeouts.watch().multipliedBy(coordinators.endpoints().size()))
                 .toNanos();
         Stream<PartyView> other = otherCluster.stream()
                 .filter(seen -> System.nanoTime() - seen.nanos() < valid)
@@ -211,7 +211,7 @@ final class ViewFollower implements AutoCloseable {
         CompletableFuture<Boolean> isHung = new CompletableFuture<Boolean>()
                 .completeOnTimeout(
                         true,
-                        coordinators.route().stretched(patience.firstView()).toNanos(),
+                        coordinators.route().stretched(timeouts.firstView()).toNanos(),
                         TimeUnit.NANOSECONDS);
         var unused = isHung.thenAccept(hung -> {
             if (hung) {
@@ -219,7 +219,7 @@ final class ViewFollower implements AutoCloseable {
             }
         });
         Iterator<ClusterView> views = ClusterViewServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(patience.watch().toNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(timeouts.watch().toNanos(), TimeUnit.NANOSECONDS)
                 .watch(WatchViewRequest.getDefaultInstance());
         boolean trusted = true;
         try {
@@ -273,6 +273,6 @@ final class ViewFollower implements AutoCloseable {
         Behind since = behind.orElseGet(() -> new Behind(System.nanoTime(), attempt));
         behind = Optional.of(since);
         return attempt - since.sinceAttempt() >= coordinators.endpoints().size()
-                && System.nanoTime() - since.sinceNanos() >= patience.lag().toNanos();
+                && System.nanoTime() - since.sinceNanos() >= timeouts.lag().toNanos();
     }
 }

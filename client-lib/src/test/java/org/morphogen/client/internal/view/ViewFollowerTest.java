@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.morphogen.client.internal.view.ViewFollower.Patience;
+import org.morphogen.client.internal.view.ViewFollower.Timeouts;
 import org.morphogen.client.party.FakeCoordinator;
 import org.morphogen.client.party.FakeParty;
 import org.morphogen.client.party.FakeSnapshot;
@@ -38,7 +38,7 @@ final class ViewFollowerTest {
 
     @Test
     void followsVersionsThatBeganAgain() throws Exception {
-        try (ViewFollower follower = follow(new Patience(SOON, NEVER, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(SOON, NEVER, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {
                 coordinator.restart(version(1));
             }
@@ -53,7 +53,7 @@ final class ViewFollowerTest {
     void aCoordinatorThatLagsIsLeftForTheNext() throws Exception {
         FakeCoordinator lagging = party.coordinators().get(0);
         FakeCoordinator other = party.coordinators().get(1);
-        try (ViewFollower follower = follow(new Patience(NEVER, NEVER, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(NEVER, NEVER, NEVER))) {
             await().until(() -> lagging.watchers() == 1);
             lagging.restart(version(17));
             await().until(() -> other.watchers() == 1);
@@ -73,7 +73,7 @@ final class ViewFollowerTest {
         ClusterView elsewhere =
                 version(5).toBuilder().setClusterId("c0".repeat(16)).build();
         other.publish(elsewhere);
-        try (ViewFollower follower = follow(new Patience(NEVER, SOON, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(NEVER, SOON, NEVER))) {
             await().until(() -> follower.candidates().size() == 2);
             assertThat(follower.current().version()).isEqualTo(18);
 
@@ -88,7 +88,7 @@ final class ViewFollowerTest {
     @Test
     void theFirstViewOfAPartyThatWasSetUpAnewIsNoCandidateLater() throws Exception {
         ClusterView anew = version(1).toBuilder().setClusterId("c0".repeat(16)).build();
-        try (ViewFollower follower = follow(new Patience(Duration.ZERO, NEVER, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(Duration.ZERO, NEVER, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {
                 coordinator.restart(anew);
             }
@@ -105,7 +105,7 @@ final class ViewFollowerTest {
     /** Nodes still answer for what the party served before. */
     @Test
     void aPartyThatLostItsRecordsAndServesNothingYetTakesNoViewAway() throws Exception {
-        try (ViewFollower follower = follow(new Patience(Duration.ZERO, SOON, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(Duration.ZERO, SOON, NEVER))) {
             for (FakeCoordinator coordinator : party.coordinators()) {
                 coordinator.restart(version(0).toBuilder().clearServing().build());
             }
@@ -122,7 +122,7 @@ final class ViewFollowerTest {
 
     @Test
     void aCoordinatorThatHearsNothingNewIsNotWatchedForGood() {
-        try (ViewFollower follower = follow(new Patience(NEVER, SOON, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(NEVER, SOON, NEVER))) {
             await().until(() -> party.coordinators().get(0).watches() > 0);
             party.coordinators().get(1).publish(version(19));
 
@@ -133,17 +133,17 @@ final class ViewFollowerTest {
     @Test
     void asksACoordinatorThatHasTooManyWatchers() {
         party.coordinators().forEach(FakeCoordinator::refuseWatches);
-        try (ViewFollower follower = follow(new Patience(NEVER, NEVER, NEVER))) {
+        try (ViewFollower follower = follow(new Timeouts(NEVER, NEVER, NEVER))) {
             party.coordinators().forEach(coordinator -> coordinator.publish(version(19)));
 
             await().until(() -> follower.current().version() == 19);
         }
     }
 
-    private ViewFollower follow(Patience patience) {
+    private ViewFollower follow(Timeouts timeouts) {
         Coordinators coordinators = new Coordinators(
                 0, party.endpoints(), PartyDialer.LOOPBACK, Executors.newVirtualThreadPerTaskExecutor());
-        return ViewFollower.start(coordinators, ViewDecoder.decode(0, version(18)), patience);
+        return ViewFollower.start(coordinators, ViewDecoder.decode(0, version(18)), timeouts);
     }
 
     private ClusterView version(long version) {

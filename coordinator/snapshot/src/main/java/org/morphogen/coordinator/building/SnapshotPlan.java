@@ -26,7 +26,7 @@ import org.morphogen.snapshot.Manifest;
  * @param load number of keys divided by number of rows, for tables of one's own
  * @param chunkRows most rows in a chunk, a power of two from 128; if empty, as many as fit into 1 GiB
  * @param renewBlocks after how many blocks the parties replace the snapshot by a newer one
- * @param loadCheckBlocks if present, they also replace it when its tables fill, and check that after so many blocks
+ * @param loadCheckBlocks if present, they also replace it when its tables fill, and check that at this interval
  */
 public record SnapshotPlan(
         SnapshotBlock block,

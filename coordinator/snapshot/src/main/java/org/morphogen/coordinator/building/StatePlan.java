@@ -28,7 +28,7 @@ public record StatePlan(
     /** The most that a group of leaves weighs. */
     static final int LIMIT = TrieBuilder.DEFAULT_LIMIT;
 
-    /** Two processors take a quarter of a minute for so many bytes, and saving waits for the disk only briefly. */
+    /** Input between two checkpoints. Two processors read it in 15 s, so saving waits for the disk only briefly. */
     private static final long BYTES_PER_SAVE = 1L << 30;
 
     /** Creates a plan that saves what was read after each gibibyte. */

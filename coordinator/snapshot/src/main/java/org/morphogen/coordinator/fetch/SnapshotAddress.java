@@ -15,19 +15,19 @@ import org.morphogen.failure.FailureReason;
  * The folder on a web server or on a disk in which a snapshot's files are. Thread-safe.
  *
  * @param folder ends with a slash
- * @param patience how long to wait for the next bytes
+ * @param timeout how long to wait for the next bytes
  */
-record SnapshotAddress(URI folder, Duration patience) implements SnapshotSource {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+record SnapshotAddress(URI folder, Duration timeout) implements SnapshotSource {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String RIGHT_ADDRESS = "The address is that of the folder with the manifest.";
     private static final int TOO_MANY_REQUESTS = 429;
 
     /** Parses an address: {@code https://}, {@code http://} or {@code file:}, or else a path. */
     static SnapshotAddress of(String text) {
         if (!text.matches("(https?|file):.*")) {
-            return new SnapshotAddress(withSlash(Path.of(text).toUri().toString()), PATIENCE);
+            return new SnapshotAddress(withSlash(Path.of(text).toUri().toString()), TIMEOUT);
         }
-        return new SnapshotAddress(withSlash(text), PATIENCE);
+        return new SnapshotAddress(withSlash(text), TIMEOUT);
     }
 
     private static URI withSlash(String text) {
@@ -47,8 +47,8 @@ record SnapshotAddress(URI folder, Duration patience) implements SnapshotSource 
     @Override
     public InputStream open(String file, long from) throws IOException {
         URLConnection connection = folder.resolve(file).toURL().openConnection();
-        connection.setConnectTimeout((int) patience.toMillis());
-        connection.setReadTimeout((int) patience.toMillis());
+        connection.setConnectTimeout((int) timeout.toMillis());
+        connection.setReadTimeout((int) timeout.toMillis());
         connection.setUseCaches(false);
         if (from > 0) {
             connection.setRequestProperty("Range", "bytes=" + from + "-");

@@ -129,11 +129,11 @@ public final class SnapshotFetch {
     }
 
     /** Fetches a small file; one that is longer than it may be comes with one byte more than that. */
-    private byte[] fetch(String file, int mostBytes) {
+    private byte[] fetch(String file, int maxBytes) {
         Retries retries = new Retries(firstPause, FAILURES_AT_FIRST);
         while (true) {
             try (InputStream in = source.open(file, 0)) {
-                return in.readNBytes(mostBytes + 1);
+                return in.readNBytes(maxBytes + 1);
             } catch (IOException e) {
                 retries.pauseAfter(e, source + file);
             }

@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  */
 final class S3Store implements SnapshotStore {
     static final String SCHEME = "s3://";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final S3Client client;
     private final String bucket;
@@ -52,8 +52,8 @@ final class S3Store implements SnapshotStore {
         String path = address.getPath().replaceAll("^/+|/+$", "");
         S3Client client = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(PATIENCE)
-                        .socketTimeout(PATIENCE))
+                        .connectionTimeout(TIMEOUT)
+                        .socketTimeout(TIMEOUT))
                 .region(region())
                 // Stores other than Amazon's seldom know buckets by host name, nor the newer checksums. Each chunk has
                 // a

@@ -61,7 +61,7 @@ class StateBuildTest {
     @Test
     @Tag("slow")
     void anyNumberOfThreadsGivesTheSameBytes() throws IOException {
-        // So many slots of one contract that they take several batches, and small contracts around it.
+        // One contract whose slots take several batches, and small contracts around it.
         byte[] export = SyntheticState.random(SEED, 300, 150_000).export();
         for (int threads : new int[] {1, 7}) {
             SnapshotBuilder.build(

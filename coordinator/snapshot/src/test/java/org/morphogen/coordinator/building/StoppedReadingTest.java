@@ -28,7 +28,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /** Stops builds while they read an export; the next build must not begin anew, and must give the same bytes. */
 class StoppedReadingTest {
-    /** Both the world trie and the largest contract take more than one batch. */
+    /** Both the state trie and the largest contract take more than one batch. */
     private static final SyntheticState STATE = SyntheticState.random(5, 18_000, 35_000);
 
     private static final byte[] EXPORT = STATE.export();
@@ -160,7 +160,7 @@ class StoppedReadingTest {
         }
     }
 
-    /** Builds, saves after every batch, and stops once so many are read. */
+    /** Builds, saves after every batch, and stops once {@code batches} of them are read. */
     private BuildReport build(TableInput input, int batches) {
         StatePlan plan = new StatePlan(StateOrigin.of(input), Optional.empty(), Optional.empty(), true, 1);
         return SnapshotBuilder.build(

@@ -21,7 +21,7 @@ import org.morphogen.coordinator.placement.ReplicaRecord;
  * new leader begins to count anew. For the leader's thread only.
  */
 public final class NodeHealthTracker {
-    private final long patienceNanos;
+    private final long healAfterNanos;
     private final BiFunction<String, Long, Optional<String>> refusal;
     private final ChainFollowerStatuses statuses;
     /** Since when each node has been away without a break, by node id. */
@@ -36,14 +36,14 @@ public final class NodeHealthTracker {
     /** @param refusal returns why a node refused to hold its chunks of a generation; empty if it did not */
     public NodeHealthTracker(
             LeaderTimings timings, BiFunction<String, Long, Optional<String>> refusal, ChainFollowerStatuses statuses) {
-        this.patienceNanos = timings.healAfter().toNanos();
+        this.healAfterNanos = timings.healAfter().toNanos();
         this.refusal = refusal;
         this.statuses = statuses;
     }
 
     /** Gives these nodes nothing more for a while, because they failed to load the generation that is served now. */
     public void avoid(Set<String> nodes, PartyObservation now) {
-        nodes.forEach(node -> unableUntilNanos.put(node, now.nanos() + patienceNanos));
+        nodes.forEach(node -> unableUntilNanos.put(node, now.nanos() + healAfterNanos));
     }
 
     /** Takes note of how the nodes of the served generation are now. */
@@ -63,7 +63,7 @@ public final class NodeHealthTracker {
             Set<String> nodes, Predicate<String> problem, Map<String, Long> sinceNanos, PartyObservation now) {
         Set<String> having = nodes.stream().filter(problem).collect(Collectors.toCollection(HashSet::new));
         sinceNanos.keySet().retainAll(having);
-        having.removeIf(node -> now.nanos() - sinceNanos.computeIfAbsent(node, _ -> now.nanos()) < patienceNanos);
+        having.removeIf(node -> now.nanos() - sinceNanos.computeIfAbsent(node, _ -> now.nanos()) < healAfterNanos);
         return having;
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
  * processors do, and {@link #finish} need not wait long. Thread-safe.
  */
 public final class NewFile implements Closeable {
-    /** So many bytes are written between two syncs. */
+    /** Number of bytes written between two syncs. */
     private static final long BYTES_PER_SYNC = 8L << 20;
 
     private final FileChannel channel;
@@ -27,7 +27,7 @@ public final class NewFile implements Closeable {
         this(file, 0);
     }
 
-    /** Goes on with a file of an earlier build after so many bytes, and drops the rest. */
+    /** Resumes a file of an earlier build after its first {@code keptBytes}, and drops the rest. */
     public NewFile(Path file, long keptBytes) throws IOException {
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {

@@ -123,7 +123,7 @@ public final class MonitoringServer implements AutoCloseable {
         String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
         boolean isOwn = host.replaceAll(":\\d+$", "").equalsIgnoreCase(name);
         if (path.equals("/") && !isOwn && !NO_PAGE.matcher(host).matches()) {
-            // A web page whose name was made to lead here could read it otherwise.
+            // Prevents DNS rebinding, by which another site could read the status page.
             return MonitoringPage.plain(
                     FORBIDDEN,
                     "Call this machine localhost, by its address, or by its name in the setting advertise.\n");

@@ -37,7 +37,7 @@ public final class Uplink {
         this.freeAtNanos = clock.nanos();
     }
 
-    /** Waits until so many bytes may be sent to a client. */
+    /** Waits until the given number of bytes may be sent to a client. */
     public void await(Peer to, int bytes) throws InterruptedException {
         if (ceiling.isPresent()) {
             Duration debt = ceiling.get().debt(to);

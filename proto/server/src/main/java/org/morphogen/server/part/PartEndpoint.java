@@ -31,10 +31,10 @@ public final class PartEndpoint extends PartServiceGrpc.PartServiceImplBase {
     private final PartStore store;
     private final Semaphore turns;
 
-    /** Creates the service, which sends {@code mostAtOnce} parts at once. */
-    public PartEndpoint(PartStore store, int mostAtOnce) {
+    /** Creates the service, which sends {@code maxAtOnce} parts at once. */
+    public PartEndpoint(PartStore store, int maxAtOnce) {
         this.store = store;
-        this.turns = new Semaphore(mostAtOnce, true);
+        this.turns = new Semaphore(maxAtOnce, true);
     }
 
     @Override

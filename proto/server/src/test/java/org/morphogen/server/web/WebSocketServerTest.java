@@ -243,7 +243,7 @@ final class WebSocketServerTest {
             return fetched.cancelled.get();
         });
 
-        assertThat(fetched.mostWaiting.get()).isLessThan(2 * ANSWER_BYTES);
+        assertThat(fetched.maxWaiting.get()).isLessThan(2 * ANSWER_BYTES);
         await().until(() -> calls.calls().taken() == 0 && calls.bytes().taken() == 0);
     }
 
@@ -390,7 +390,7 @@ final class WebSocketServerTest {
     /** Has one file, without end, which it sends as fast as the client reads. */
     private final class Pieces extends SnapshotServiceGrpc.SnapshotServiceImplBase {
         private final AtomicLong sent = new AtomicLong();
-        private final AtomicLong mostWaiting = new AtomicLong();
+        private final AtomicLong maxWaiting = new AtomicLong();
         private final AtomicBoolean cancelled = new AtomicBoolean();
 
         @Override
@@ -409,7 +409,7 @@ final class WebSocketServerTest {
                 while (reader.isReady()) {
                     reader.onNext(piece);
                     sent.incrementAndGet();
-                    mostWaiting.accumulateAndGet(calls.bytes().taken(), Math::max);
+                    maxWaiting.accumulateAndGet(calls.bytes().taken(), Math::max);
                 }
             });
         }

@@ -36,7 +36,7 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public final class JsonRpcFeed implements NodeFeed {
     /**
-     * While it waits, the feed asks for the newest applied block only with every so many polls. That answer lists the block's
+     * Polls between two requests for the newest applied block, while the feed waits. That answer lists the block's
      * transactions, which is costly, and matters only for a reorg that adds no block.
      */
     private static final int POLLS_PER_FULL_POLL = 20;

@@ -31,7 +31,7 @@ public final class StateLookup implements AutoCloseable {
     static final int SEARCHED_BLOCKS = 100_000;
 
     private static final int HEADERS_PER_CALL = 50;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final EthereumNodeConnection node;
 
@@ -123,7 +123,7 @@ public final class StateLookup implements AutoCloseable {
 
     private <T> List<RpcAnswer<T>> answers(List<RpcCall> calls, RpcReplyReader.ResultReader<T> results) {
         try {
-            return new RetryBudget(PATIENCE).retry(() -> node.ask(calls, results));
+            return new RetryBudget(TIMEOUT).retry(() -> node.ask(calls, results));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw FailureReason.UNAVAILABLE

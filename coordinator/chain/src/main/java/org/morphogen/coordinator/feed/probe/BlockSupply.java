@@ -18,7 +18,7 @@ public record BlockSupply(Level level, String description, String advice) {
     /** How many blocks up to the head coordinators serve. */
     public static final int SERVED_BLOCKS = 8_192;
 
-    /** Only a block with transactions shows whether receipts are kept. So many are looked at to find one. */
+    /** Maximum number of blocks searched for one with transactions, which alone shows whether receipts are kept. */
     private static final int MAX_SEARCHED_BLOCKS = 8;
 
     private static final String NO_BLOCKS = ", so this party serves wallets no blocks or receipts.";

@@ -8,7 +8,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * The first bytes of a {@link CompressedBlock}: a gzip header with a field of our own (RFC 1952, FEXTRA), which tells the
- * block without unpacking it. So many packed blocks in a row can be searched, and every gzip program still unpacks
+ * block without unpacking it. A sequence of packed blocks can thus be searched, and every gzip program still unpacks
  * them.
  *
  * @param bytes length of the whole packed block, this header included

@@ -38,7 +38,7 @@ public interface BuildListener {
     /**
      * Reports that a stopped build has read a part of the state.
      *
-     * @param entries so many accounts, slots and codes are passed over; 0 if what was read is of no use
+     * @param entries number of accounts, slots and codes that are skipped; 0 if what was read is of no use
      */
     default void readingGoesOn(long entries) {}
 

@@ -26,7 +26,9 @@ final class CodeSearch implements AutoCloseable {
     private static final int MAX_PAGES = 256;
     /** Whose page it is shows only when the code is whole. So all items under a page's tag are found; one is usual. */
     private static final int MAX_OF_PAGE = 8;
-    /** So many ways to put a code's pages together are tried: somebody may have given all pages the tags of others. */
+    /**
+     * Maximum number of combinations of a code's pages to try: somebody may have given all pages the tags of others.
+     */
     private static final int MAX_JOINS = 1000;
 
     private static final byte[] NO_NOTE = new byte[0];

@@ -23,7 +23,7 @@ final class KeySearch implements AutoCloseable {
     private final TableManifest table;
     private final TableAddressing addressing;
     private final SnapshotRowReader reader;
-    private final int mostOfKey;
+    private final int maxPerKey;
     private RecordSorter waiting;
     private long added;
 
@@ -57,14 +57,14 @@ final class KeySearch implements AutoCloseable {
     /**
      * Creates a search for nothing yet.
      *
-     * @param mostOfKey how many items to find for a key: 1, or more where {@link Match} cannot tell which one is right
+     * @param maxPerKey how many items to find for a key: 1, or more where {@link Match} cannot tell which one is right
      */
-    KeySearch(StoredTables tables, TableManifest table, int mostOfKey) {
+    KeySearch(StoredTables tables, TableManifest table, int maxPerKey) {
         this.tables = tables;
         this.table = table;
         this.addressing = table.addressing();
         this.reader = new SnapshotRowReader(table.rowSchema());
-        this.mostOfKey = mostOfKey;
+        this.maxPerKey = maxPerKey;
         this.waiting = tables.sorter(table.name());
     }
 
@@ -99,7 +99,7 @@ final class KeySearch implements AutoCloseable {
 
     private <R> void searchWithoutRow(byte[] key, byte[] note, Match<R> match, Found<R> found, Missing missing)
             throws IOException {
-        int left = mostOfKey;
+        int left = maxPerKey;
         for (RowItem item : tables.withoutRow(table, key)) {
             Optional<R> result = match.of(key, note, item.content());
             if (result.isPresent() && left > 0) {
@@ -144,10 +144,10 @@ final class KeySearch implements AutoCloseable {
             List<R> results = items.stream()
                     .filter(item -> item.tag() == tag)
                     .flatMap(item -> match.of(key, note, item.content()).stream())
-                    .limit(mostOfKey)
+                    .limit(maxPerKey)
                     .toList();
             searched.found.addAll(results);
-            if (results.size() < mostOfKey) {
+            if (results.size() < maxPerKey) {
                 searched.missing.addAll(sought, i, i + 1);
             }
         }

@@ -21,7 +21,7 @@ public final class Records {
     /** Creates an empty list. */
     public Records() {}
 
-    /** Creates an empty list with room for so many records and bytes, which it can exceed. */
+    /** Creates an empty list with the given initial capacity. */
     public Records(int records, int keyBytes, int contentBytes) {
         reserve(records, keyBytes, contentBytes);
     }
@@ -81,7 +81,7 @@ public final class Records {
         }
     }
 
-    /** Makes room for so many records and bytes. */
+    /** Makes room for the given numbers of records and bytes. */
     void reserve(int records, int keyBytes, int contentBytes) {
         if (records > keyEnds.length) {
             keyEnds = Arrays.copyOf(keyEnds, Math.max(records, 2 * keyEnds.length));

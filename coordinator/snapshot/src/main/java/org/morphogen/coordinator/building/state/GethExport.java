@@ -200,7 +200,7 @@ final class GethExport implements StateSource {
         return length;
     }
 
-    /** Reads until so many bytes follow in the buffer. */
+    /** Reads until the buffer has at least {@code bytes} unread bytes. */
     private void need(int bytes) throws IOException {
         while (limit - next < bytes) {
             if (!fill()) {

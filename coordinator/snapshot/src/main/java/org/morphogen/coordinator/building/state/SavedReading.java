@@ -10,7 +10,7 @@ import org.morphogen.trie.BuiltTrie;
  * All that a {@link StateInputReader} needs to go on between two batches.
  *
  * @param files how much of each file was safe on disk by then, by name
- * @param world the world trie, once all accounts are read
+ * @param world the state trie, once all accounts are read
  * @param storage the storage tries, once slots have come
  */
 record SavedReading(

@@ -28,14 +28,14 @@ final class StateInputReader implements AutoCloseable {
     private final RecordWriter contracts;
     private final RecordWriter code;
     private final RecordWriter wantedCode;
-    private final WorldTrie world = new WorldTrie();
-    private final TrieAssembler worldTrie;
+    private final StateTrie world = new StateTrie();
+    private final TrieAssembler stateTrie;
     private final int limit;
     private final Set<Bytes32> codeHashes = new HashSet<>();
     private Optional<Storage> storage = Optional.empty();
 
-    /** The root of the world trie, once it is built. */
-    private static final class WorldTrie implements TrieAssembler.Tries {
+    /** The root of the state trie, once it is built. */
+    private static final class StateTrie implements TrieAssembler.Tries {
         private Optional<BuiltTrie> built = Optional.empty();
 
         @Override
@@ -61,7 +61,7 @@ final class StateInputReader implements AutoCloseable {
         this.contracts = writers.open(files.contracts());
         this.code = writers.open(files.code());
         this.wantedCode = writers.open(files.codeHashes());
-        this.worldTrie = tries(StateTables.ACCOUNT_BRANCHES, StateTables.ACCOUNT_GROUPS, world);
+        this.stateTrie = tries(StateTables.ACCOUNT_BRANCHES, StateTables.ACCOUNT_GROUPS, world);
     }
 
     private TrieAssembler tries(String branches, String groups, TrieAssembler.Tries tries) throws IOException {
@@ -75,12 +75,12 @@ final class StateInputReader implements AutoCloseable {
                 ? Optional.of(new SavedReading.Storage(
                         storage.get().tries().save(), storage.get().roots().save()))
                 : Optional.empty();
-        return new SavedReading(place, writers.finish(), worldTrie.save(), world.built, slots);
+        return new SavedReading(place, writers.finish(), stateTrie.save(), world.built, slots);
     }
 
     /** Makes a new reader go on where another one was. Its writers must have the saved lengths. */
     void restore(SavedReading saved) throws IOException {
-        worldTrie.restore(saved.accounts());
+        stateTrie.restore(saved.accounts());
         world.built = saved.world();
         codeHashes.addAll(CodeCollector.keys(files.codeHashes()));
         if (saved.storage().isPresent()) {
@@ -92,7 +92,7 @@ final class StateInputReader implements AutoCloseable {
     void take(BuiltBatch built) throws IOException {
         switch (built.batch().kind()) {
             case ACCOUNT -> {
-                worldTrie.add(built);
+                stateTrie.add(built);
                 contracts.addAll(built.contracts(), 0, built.contracts().count());
                 accounts.addAll(built.accounts(), 0, built.accounts().count());
                 for (Bytes32 hash : built.codes()) {
@@ -116,7 +116,7 @@ final class StateInputReader implements AutoCloseable {
     /** Returns the storage tries; the first call ends the accounts. */
     private Storage storage() throws IOException {
         if (storage.isEmpty()) {
-            worldTrie.finish();
+            stateTrie.finish();
             contracts.finish();
             RecordFile file = new RecordFile(files.contracts());
             ContractRoots roots = new ContractRoots(file);

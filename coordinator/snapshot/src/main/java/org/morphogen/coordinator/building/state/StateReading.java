@@ -16,7 +16,7 @@ import org.morphogen.failure.FailureReason;
  *
  * @param limit the most that a group of leaves weighs
  * @param accountRows whether records for the table {@link StateTables#ACCOUNTS} are wanted
- * @param bytesPerSave so many unpacked bytes of input lie between two places from which a build can go on
+ * @param bytesPerSave uncompressed bytes of input between two checkpoints from which a build can resume
  */
 public record StateReading(BuildFiles files, BuildJournal journal, int limit, boolean accountRows, long bytesPerSave) {
     /** The number changes when what is saved does, so that another version of Morphogen reads from the start. */

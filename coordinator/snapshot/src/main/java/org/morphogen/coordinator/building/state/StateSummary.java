@@ -6,8 +6,8 @@ import org.morphogen.trie.TrieCounts;
 /**
  * What reading a state has found.
  *
- * @param stateRoot root of the world trie; it proves the whole state
- * @param accounts counts of the world trie
+ * @param stateRoot root of the state trie; it proves the whole state
+ * @param accounts counts of the state trie
  * @param slots counts of all storage tries together
  * @param contracts number of accounts with storage
  * @param codes number of different codes that accounts have

@@ -6,9 +6,9 @@ import org.morphogen.row.BytesN;
 
 /** The names of the tables with the state of a chain, and the schemas of their rows. */
 public final class StateTables {
-    /** The branches of the world trie. */
+    /** The branches of the state trie. */
     public static final String ACCOUNT_BRANCHES = "account-branches";
-    /** The groups of the world trie. */
+    /** The groups of the state trie. */
     public static final String ACCOUNT_GROUPS = "account-groups";
     /** The branches of all storage tries. */
     public static final String SLOT_BRANCHES = "slot-branches";

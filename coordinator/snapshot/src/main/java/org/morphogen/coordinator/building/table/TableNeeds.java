@@ -32,7 +32,7 @@ public final class TableNeeds {
             throws IOException {
         long chunks = 0;
         long diskBytes = 0;
-        long mostDiskBytes = 0;
+        long maxDiskBytes = 0;
         long sortedBytesBefore = 0;
         for (TableLayout table : tables) {
             Path file = records.apply(table.name());
@@ -50,14 +50,14 @@ public final class TableNeeds {
                 // Then
                 // the sorted ones and the rows are there.
                 long sortedBytes = read.contentBytes() + RecordSpreader.HEAD_BYTES * read.records();
-                mostDiskBytes = Math.max(mostDiskBytes, diskBytes + sortedBytesBefore + sortedBytes);
+                maxDiskBytes = Math.max(maxDiskBytes, diskBytes + sortedBytesBefore + sortedBytes);
                 diskBytes += CandidateRows.WAYS * rows.perWay() * rowBytes - Files.size(file);
-                mostDiskBytes = Math.max(mostDiskBytes, diskBytes + sortedBytes);
+                maxDiskBytes = Math.max(maxDiskBytes, diskBytes + sortedBytes);
                 sortedBytesBefore = sortedBytes;
             }
         }
         requireChunks(chunks);
-        requireDisk(mostDiskBytes, snapshot);
+        requireDisk(maxDiskBytes, snapshot);
     }
 
     /** Fails with SETTINGS_INVALID for more than {@link #MAX_CHUNKS} chunks. */

@@ -94,7 +94,7 @@ class RecordPlacerTest {
         }
     }
 
-    /** Returns a key like that of a group in the world trie: the length of a prefix, then the prefix. */
+    /** Returns a key like that of a group in the state trie: the length of a prefix, then the prefix. */
     private static byte[] key(int record) {
         return ByteBuffer.allocate(5).put((byte) 8).putInt(record).array();
     }
