@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records every instruction of expansions and scans for two queries: the path through the code must be the same. The
- * JVM itself sometimes leaves the path (at a safepoint), so each query is recorded several times and one equal pair is
- * enough. If the path depended on the query, there could be no equal pair.
+ * Records every instruction of expansions, scans and epoch corrections for two queries: the path through the code must
+ * be the same. The JVM itself sometimes leaves the path (at a safepoint), so each query is recorded several times and
+ * one equal pair is enough. If the path depended on the query, there could be no equal pair.
  */
-@Tag("long")
+@Tag("slow")
 class ConstantWorkTest {
     private static final int CANNOT_TRACE = 77;
     private static final int MAX_SECONDS = 300;
@@ -57,6 +57,7 @@ class ConstantWorkTest {
                         "jdk.incubator.vector",
                         "--enable-native-access=ALL-UNNAMED",
                         "-XX:+UseSerialGC",
+                        "-Xbatch",
                         "-Xmx256m",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -10,14 +10,20 @@ import org.morphogen.dpf.DpfEvaluator;
 import org.morphogen.dpf.DpfKey;
 import org.morphogen.dpf.DpfKeyGenerator;
 import org.morphogen.dpf.DpfNodes;
+import org.morphogen.epoch.DeltaPiece;
+import org.morphogen.epoch.DeltaPieceBuilder;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.node.EngineChoice;
+import org.morphogen.node.engine.Accumulators;
 import org.morphogen.node.engine.EngineAvailability;
+import org.morphogen.node.engine.EpochCorrections;
 import org.morphogen.node.engine.HostEngine;
 import org.morphogen.node.engine.KeyExpander;
 import org.morphogen.node.engine.RunnableEngines;
 import org.morphogen.node.engine.ScanKernel;
 import org.morphogen.node.engine.SelectionBits;
+import org.morphogen.node.fixture.RandomDifferences;
+import org.morphogen.snapshot.ChunkId;
 
 /** Work of a server for two queries, 0 and 1, that ask for different rows. */
 record MeasuredWork(String name, Work work) {
@@ -25,6 +31,7 @@ record MeasuredWork(String name, Work work) {
     private static final int LEAVES_BELOW = 16;
     private static final int ROWS = 384;
     private static final int ROW_BYTES = 32;
+    private static final int CHANGED_ROWS = 24;
 
     /** Does the work for one of the two queries. */
     @FunctionalInterface
@@ -53,6 +60,8 @@ record MeasuredWork(String name, Work work) {
                 subjects.add(scan(engine, keys));
             }
         }
+        subjects.add(correction(1));
+        subjects.add(correction(5));
         return subjects;
     }
 
@@ -96,6 +105,20 @@ record MeasuredWork(String name, Work work) {
             kernel.begin(keys, ROW_BYTES);
             kernel.xorSelected(tiles, bits[query], 0);
         });
+    }
+
+    /** Corrects sums to another epoch, by a delta with runs of many lengths and alignments. */
+    private static MeasuredWork correction(int keys) {
+        SelectionBits[] bits = {selection(keys, 6), selection(keys, 7)};
+        Random random = new Random(8);
+        DeltaPieceBuilder changes = new DeltaPieceBuilder(new ChunkId("t", 0, 0), ROW_BYTES);
+        for (int row : random.ints(CHANGED_ROWS, 0, ROWS).distinct().sorted().toArray()) {
+            changes.add(row, RandomDifferences.next(ROW_BYTES, random));
+        }
+        DeltaPiece delta = changes.build();
+        Accumulators sums = new Accumulators(keys, ROW_BYTES);
+        return new MeasuredWork(
+                "epoch correction, keys: " + keys, query -> EpochCorrections.apply(delta, ROWS, bits[query], sums));
     }
 
     private static SelectionBits selection(int keys, long seed) {
