@@ -238,12 +238,14 @@ final class LiveChainChecks implements AutoCloseable {
     }
 
     /** Checks that the pieces which a party has changed block by block are those of a new build in this folder. */
-    void piecesAreAsBuiltAnew(Path work) throws IOException {
+    SavedPieces piecesAreAsBuiltAnew(Path work) throws IOException {
         String name = "after-" + blocks + "-blocks";
         cluster.admin(0, "save", name);
         SnapshotDirectory saved =
                 SnapshotDirectory.open(cluster.party(0).snapshots().resolve(name));
-        System.out.println(new SavedPieces(saved).requireAsBuiltAnew(head(), work));
+        SavedPieces pieces = new SavedPieces(saved);
+        System.out.println(pieces.requireAsBuiltAnew(head(), work));
+        return pieces;
     }
 
     /** Checks that the run has compared proofs of present and absent accounts and slots. */

@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.deploy.ethereum.Anvil;
@@ -19,15 +18,10 @@ import org.morphogen.fixture.Seeds;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Two parties follow a live Ethereum node from mainnet's genesis state on; each server is a process. Run with
- * {@code -Plong} and {@code -Danvil.path=FILE} (Foundry's anvil). {@code -Dlive.seed} repeats a run,
- * {@code -Dlive.blocks} sets the number of blocks.
+ * Two parties follow a live Ethereum node from mainnet's genesis state on; each server is a process.
+ * {@code -Dmorphogen.seed} repeats a run, and {@code -Dlive.blocks} sets the number of blocks.
  */
 @Tag("long")
-@EnabledIfSystemProperty(
-        named = "anvil.path",
-        matches = ".+",
-        disabledReason = "needs an execution client: -Danvil.path=FILE of foundry's anvil")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LiveChainIT {
     private static final int EARLIER_BLOCKS = 20;
@@ -37,20 +31,20 @@ class LiveChainIT {
 
     @Test
     void everyAnswerIsWhatTheNodeSays(@TempDir Path folder) throws IOException {
+        NpmPrograms.require();
         long seed = Seeds.seed();
         int blocks = Integer.getInteger("live.blocks", 200);
         System.out.println("LiveChainIT seed " + seed);
         try (RunningCluster cluster = RunningCluster.start(folder, 2, 1);
-                Anvil anvil = Anvil.start(
-                        Path.of(System.getProperty("anvil.path")), folder.resolve("anvil"), cluster.freeEndpoint())) {
+                Anvil anvil = Anvil.start(NpmPrograms.anvil(), folder.resolve("anvil"), cluster.freeEndpoint())) {
             cluster.follow("ethereumNode", anvil.url().toString());
             cluster.publish(plan(anvil.base(), folder));
             try (LiveChainChecks story = new LiveChainChecks(cluster, anvil, new Random(seed))) {
                 story.grow(blocks);
                 story.growBy(LARGE_BLOCKS, LARGE_BLOCK_ACCOUNTS);
                 story.growStorage(LARGE_CONTRACT_SLOTS);
-                // The reorganisations may undo much of the large contract, so pieces are compared before them too.
-                story.piecesAreAsBuiltAnew(folder);
+                // The reorgs may undo the large contract, so only now is every table sure to have pieces.
+                story.piecesAreAsBuiltAnew(folder).requireNoEmptyTable();
                 story.lookBack(EARLIER_BLOCKS);
 
                 int deep = story.undo(20);
@@ -71,7 +65,7 @@ class LiveChainIT {
                 story.piecesAreAsBuiltAnew(folder);
                 System.out.println(story.report());
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dlive.seed=" + seed, e);
+                throw new AssertionError("-Dmorphogen.seed=" + seed, e);
             }
         }
     }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The programs that {@code npm ci} installs for the tests. */
-final class NpmPrograms {
+public final class NpmPrograms {
     private NpmPrograms() {}
 
     /** Whether they are installed, and for this machine. */
@@ -15,13 +15,13 @@ final class NpmPrograms {
     }
 
     /** Skips the test unless they are; with CI=true they must be. */
-    static void require() {
+    public static void require() {
         assumeTrue(
                 isInstalled() || "true".equals(System.getenv("CI")),
                 "not installed, or not for this machine: npm ci --prefix deploy/src/test/javascript");
     }
 
-    static Path anvil() {
+    public static Path anvil() {
         return Path.of("src/test/javascript/node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil");
     }
 }

@@ -48,11 +48,18 @@ record SavedPieces(SnapshotDirectory snapshot) {
         List<String> counts = new ArrayList<>();
         for (String table : tables()) {
             List<String> pieces = digests(table);
-            assertThat(pieces).as("pieces in %s", table).isNotEmpty().isEqualTo(anew.digests(table));
+            assertThat(pieces).as("pieces in %s", table).isEqualTo(anew.digests(table));
             counts.add(pieces.size() + " " + table);
         }
         return "pieces equal to those built anew from %d accounts and %d slots: %s"
                 .formatted(state.accounts(), state.slots(), String.join(", ", counts));
+    }
+
+    /** Checks that every table has pieces, so that a comparison covers all kinds. */
+    void requireNoEmptyTable() throws IOException {
+        for (String table : tables()) {
+            assertThat(digests(table)).as("pieces in %s", table).isNotEmpty();
+        }
     }
 
     private SavedPieces builtAnew(BlockInfo block, Path folder) {

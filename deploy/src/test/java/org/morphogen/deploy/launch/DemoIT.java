@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.deploy.TestScript;
+import org.morphogen.deploy.cluster.NpmPrograms;
 import org.morphogen.deploy.ethereum.Geth;
 import org.morphogen.gateway.ethereum.EthereumNodeClient;
 
@@ -114,12 +114,11 @@ class DemoIT {
         endsCleanly("-KILL", 8, QUESTIONS, "--chain=recorded");
     }
 
-    /** Runs only with {@code -Plong -Danvil.path=FILE}. */
     @Test
     @Tag("long")
-    @EnabledIfSystemProperty(named = "anvil.path", matches = ".+", disabledReason = "needs -Danvil.path=FILE")
     void aLiveNodeIsFollowedAndEnded() throws Exception {
-        String anvil = "--anvil=" + System.getProperty("anvil.path");
+        NpmPrograms.require();
+        String anvil = "--anvil=" + NpmPrograms.anvil().toAbsolutePath();
         JsonNode report = report(temporaryFiles(), "demo", "--output=json", "--chain=live", anvil);
         assertThat(report.get("chain").get("why").asText()).isEmpty();
         assertThat(report.get("changed")).hasSizeGreaterThan(8);
