@@ -35,9 +35,4 @@ public record DpfDomain(long rows) {
     public long leaves() {
         return 1L << depth();
     }
-
-    /** Returns the number of leaves that cover rows of the way. They come first; the other leaves hold random bits. */
-    public long usedLeaves() {
-        return (rows + ROWS_PER_LEAF - 1) / ROWS_PER_LEAF;
-    }
 }

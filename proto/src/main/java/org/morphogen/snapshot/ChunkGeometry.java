@@ -68,12 +68,6 @@ public record ChunkGeometry(int rowBytes, long rowsPerWay, int chunkRows) {
         return new DpfDomain(rowsPerWay);
     }
 
-    /** Returns the level of a DPF key's tree at which node i is the root of chunk i's leaves. */
-    public int chunkLevel() {
-        int leafLevels = Integer.numberOfTrailingZeros(chunkRows / DpfDomain.ROWS_PER_LEAF);
-        return Math.max(0, domain().depth() - leafLevels);
-    }
-
     private int checkIndex(int index) {
         if (index < 0 || index >= chunksPerWay()) {
             throw new IllegalArgumentException("index: there is no chunk " + index + ", only " + chunksPerWay());

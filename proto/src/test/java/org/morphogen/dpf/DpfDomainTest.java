@@ -11,22 +11,21 @@ import org.morphogen.fixture.Seeds;
 class DpfDomainTest {
     @ParameterizedTest
     @CsvSource({
-        "1, 0, 1, 1",
-        "128, 0, 1, 1",
-        "129, 1, 2, 2",
-        "256, 1, 2, 2",
-        "257, 2, 4, 3",
-        "300, 2, 4, 3",
-        "1073741823, 23, 8388608, 8388608",
-        "1073741824, 23, 8388608, 8388608",
-        "1073741825, 24, 16777216, 8388609",
-        "1099511627776, 33, 8589934592, 8589934592"
+        "1, 0, 1",
+        "128, 0, 1",
+        "129, 1, 2",
+        "256, 1, 2",
+        "257, 2, 4",
+        "300, 2, 4",
+        "1073741823, 23, 8388608",
+        "1073741824, 23, 8388608",
+        "1073741825, 24, 16777216",
+        "1099511627776, 33, 8589934592"
     })
-    void treeHasTheDepthOfTheSpecification(long rows, int depth, long leaves, long usedLeaves) {
+    void treeHasTheDepthOfTheSpecification(long rows, int depth, long leaves) {
         DpfDomain domain = new DpfDomain(rows);
         assertThat(domain.depth()).isEqualTo(depth);
         assertThat(domain.leaves()).isEqualTo(leaves);
-        assertThat(domain.usedLeaves()).isEqualTo(usedLeaves);
     }
 
     @Test

@@ -3,7 +3,6 @@ package org.morphogen.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,12 +49,5 @@ class ChunkGeometryTest {
         assertThatThrownBy(() -> new ChunkGeometry(rowBytes, rowsPerWay, chunkRows))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(field);
-    }
-
-    @Test
-    void chunkIsTheLeavesBelowOneNode() {
-        assertThat(new ChunkGeometry(32, 1 << 20, 1 << 14).chunkLevel()).isEqualTo(6);
-        assertThat(new ChunkGeometry(32, 384, 256).chunkLevel()).isEqualTo(1);
-        assertThat(new ChunkGeometry(32, 384, 1024).chunkLevel()).isZero();
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,9 @@ import org.morphogen.addressing.TableAddressing;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.TablePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.coordinator.delta.RowPlace;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.account.AccountAddress;
@@ -54,7 +57,9 @@ class DeltaBuilderTest {
     @BeforeEach
     void buildSnapshot() throws IOException {
         Path input = Files.writeString(folder.resolve("accounts.csv"), "address,balance\n");
-        SnapshotPlan plan = SnapshotPlan.withDefaults(BLOCK, List.of(TablePlan.of("accounts", SCHEMA, input)));
+        List<TablePlan> tables = List.of(TablePlan.of("accounts", SCHEMA, input));
+        SnapshotPlan plan =
+                new SnapshotPlan(BLOCK, tables, MasterSeed.of(BLOCK), LoadFactor.DEFAULT, OptionalInt.empty());
         manifest = SnapshotBuilder.build(plan, folder.resolve("snapshot"), BuildListener.SILENT)
                 .snapshot()
                 .manifest();

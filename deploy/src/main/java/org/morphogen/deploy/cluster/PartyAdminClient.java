@@ -10,9 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.morphogen.coordinator.cli.admin.AdminClient;
-import org.morphogen.failure.FailureCodec;
 import org.morphogen.failure.FailureReason;
-import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodesRequest;
@@ -62,18 +60,7 @@ public final class PartyAdminClient implements AutoCloseable {
                 admin -> allReplicasReady(admin.status(StatusRequest.getDefaultInstance())));
     }
 
-    /**
-     * Waits until the view shows a replica that is not ready, that is, until the coordinator has noticed the loss of a
-     * node.
-     */
-    public void awaitReplicaMissed(Duration timeout) {
-        awaitThat(
-                "a replica to be missed",
-                timeout,
-                admin -> !allReplicasReady(admin.status(StatusRequest.getDefaultInstance())));
-    }
-
-    private static boolean allReplicasReady(PartyStatus status) {
+    static boolean allReplicasReady(PartyStatus status) {
         return status.getView().hasServing()
                 && status.getView().getServing().getShardsList().stream()
                         .flatMap(shard -> shard.getReplicasList().stream())
@@ -102,21 +89,6 @@ public final class PartyAdminClient implements AutoCloseable {
     public void renew(long block) {
         stub(Limits.UNARY_DEADLINE)
                 .renew(RenewRequest.newBuilder().setBlockNumber(block).build());
-    }
-
-    /** Retires all earlier generations at once, without waiting until all clients use the newest one. */
-    public void retireEarlier() {
-        try {
-            status().getView()
-                    .getEarlierList()
-                    .forEach(earlier -> stub(Limits.UNARY_DEADLINE)
-                            .abandon(AbandonRequest.newBuilder()
-                                    .setGeneration(earlier.getGeneration())
-                                    .setForce(true)
-                                    .build()));
-        } catch (StatusRuntimeException e) {
-            throw FailureCodec.fromStatus(partyName(), e);
-        }
     }
 
     private void awaitThat(

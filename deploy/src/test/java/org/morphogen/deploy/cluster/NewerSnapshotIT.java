@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,7 +38,9 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.TablePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.genesis.RecordedBlocks;
 import org.morphogen.fixture.Waits;
@@ -175,8 +178,10 @@ class NewerSnapshotIT {
                 .append(counts.getOrDefault(address, 0L))
                 .append('\n'));
         Path csv = Files.writeString(folder.resolve(name + ".csv"), lines, StandardCharsets.UTF_8);
-        SnapshotPlan plan = SnapshotPlan.withDefaults(
-                block(number), List.of(TablePlan.of(MainnetGenesis.TABLE, new Account32(), csv)));
+        BlockInfo block = block(number);
+        List<TablePlan> tables = List.of(TablePlan.of(MainnetGenesis.TABLE, new Account32(), csv));
+        SnapshotPlan plan =
+                new SnapshotPlan(block, tables, MasterSeed.of(block), LoadFactor.DEFAULT, OptionalInt.empty());
         for (int party = 0; party < 2; party++) {
             SnapshotBuilder.build(plan, cluster.party(party).snapshots().resolve(name), BuildListener.SILENT);
         }

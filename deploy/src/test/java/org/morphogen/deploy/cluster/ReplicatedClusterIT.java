@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +23,9 @@ import org.morphogen.client.lookup.LookupOutcome;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.TablePlan;
+import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -30,6 +33,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.row.Account32;
 import org.morphogen.row.BasicAccount;
+import org.morphogen.snapshot.BlockInfo;
 
 /** Two parties of two nodes each, with every chunk on both nodes. */
 class ReplicatedClusterIT {
@@ -101,8 +105,10 @@ class ReplicatedClusterIT {
             throws IOException {
         Path csv = folder.resolve(name + ".csv");
         Files.writeString(csv, "address,balance\n" + line + "\n", StandardCharsets.UTF_8);
-        SnapshotPlan plan = SnapshotPlan.withDefaults(
-                MainnetGenesis.BLOCK, List.of(TablePlan.of(MainnetGenesis.TABLE, new Account32(), csv)));
+        BlockInfo block = MainnetGenesis.BLOCK;
+        List<TablePlan> tables = List.of(TablePlan.of(MainnetGenesis.TABLE, new Account32(), csv));
+        SnapshotPlan plan =
+                new SnapshotPlan(block, tables, MasterSeed.of(block), LoadFactor.DEFAULT, OptionalInt.empty());
         SnapshotBuilder.build(plan, cluster.party(party).snapshots().resolve(name), BuildListener.SILENT);
         cluster.publish(party, name);
     }

@@ -31,6 +31,7 @@ import org.morphogen.deploy.TestLauncher;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.fixture.Waits;
 import org.morphogen.protocol.v1.PartyCondition;
+import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
@@ -225,9 +226,11 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /** Makes the party answer only the generation that it serves now. */
-    void retireEarlier(int party) {
+    void retireEarlier(int party) throws IOException {
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
-            admin.retireEarlier();
+            for (ServedGeneration earlier : admin.status().getView().getEarlierList()) {
+                admin(party, "abandon", Long.toString(earlier.getGeneration()), "--force");
+            }
         }
         awaitNoEarlier(party);
     }
@@ -258,7 +261,9 @@ final class RunningCluster implements AutoCloseable {
     void killNode(int party, int node) {
         Kill.node(party(party), node);
         try (PartyAdminClient admin = new PartyAdminClient(party(party))) {
-            admin.awaitReplicaMissed(Waits.TIMEOUT);
+            await("a replica to be missed at party " + party)
+                    .ignoreExceptions()
+                    .until(() -> !PartyAdminClient.allReplicasReady(admin.status()));
         }
     }
 

@@ -35,7 +35,8 @@ final class LeafDigests {
 
     private void add(long at, byte[] piece, boolean keep) {
         allLeaves.update(piece);
-        usedLeaves.update(piece, 0, clamp(domain.usedLeaves() * DpfDomain.LEAF_BYTES - at, piece.length));
+        long usedBytes = Math.ceilDiv(domain.rows(), DpfDomain.ROWS_PER_LEAF) * DpfDomain.LEAF_BYTES;
+        usedLeaves.update(piece, 0, clamp(usedBytes - at, piece.length));
         byte[] rowPart = Arrays.copyOf(piece, clamp((domain.rows() + 7) / 8 - at, piece.length));
         int rowsInLastByte = (int) (domain.rows() & 7);
         if (rowPart.length > 0 && at + rowPart.length == (domain.rows() + 7) / 8 && rowsInLastByte != 0) {

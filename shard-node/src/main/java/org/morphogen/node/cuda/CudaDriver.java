@@ -5,9 +5,7 @@ import static jcuda.driver.CUdevice_attribute.CU_DEVICE_ATTRIBUTE_COMPUTE_CAPABI
 import static jcuda.driver.CUdevice_attribute.CU_DEVICE_ATTRIBUTE_MAX_SHARED_MEMORY_PER_BLOCK_OPTIN;
 import static jcuda.driver.CUdevice_attribute.CU_DEVICE_ATTRIBUTE_MAX_SHARED_MEMORY_PER_MULTIPROCESSOR;
 import static jcuda.driver.CUdevice_attribute.CU_DEVICE_ATTRIBUTE_MULTIPROCESSOR_COUNT;
-import static jcuda.driver.CUfunction_attribute.CU_FUNC_ATTRIBUTE_LOCAL_SIZE_BYTES;
 import static jcuda.driver.CUfunction_attribute.CU_FUNC_ATTRIBUTE_MAX_DYNAMIC_SHARED_SIZE_BYTES;
-import static jcuda.driver.CUfunction_attribute.CU_FUNC_ATTRIBUTE_NUM_REGS;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -233,34 +231,6 @@ public final class CudaDriver implements AutoCloseable {
     }
 
     /**
-     * Returns how many blocks of a kernel one multiprocessor of the GPU can run at once; 0 if it cannot run any.
-     *
-     * @param threads threads of a block
-     * @param sharedBytes shared memory of a block, at most {@link GpuProperties#sharedBytesPerBlock}; fails with more
-     */
-    public int blocksPerMultiprocessor(String kernel, int threads, int sharedBytes) {
-        CUfunction function = withSharedMemory(kernel, sharedBytes);
-        int[] blocks = new int[1];
-        enter();
-        check(
-                JCudaDriver.cuOccupancyMaxActiveBlocksPerMultiprocessor(blocks, function, threads, sharedBytes),
-                "cuOccupancyMaxActiveBlocksPerMultiprocessor");
-        return blocks[0];
-    }
-
-    /** Returns how many registers each thread of the kernel takes, as compiled for this GPU. */
-    public int registers(String kernel) {
-        return attribute(kernel(kernel).function, CU_FUNC_ATTRIBUTE_NUM_REGS);
-    }
-
-    /**
-     * Returns the bytes of local memory that each thread of the kernel takes for values that do not fit its registers.
-     */
-    public int localBytes(String kernel) {
-        return attribute(kernel(kernel).function, CU_FUNC_ATTRIBUTE_LOCAL_SIZE_BYTES);
-    }
-
-    /**
      * Creates a CUDA event, which marks a point in a stream's work. It can be recorded any number of times, in any
      * stream; only the last recording counts.
      */
@@ -287,12 +257,6 @@ public final class CudaDriver implements AutoCloseable {
     public void awaitEvent(long event) {
         enter();
         check(JCudaDriver.cuEventSynchronize(events.get(event)), "cuEventSynchronize");
-    }
-
-    /** Makes work that is queued in the stream from now on wait until the GPU reaches the CUDA event. */
-    public void streamWaitsFor(long stream, long event) {
-        enter();
-        check(JCudaDriver.cuStreamWaitEvent(streams.get(stream), events.get(event), 0), "cuStreamWaitEvent");
     }
 
     /** Returns the milliseconds between two CUDA events that the GPU has both reached. */

@@ -79,17 +79,16 @@ class CudaDriverFaultsTest {
                         step(
                                 "cuModuleGetFunction",
                                 "cuModuleGetFunction: CUDA_ERROR_NOT_SUPPORTED (801): kernel probe_xor",
-                                test -> test.gpu.registers(Probes.XOR)),
-                        step("cuFuncGetAttribute", test -> test.gpu.localBytes(Probes.XOR)),
-                        step("cuFuncSetAttribute", test -> test.gpu.blocksPerMultiprocessor(Probes.XOR, 256, 64 << 10)),
+                                test -> Probes.xor(test.gpu, test.memory, 1, 1, test.stream)),
+                        step("cuFuncGetAttribute", test -> Probes.xor(test.gpu, test.memory, 1, 1, test.stream)),
                         step(
-                                "cuOccupancyMaxActiveBlocksPerMultiprocessor",
-                                test -> test.gpu.blocksPerMultiprocessor(Probes.XOR, 256, 0)),
+                                "cuFuncSetAttribute",
+                                test -> test.gpu.launch(
+                                        Probes.XOR, 1, 1, 32, 64 << 10, test.stream, Probes.xor(test.memory, 1, 1))),
                         step("cuEventCreate", test -> test.gpu.newEvent()),
                         step("cuEventDestroy", test -> test.gpu.closeEvent(test.event)),
                         step("cuEventRecord", test -> test.gpu.record(test.event, test.stream)),
                         step("cuEventSynchronize", test -> test.gpu.awaitEvent(test.event)),
-                        step("cuStreamWaitEvent", test -> test.gpu.streamWaitsFor(test.stream, test.event)),
                         step("cuEventElapsedTime", test -> test.gpu.elapsedMillis(test.event, test.event)),
                         step("cuModuleUnload", test -> test.gpu.close()),
                         step("cuDevicePrimaryCtxRetain", test -> CudaDriver.open(0, Probes.module())),

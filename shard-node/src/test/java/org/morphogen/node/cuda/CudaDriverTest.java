@@ -194,44 +194,6 @@ class CudaDriverTest {
     }
 
     @Test
-    void tellsHowAKernelWasCompiled() {
-        assertThat(gpu.registers(Probes.XOR)).isEqualTo(64);
-        assertThat(gpu.localBytes(Probes.XOR)).isZero();
-        assertThat(gpu.blocksPerMultiprocessor(Probes.XOR, 256, 0)).isEqualTo(4);
-        assertThat(gpu.blocksPerMultiprocessor(Probes.XOR, 256, 100 << 10)).isEqualTo(2);
-    }
-
-    @Test
-    void oneStreamWaitsForAnother() {
-        int words = 1 << 15;
-        int times = 63;
-        MemorySegment back = gpu.allocatePinned(words * 8L);
-        long there = gpu.allocate(words * 8L);
-        long first = gpu.newStream();
-        long second = gpu.newStream();
-        long done = gpu.newEvent();
-        gpus.pause();
-        gpu.zero(there, words * 8L, first);
-        for (int i = 0; i < times; i++) {
-            Probes.xor(gpu, there, words, 1L << i, first);
-        }
-        gpu.record(done, first);
-
-        gpu.streamWaitsFor(second, done);
-        gpu.copyToHost(back, there, second);
-        gpus.resume();
-        gpu.await(second);
-
-        assertThat(gpus.count("launches")).isEqualTo(times);
-        assertThat(Probes.word(back, words - 1)).isEqualTo(Long.MAX_VALUE);
-        gpu.closeEvent(done);
-        gpu.closeStream(first);
-        gpu.closeStream(second);
-        gpu.free(there);
-        gpu.freePinned(back);
-    }
-
-    @Test
     void eventsTellTheTimeBetweenThem() {
         long there = gpu.allocate(1 << 20);
         long stream = gpu.newStream();

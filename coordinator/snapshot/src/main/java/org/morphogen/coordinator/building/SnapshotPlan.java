@@ -93,13 +93,6 @@ public record SnapshotPlan(
                 Manifest.DEFAULT_RENEW_BLOCKS);
     }
 
-    /**
-     * Returns a plan with default settings: the seed derived from the block, load 0.90 and the largest possible chunks.
-     */
-    public static SnapshotPlan withDefaults(BlockInfo block, List<TablePlan> tables) {
-        return new SnapshotPlan(block, tables, MasterSeed.of(block), LoadFactor.DEFAULT, OptionalInt.empty());
-    }
-
     /** Returns a plan for the whole state of a chain, with default settings. */
     public static SnapshotPlan ofState(SnapshotBlock block, StatePlan state) {
         return new SnapshotPlan(

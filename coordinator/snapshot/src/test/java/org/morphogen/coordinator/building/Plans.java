@@ -33,7 +33,7 @@ final class Plans {
     }
 
     static SnapshotPlan plan(TablePlan... tables) {
-        return SnapshotPlan.withDefaults(BLOCK, List.of(tables));
+        return new SnapshotPlan(BLOCK, List.of(tables), MasterSeed.of(BLOCK), LoadFactor.DEFAULT, OptionalInt.empty());
     }
 
     static SnapshotPlan withChunkRows(SnapshotPlan plan, int chunkRows) {
