@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -213,13 +214,18 @@ final class LifecycleTest {
     void doesNotHurryToACoordinatorThatEndsEveryWatch() {
         List<FakeCoordinator> coordinators = parties.party0().coordinators();
         await().until(() -> watchers(parties.party0()) == 1);
+        IntSupplier watches =
+                () -> coordinators.stream().mapToInt(FakeCoordinator::watches).sum();
+        int before = watches.getAsInt();
+        long beginNanos = System.nanoTime();
         coordinators.forEach(FakeCoordinator::endWatches);
         coordinators.forEach(FakeCoordinator::breakWatches);
 
-        // The pauses are at least 50 ms, 100 ms, 200 ms and so on. A slow machine sees fewer watches, never more.
-        await().during(3, TimeUnit.SECONDS)
-                .until(() ->
-                        coordinators.stream().mapToInt(FakeCoordinator::watches).sum() < 12);
+        await().until(() -> watches.getAsInt() >= before + 6);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - beginNanos))
+                .as("six pauses of exponential back-off")
+                .isGreaterThanOrEqualTo(Duration.ofMillis(50 + 100 + 200 + 400 + 800 + 1600));
         assertFound();
     }
 

@@ -1,12 +1,15 @@
 package org.morphogen.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,13 +53,18 @@ class CopiedRowsTest {
     @Test
     void aReplacedNodeKeepsItsChunksUntilTheyAreCopied() throws Exception {
         AtomicBoolean copying = new AtomicBoolean(true);
+        AtomicInteger releaseAttempts = new AtomicInteger();
+        BooleanSupplier countedCopying = () -> {
+            releaseAttempts.incrementAndGet();
+            return copying.get();
+        };
         CountDownLatch filled = new CountDownLatch(1);
         try (CuratorFramework client = party.zooKeeper().connect();
                 ZooKeeperMirror mirror = new ZooKeeperMirror(client, PATHS)) {
             mirror.onFilled(filled::countDown);
             mirror.start();
             filled.await();
-            try (HandmadeLeader leader = HandmadeLeader.elect(party, client, mirror, copying::get);
+            try (HandmadeLeader leader = HandmadeLeader.elect(party, client, mirror, countedCopying);
                     PeriodicTask _ = PeriodicTask.start(
                             "polls", MonotonicClock.SYSTEM, Duration.ofMillis(100), leader.watch()::poll)) {
                 TestParty.awaitThat(
@@ -65,8 +73,9 @@ class CopiedRowsTest {
                 TestParty.awaitThat(
                         "others in its place", () -> assignment(mirror).filter(now -> isFormer(now, "n1")));
 
-                // A leader that did not wait would mostly have gone on by now.
-                Thread.sleep(TestParty.FORMER_GRACE.multipliedBy(3));
+                // Once the grace is over, the leader asks in every tick until it has released the chunks.
+                int before = releaseAttempts.get();
+                await("the leader to put off the release").until(() -> releaseAttempts.get() >= before + 3);
                 assertThat(assignment(mirror))
                         .hasValueSatisfying(
                                 now -> assertThat(isFormer(now, "n1")).isTrue());

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.nodes.PersistentNode;
 import org.apache.zookeeper.CreateMode;
@@ -98,6 +99,7 @@ public final class FakeNode implements AutoCloseable {
     private volatile String state = "READY";
     private volatile String rows = "";
     private final AtomicInteger busyDigestCalls = new AtomicInteger();
+    private final AtomicInteger answeredPolls = new AtomicInteger();
     private volatile long newestTerm;
     private volatile Optional<ClusterId> cluster = Optional.empty();
     private volatile long promisedBytes;
@@ -170,6 +172,12 @@ public final class FakeNode implements AutoCloseable {
 
     public boolean runs() {
         return server != null;
+    }
+
+    /** Returns a condition that holds once this node has answered another poll, or while it cannot answer. */
+    BooleanSupplier nextPoll() {
+        int before = answeredPolls.get();
+        return () -> !runs() || hanging || answeredPolls.get() > before;
     }
 
     private NodeStatus status() {
@@ -472,6 +480,7 @@ public final class FakeNode implements AutoCloseable {
             if (!hanging) {
                 reply.onNext(FakeNode.this.status());
                 reply.onCompleted();
+                answeredPolls.incrementAndGet();
             }
         }
 

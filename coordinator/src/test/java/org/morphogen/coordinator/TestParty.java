@@ -72,7 +72,7 @@ public final class TestParty implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration RESEND_PAUSE = Duration.ofSeconds(1);
-    static final Duration FORMER_GRACE = Duration.ofMillis(500);
+    private static final Duration FORMER_GRACE = Duration.ofMillis(500);
 
     private final Path folder;
     private final TestZooKeeper zooKeeper;
@@ -175,7 +175,7 @@ public final class TestParty implements AutoCloseable {
      * a node's problem.
      */
     public <T> T pastTimeouts(Supplier<T> waiting) {
-        return clock.skipWhile(waiting);
+        return clock.skipWhile(List.copyOf(nodes.values()), waiting);
     }
 
     /** Makes coordinators that start from now on give a lost node's chunks to others after that time. */

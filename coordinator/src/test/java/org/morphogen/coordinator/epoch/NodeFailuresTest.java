@@ -357,20 +357,25 @@ class NodeFailuresTest {
     @Test
     void aStepBackThatComesLateDoesNotOvertakeLaterBlocks() throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
+        CountDownLatch arrived = new CountDownLatch(1);
+        Epoch stuck = party.node(1).epochs(FollowedParty.GENERATION).head();
         FakeEpochControl late = party.node(1).epochControl();
         late.beforeRewind(() -> {
             late.beforeRewind(() -> {});
+            arrived.countDown();
             gate.await();
             late.afterRewind(done::countDown);
         });
 
         party.chain().reorganise(2, 3);
         party.awaitHead(0, 2, 3);
-        // The node gets no other call before this one has ended.
-        Epoch stuck = party.node(1).epochs(FollowedParty.GENERATION).head();
-        await().during(Duration.ofMillis(400))
-                .until(() ->
-                        party.node(1).epochs(FollowedParty.GENERATION).head().equals(stuck));
+        arrived.await();
+        // With each block the leader lets nodes catch up, but this one gets no other call before the rewind has ended.
+        for (int block = 0; block < 3; block++) {
+            party.chain().grow(1);
+            party.awaitHead(0, 2, 3);
+            assertThat(party.node(1).epochs(FollowedParty.GENERATION).head()).isEqualTo(stuck);
+        }
         gate.countDown();
         done.await();
 

@@ -44,8 +44,10 @@ class HealingIT {
                 enough.set(true);
                 assertThat(rounds.join()).isPositive();
             }
+            // On a busy machine a healthy node can exceed healAfter too. Until it is back, the plan exits with 3.
             await("party 0 at rest")
-                    .until(() -> cluster.admin(0, "plan").get("steps").isEmpty());
+                    .untilAsserted(() ->
+                            assertThat(cluster.admin(0, "plan").get("steps")).isEmpty());
             cluster.awaitAllReplicasReady(0);
             cluster.awaitSameRows();
         }
@@ -70,6 +72,7 @@ class HealingIT {
         Kill.node(cluster.party(0), 0);
         awaitNodes(cluster, node -> !node.equals(cluster.party(0).nodeId(0)));
         cluster.party(0).startNode(0);
+        cluster.awaitAllReplicasReady(0);
         awaitNodes(
                 cluster,
                 List.of(
@@ -89,14 +92,10 @@ class HealingIT {
                         .isEmpty());
         cluster.admin(0, "drain", node);
         awaitNodes(cluster, other -> !other.equals(node));
-        await("the node is empty").until(() -> {
-            for (var info : cluster.admin(0, "nodes")) {
-                if (info.get("node").asText().equals(node)) {
-                    return info.get("state").asText().equals("DRAINED");
-                }
-            }
-            return false;
-        });
+        await("the node is empty")
+                .untilAsserted(() -> assertThat(cluster.admin(0, "nodes"))
+                        .anyMatch(info -> info.get("node").asText().equals(node)
+                                && info.get("state").asText().equals("DRAINED")));
     }
 
     /** Waits until each shard has two replicas that answer, and all replicas are on such nodes. */

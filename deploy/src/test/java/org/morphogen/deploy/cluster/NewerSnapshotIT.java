@@ -3,6 +3,9 @@ package org.morphogen.deploy.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
@@ -41,6 +44,7 @@ import org.morphogen.coordinator.building.TablePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.table.MasterSeed;
+import org.morphogen.coordinator.generation.retirement.Retirement;
 import org.morphogen.deploy.genesis.MainnetGenesis;
 import org.morphogen.deploy.genesis.RecordedBlocks;
 import org.morphogen.fixture.Waits;
@@ -48,6 +52,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.row.Account32;
 import org.morphogen.row.BasicAccount;
 import org.morphogen.snapshot.BlockInfo;
+import org.slf4j.LoggerFactory;
 
 /**
  * A newer snapshot is published while two parties of real processes follow recorded blocks and clients look accounts
@@ -145,9 +150,7 @@ class NewerSnapshotIT {
                     LockSupport.parkNanos(PAUSE.toNanos());
                 }
             });
-            cluster.publish(0, "newer");
-            awaitAnother(rounds);
-            Thread.sleep(GRACE.multipliedBy(2));
+            publishAndAwaitEndOfGrace();
             awaitAnother(rounds);
             assertThat(client.newest().snapshot()).isEqualTo(old);
             cluster.publish(1, "newer");
@@ -158,6 +161,28 @@ class NewerSnapshotIT {
             awaitAnother(rounds);
             enough.set(true);
             assertThat(asking).succeedsWithin(Waits.TIMEOUT);
+        }
+    }
+
+    /** Publishes at party 0, and waits until its leader has decided to keep the old generation past its grace. */
+    private void publishAndAwaitEndOfGrace() {
+        AtomicBoolean kept = new AtomicBoolean();
+        AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getFormattedMessage().contains("is kept past its grace. Party 1 serves")) {
+                    kept.set(true);
+                }
+            }
+        };
+        Logger logger = (Logger) LoggerFactory.getLogger(Retirement.class);
+        log.start();
+        logger.addAppender(log);
+        try {
+            cluster.publish(0, "newer");
+            await("the end of the grace").untilTrue(kept);
+        } finally {
+            logger.detachAppender(log);
         }
     }
 
