@@ -38,7 +38,8 @@ class GethChainIT {
     private Path folder;
 
     private final RandomPrograms programs = new RandomPrograms(Seeds.seed());
-    private final GethGenesis genesis = programs.prepare(HardTransactions.prepare(new GethGenesis()));
+    private final PragueBlocks prague = new PragueBlocks();
+    private final GethGenesis genesis = prague.prepare(programs.prepare(HardTransactions.prepare(new GethGenesis())));
 
     @Test
     @Tag("long")
@@ -83,6 +84,7 @@ class GethChainIT {
             followLargeTrace(parties);
             followHardTransactions(parties, amsterdam);
             followOverloadedTracers(parties, HardTransactions.OVERLOADS_ALL_TRACERS);
+            parties.requireGethsProofs(prague.mine(parties.geth()));
             followPrograms(parties, parties.geth().head() + LONG_RUN);
             if (!amsterdam) {
                 GethChanges.requireListsAndBlocks(parties);

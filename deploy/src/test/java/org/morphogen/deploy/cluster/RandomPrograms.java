@@ -96,14 +96,14 @@ final class RandomPrograms {
     }
 
     static Map<String, Object> delegation(Authority authority, String target, long nonce, String called) {
+        return authorizations(called, authority.delegates(Geth.CHAIN_ID, target, nonce));
+    }
+
+    /** Returns a call with these results of {@link Authority#delegates}. */
+    static Map<String, Object> authorizations(String called, String... signed) {
         try {
             return Map.of(
-                    "to",
-                    called,
-                    "gas",
-                    GAS,
-                    "authorizationList",
-                    List.of(JSON.readTree(authority.delegates(Geth.CHAIN_ID, target, nonce))));
+                    "to", called, "gas", GAS, "authorizationList", JSON.readTree("[" + String.join(",", signed) + "]"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -24,6 +24,8 @@ import org.morphogen.snapshot.BlockInfo;
 public record ExpectedState(
         BlockInfo block, Map<AccountAddress, AccountValue> accounts, Map<AccountAddress, Map<Bytes32, Bytes32>> slots) {
     private static final ObjectMapper JSON = new ObjectMapper();
+    /** The recorded transactions write to slots 1 to this number. */
+    private static final int SLOTS = 6;
 
     public static ExpectedState read(String line) throws IOException {
         JsonNode state = JSON.readTree(line);
@@ -63,7 +65,7 @@ public record ExpectedState(
     }
 
     private void assertSlots(Replay replay, AccountAddress address, Map<Bytes32, Bytes32> words) {
-        for (int number = 1; number <= AnvilSession.SLOTS; number++) {
+        for (int number = 1; number <= SLOTS; number++) {
             Bytes32 slot = Bytes32.parse(Chains.word(number));
             assertThat(replay.slot(address, slot))
                     .as("%s %s at %s", address, slot, block)

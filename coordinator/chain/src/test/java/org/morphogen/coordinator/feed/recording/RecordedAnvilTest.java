@@ -22,8 +22,8 @@ import org.morphogen.coordinator.feed.live.Replay;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Replays a session with a real node, recorded by {@code LiveAnvilTest}, and compares the state at each block with the
- * one that the node reported.
+ * Replays a recorded session with anvil, and compares the state at each block with the one that anvil reported. The
+ * recording is fixed. It is of the London fork, where SELFDESTRUCT still deletes a contract and its storage.
  */
 class RecordedAnvilTest {
     private static final String BLOCKS = "london-blocks.jsonl";
