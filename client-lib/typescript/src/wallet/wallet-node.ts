@@ -169,7 +169,7 @@ export class WalletNode {
     if (!wasInUse) {
       // Tell the block fetcher that the wallet was idle: a browser may have suspended the timers that would have
       // noticed.
-      this.history.blocks.store.parties.rest();
+      this.history.blocks.store.parties.stopFollowing();
       this.followParties();
       void this.state.follow();
     }

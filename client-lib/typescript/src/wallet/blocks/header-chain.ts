@@ -69,7 +69,7 @@ export class HeaderChain {
   }
 
   /** Returns the cached headers of a block and its ancestors, newest first, up to the first cache miss. */
-  knownFrom(hash: Hex, maxCount: number): BlockHeader[] {
+  cachedAncestry(hash: Hex, maxCount: number): BlockHeader[] {
     const headers: BlockHeader[] = [];
     for (let at = this.known(hash); at !== undefined && headers.length < maxCount; at = this.known(at.parentHash)) {
       headers.push(at);
@@ -79,7 +79,7 @@ export class HeaderChain {
 
   /** Returns whether cached headers prove that the second block is `later` itself or one of its ancestors. */
   descendsFrom(later: Block, { number, hash, stateRoot }: Block): boolean {
-    const reached = this.knownFrom(later.hash, later.number - number + 1).at(-1);
+    const reached = this.cachedAncestry(later.hash, later.number - number + 1).at(-1);
     return reached?.hash === hash && reached.number === number && reached.stateRoot === stateRoot;
   }
 
@@ -147,7 +147,7 @@ export class HeaderChain {
   /** Fetches the uncached headers back to block `first` from the PIR servers, as far as they have them. */
   fetchFromParties(newest: Link, first: number): Promise<void> {
     return this.fetching.run(async () => {
-      const oldest = this.knownFrom(newest.hash, newest.number - first + 1).at(-1);
+      const oldest = this.cachedAncestry(newest.hash, newest.number - first + 1).at(-1);
       if (oldest !== undefined && oldest.number > Math.max(0, first) && this.parties?.chain().servesBlocks) {
         (await this.parties.ancestors(oldest, oldest.number - first)).forEach((header) => this.add(header));
       }

@@ -94,7 +94,7 @@ export class PartyBlocks {
   }
 
   /** Resets the prefetch window because the wallet is idle. Blocks produced while it is idle are not backfilled. */
-  rest(): void {
+  stopFollowing(): void {
     this.first = Infinity;
   }
 

@@ -112,6 +112,6 @@ export function isCausedBy(error: unknown, ...failures: UpstreamFailure[]): bool
 }
 
 /** Returns the error for a request that has timed out waiting for the upstream RPC provider's rate limit. */
-export function late(): ProviderError {
+export function rateLimitTimeout(): ProviderError {
   return upstreamError('rateLimit', 'refuses calls as too many');
 }

@@ -14,7 +14,7 @@ import { VerifiedBlock } from './verified-block.js';
 import { BlockReceipts } from './block-receipts.js';
 import { Pacer, RANK } from './pacer.js';
 import { SharedFetches } from './shared-fetches.js';
-import { failureOf, isCausedBy, late, pauseMillisOf, refusalOf, upstreamError } from './upstream-failure.js';
+import { failureOf, isCausedBy, rateLimitTimeout, pauseMillisOf, refusalOf, upstreamError } from './upstream-failure.js';
 import type { WaitingRequests } from './waiting-requests.js';
 
 const DEADLINE_MILLIS = 30_000;
@@ -211,7 +211,7 @@ export class Upstream {
         mayGo = await pacer.onRateLimited(turn, pauseMillisOf(refusal, this.clock.wallTime()));
       }
     }
-    throw late();
+    throw rateLimitTimeout();
   }
 }
 

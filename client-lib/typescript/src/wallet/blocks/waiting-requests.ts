@@ -17,7 +17,7 @@ export class WaitingRequests {
   constructor(private readonly clock: Clock) {}
 
   /** Resolves with true when `work` settles, or with false if it times out behind the RPC provider's rate limit. */
-  isInTime(work: Promise<unknown>): Promise<boolean> {
+  awaitInTime(work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve) => {
       const wait = { since: this.clock.now(), end: (): void => resolve(false) };
       const ended = (): void => {

@@ -94,7 +94,7 @@ export class History {
   /** Prefetches new blocks from the PIR servers if the wallet is active. Call it periodically. */
   async followParties(latest: Block): Promise<void> {
     const { parties } = this.store;
-    return this.usage.isInUse && parties.areServed ? parties.follow(latest) : parties.rest();
+    return this.usage.isInUse && parties.areServed ? parties.follow(latest) : parties.stopFollowing();
   }
 
   /**

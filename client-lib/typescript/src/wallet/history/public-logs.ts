@@ -129,7 +129,7 @@ export class PublicLogs {
       search.finalized = (await this.upstream.finalized()) ?? lastCacheable;
     }
     const page = await this.pages.get(contract)!.first(this.uncachedPrefix(contract, range), end - range.first + 1);
-    const hashes = new Map(this.chain.knownFrom(latest.hash, MIN_DEPTH).map(({ number, hash }) => [number, hash]));
+    const hashes = new Map(this.chain.cachedAncestry(latest.hash, MIN_DEPTH).map(({ number, hash }) => [number, hash]));
     if (page.logs.some(({ number, blockHash }) => (hashes.get(number) ?? blockHash) !== blockHash)) {
       throw upstreamError('other', "has sent logs of another branch than the parties'");
     }

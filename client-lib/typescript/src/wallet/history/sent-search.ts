@@ -60,7 +60,7 @@ export class SentSearch {
     }
     // If the last searched block was reorged out, the search restarts up to 64 blocks earlier.
     const isOnChain =
-      store.chain.knownFrom(latest.hash, latest.number - searched.number + 1).at(-1)?.hash === searched.hash;
+      store.chain.cachedAncestry(latest.hash, latest.number - searched.number + 1).at(-1)?.hash === searched.hash;
     return store.isFollowed(latest, isOnChain ? searched.number : Math.max(since, searched.number - ALIGNED));
   }
 
@@ -135,7 +135,7 @@ export class SentSearch {
       return (await this.blocks.store.headerSinceSent(latest, number)).hash === hash;
     }
     // The block is too deep for a reorg, but a devnet may have been reset, so check it against cached headers.
-    const known = chain.knownFrom(latest.hash, latest.number - number + 1).at(-1);
+    const known = chain.cachedAncestry(latest.hash, latest.number - number + 1).at(-1);
     return known?.number !== number || known.hash === hash;
   }
 

@@ -1,5 +1,5 @@
 import type { Upstream } from '../blocks/upstream.js';
-import { late } from '../blocks/upstream-failure.js';
+import { rateLimitTimeout } from '../blocks/upstream-failure.js';
 import type { Method } from '../rpc/parameters.js';
 
 const HISTORY_METHODS = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|Logs|Filter)|feeHistory)/;
@@ -33,8 +33,8 @@ export function deadlineMethods(
         if (polls.set(filter, poll).size > MAX_OPEN_POLLS) {
           polls.delete(polls.keys().next().value);
         }
-        if (!(await requests.isInTime(poll.work))) {
-          throw late();
+        if (!(await requests.awaitInTime(poll.work))) {
+          throw rateLimitTimeout();
         }
         if (!poll.isTaken) {
           poll.isTaken = true;

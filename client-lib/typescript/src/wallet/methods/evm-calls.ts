@@ -6,7 +6,7 @@ import { type AccountLeaf, type Found, type Leaf, WARM_UP_OF } from '../evm/leav
 import type { NamedBlocks } from '../head/named-blocks.js';
 import { isCode } from '../state/leaf.js';
 import type { Reading } from '../state/reading.js';
-import type { Value } from '../state/state-cache.js';
+import type { Value } from '../state/value.js';
 import type { WarmUpRunner } from '../state/warm-up-runner.js';
 
 /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
@@ -21,7 +21,7 @@ export class EvmCalls implements WarmUpRunner {
 
   async answer(method: EvmMethod, parameters: readonly unknown[], block: Block, reading: Reading): Promise<unknown> {
     const header = await this.names.header(block);
-    const ancestors = this.names.chain.knownFrom(header.hash, MAX_ANCESTORS).map(({ parentHash }) => parentHash);
+    const ancestors = this.names.chain.cachedAncestry(header.hash, MAX_ANCESTORS).map(({ parentHash }) => parentHash);
     return this.evm.answer(method, parameters, { header, ancestors }, await callState(reading));
   }
 

@@ -10,7 +10,7 @@ import { type Method, requireAtMost } from '../rpc/parameters.js';
 import { ProviderError } from '../rpc/rpc-error.js';
 import type { PrivateState } from '../state/private-state.js';
 import type { Reading } from '../state/reading.js';
-import { hasLeftBlock } from '../state/wave-stream.js';
+import { isBlockUnavailable } from '../state/wave-stream.js';
 import { accountMethods, type Slots } from './account-methods.js';
 import type { EvmCalls } from './evm-calls.js';
 
@@ -47,7 +47,7 @@ export function stateMethods(
           if (error instanceof ProviderError) {
             requireFresh(chosen);
           }
-          if (!hasLeftBlock(error) || !namesLatest || attempt === reading.maxAttempts) {
+          if (!isBlockUnavailable(error) || !namesLatest || attempt === reading.maxAttempts) {
             throw error;
           }
         }

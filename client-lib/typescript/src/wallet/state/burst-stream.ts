@@ -17,7 +17,7 @@ import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode } from './shape.js';
 import type { StateCache } from './state-cache.js';
 import { type TrackKind, TRACKS } from './track.js';
-import { hasLeftBlock, MAX_CALLS, MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, tooManyReads, WaveStream } from './wave-stream.js';
+import { isBlockUnavailable, MAX_CALLS, MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, tooManyReads, WaveStream } from './wave-stream.js';
 import type { FilledWave, Waves } from './waves.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 
@@ -196,7 +196,7 @@ export class BurstStream extends WaveStream {
       this.onAnswered(burst, filled, await this.waves.send(burst.block, filled.wave));
     } catch (error) {
       const why = asFailure(error);
-      if (!hasLeftBlock(why) || !(await this.tryMoveToLatest(burst, why))) {
+      if (!isBlockUnavailable(why) || !(await this.tryMoveToLatest(burst, why))) {
         this.onRefused(burst, why);
       }
     }
@@ -245,7 +245,7 @@ export class BurstStream extends WaveStream {
     burst.recordOutcome('refused', this.clock.now());
     if (burst.hasExhaustedRetries) {
       // Report a non-retryable error: an automatic retry would show the server that a call was still waiting.
-      this.fail(burst, hasLeftBlock(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
+      this.fail(burst, isBlockUnavailable(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
     }
   }
 

@@ -13,7 +13,6 @@ import { accountOf, isCode } from './leaf.js';
 import type { PublicLeaves } from './public-leaves.js';
 import type { Value } from './value.js';
 
-export type { Value };
 export type Proof = Account | Slot;
 
 /** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */

@@ -6,7 +6,7 @@ import type { HeaderChain } from '../blocks/header-chain.js';
 import type { Parties } from '../head/parties.js';
 import type { Usage } from '../head/usage.js';
 import { type BlockWrites, ChangeListKeys, writesOfAccessList, writesOfChangeList } from './block-writes.js';
-import { type ListOutcome, missedList, outcomeOfDigests } from './list-outcome.js';
+import { type StateDiffOutcome, missedList, outcomeOfDigests } from './state-diff-outcome.js';
 import type { StateCache } from './state-cache.js';
 
 /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
@@ -24,7 +24,7 @@ const QUIET_BLOCKS = 64;
 export class StateDiffFollower {
   private readonly fetching = new Turns(1);
   private readonly keys = new ChangeListKeys();
-  private readonly reportedAt = new Map<ListOutcome, number>();
+  private readonly reportedAt = new Map<StateDiffOutcome, number>();
 
   /** @param report receives warnings for the user about missing or wrong state diffs */
   constructor(
@@ -83,7 +83,7 @@ export class StateDiffFollower {
     return true;
   }
 
-  private async fetch(header: BlockHeader): Promise<BlockWrites | ListOutcome> {
+  private async fetch(header: BlockHeader): Promise<BlockWrites | StateDiffOutcome> {
     const { parties, cache } = this;
     const isCommitted = this.hasCompleteAccessList(header);
     const digestProblem = isCommitted ? undefined : outcomeOfDigests(parties.changeListDigests(header));
@@ -98,7 +98,7 @@ export class StateDiffFollower {
    * Reports a missed state diff, with a rate limit. Stays silent if neither server offers diffs, as is normal for older
    * releases.
    */
-  private reportMiss(outcome: ListOutcome, number: number): void {
+  private reportMiss(outcome: StateDiffOutcome, number: number): void {
     const isUsual = outcome === 'unstated';
     if (!isUsual && number >= (this.reportedAt.get(outcome) ?? -Infinity) + QUIET_BLOCKS) {
       this.reportedAt.set(outcome, number);
@@ -111,7 +111,7 @@ export class StateDiffFollower {
    * bridge the gap.
    */
   private pathTo(block: Block): BlockHeader[] {
-    const headers = this.chain.knownFrom(block.hash, MAX_BLOCKS);
+    const headers = this.chain.cachedAncestry(block.hash, MAX_BLOCKS);
     const end = headers.findIndex(
       (header) => this.cache.has(header.hash) || !(this.takesChangeLists || this.hasCompleteAccessList(header)),
     );

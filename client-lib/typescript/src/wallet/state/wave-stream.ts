@@ -18,7 +18,7 @@ export const TIMEOUT_MESSAGE = 'The parties have not answered in time.';
  * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. Requests for
  * "latest" are then retried.
  */
-export function hasLeftBlock(error: unknown): boolean {
+export function isBlockUnavailable(error: unknown): boolean {
   return /^(EPOCH_REPLACED|EPOCH_OUTSIDE_WINDOW|PARTIES_DISAGREE)$/.test(asFailure(error).reason);
 }
 

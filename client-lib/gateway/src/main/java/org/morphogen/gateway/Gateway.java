@@ -33,7 +33,7 @@ import org.morphogen.gateway.methods.Subscriptions;
 import org.morphogen.gateway.rpc.JsonRpc;
 import org.morphogen.gateway.rpc.RpcCounts;
 import org.morphogen.gateway.rpc.RpcMethods;
-import org.morphogen.gateway.state.ListOutcome;
+import org.morphogen.gateway.state.StateDiffOutcome;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
@@ -102,11 +102,11 @@ public final class Gateway implements AutoCloseable {
                         asked -> asked.node().state().isAsking() ? 1 : 0)
                 .description("1 while a burst of reads, or a wave of cover traffic, is sent to the parties.")
                 .register(registry);
-        for (ListOutcome outcome : ListOutcome.values()) {
+        for (StateDiffOutcome outcome : StateDiffOutcome.values()) {
             FunctionCounter.builder(
                             "morphogen.gateway.lists",
                             wallet,
-                            of -> of.node().state().lists().count(outcome))
+                            of -> of.node().state().stateDiffs().count(outcome))
                     .description("Blocks whose access list or change list was wanted, by what came of it.")
                     .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                     .register(registry);

@@ -122,10 +122,10 @@ final class WalletNode implements AutoCloseable {
     }
 
     /** Updates cached state to the latest block from each block's state diff, if the wallet was used recently. */
-    void followLists() throws InterruptedException {
+    void followStateDiffs() throws InterruptedException {
         Optional<BlockInfo> latest = head.last();
         if (latest.isPresent()) {
-            state.lists().follow(latest.get());
+            state.stateDiffs().follow(latest.get());
         }
     }
 
@@ -141,7 +141,7 @@ final class WalletNode implements AutoCloseable {
      * In cover traffic mode: fetches new blocks and their state diffs from the PIR servers. The newest block may become
      * "latest" only after its state diff was fetched.
      */
-    CompletableFuture<Void> followUnder(CoverStream cover) throws InterruptedException {
+    CompletableFuture<Void> followWithCoverTraffic(CoverStream cover) throws InterruptedException {
         Optional<Head> newest = head.found();
         if (newest.isEmpty()) {
             return CompletableFuture.completedFuture(null);

@@ -157,7 +157,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
                 () -> Thread.sleep(cover.step(Thread.ofVirtual().name("wave")::start)));
         repeat("public-contracts", HEAD_POLL, cover::readPublicContracts);
         repeat("party-blocks", HEAD_POLL, () -> {
-            var _ = node.followUnder(cover);
+            var _ = node.followWithCoverTraffic(cover);
         });
     }
 
@@ -171,7 +171,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
             var _ = latest.await(HEAD_POLL);
             node.state().contracts().update();
         });
-        followHead("list-follower", ChainHead::last, node.state().lists()::follow);
+        followHead("list-follower", ChainHead::last, node.state().stateDiffs()::follow);
         // Wake the block fetcher at each new block, just like searches and subscriptions, which fetch blocks too.
         // Otherwise the fetch's timing would reveal whether one of them is open.
         HeadChanges newBlocks = new HeadChanges(node.head(), ChainHead::unheld);
@@ -180,7 +180,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
             var _ = node.followParties();
         });
         // After an idle period, fetch the missed state diffs as soon as the wallet is used, not only at the next block.
-        repeat("list-catch-up", HEAD_POLL, node::followLists);
+        repeat("list-catch-up", HEAD_POLL, node::followStateDiffs);
     }
 
     private void repeat(String name, Duration delay, PeriodicTask.Step step) {
@@ -212,11 +212,11 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         HeaderTrust trust = node.trust();
         return Stream.of(
                         List.of("By --chain-id, the chain is " + chain + ". Answers rest on the word of "
-                                + trust.whose() + "."),
+                                + trust.describeSources() + "."),
                         trust.caveats(),
                         List.of(node.cacheTrustDescription(), proxy().description(), settings.coverDescription()),
                         node.state().contracts().status().stream().toList(),
-                        node.state().lists().miss().stream().toList(),
+                        node.state().stateDiffs().miss().stream().toList(),
                         node.state().suspectContracts(),
                         LogContract.caveats(settings.limits()),
                         settings.limitations(parties.chain().servesBlocks()))

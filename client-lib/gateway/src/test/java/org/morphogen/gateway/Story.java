@@ -238,7 +238,7 @@ final class Story implements AutoCloseable {
             case "problem" ->
                 assertThat(wallet.state()
                                 .problem()
-                                .or(wallet.state().lists()::miss)
+                                .or(wallet.state().stateDiffs()::miss)
                                 .or(wallet.state().contracts()::status))
                         .get()
                         .asString()
@@ -335,10 +335,10 @@ final class Story implements AutoCloseable {
     private void followParties() {
         try {
             if (wallet.state().cover().isPresent()) {
-                followUnder(wallet.state().cover().get());
+                followWithCoverTraffic(wallet.state().cover().get());
                 return;
             }
-            wallet.followLists();
+            wallet.followStateDiffs();
             wallet.state().contracts().update();
             wallet.followParties().join();
         } catch (InterruptedException e) {
@@ -346,12 +346,12 @@ final class Story implements AutoCloseable {
         }
     }
 
-    private void followUnder(CoverStream cover) throws InterruptedException {
+    private void followWithCoverTraffic(CoverStream cover) throws InterruptedException {
         boolean isFirst = wallet.head().last().isEmpty();
         if (isFirst) {
             millis.addAndGet(cover.step(this::fly).toMillis());
         }
-        wallet.followUnder(cover).join();
+        wallet.followWithCoverTraffic(cover).join();
         if (isFirst) {
             var _ = cover.step(this::fly);
         }

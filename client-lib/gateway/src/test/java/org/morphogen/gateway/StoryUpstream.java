@@ -113,7 +113,7 @@ final class StoryUpstream implements Upstream.Node {
         if (error.has("status") || error.has("code")) {
             failure.with(UpstreamFailure.STATUS, error.path("status").asText("200"))
                     .with(UpstreamFailure.CODE, error.path("code").asText())
-                    .with(UpstreamFailure.WORDS, words);
+                    .with(UpstreamFailure.MESSAGE, words);
         }
         return Optional.ofNullable(error.get("retryAfter"))
                 .map(seconds -> failure.with(UpstreamFailure.RETRY_AFTER, Long.toString(1000 * seconds.asLong())))

@@ -177,7 +177,7 @@ final class StateQuery {
         }
         try (EthereumNodeClient gateway = new EthereumNodeClient(check, nodes)) {
             return new BalanceCheck(gateway, block.asOf().block().hash())
-                    .said(named.stream().map(NamedToken::token).toList(), holders);
+                    .callBalanceOf(named.stream().map(NamedToken::token).toList(), holders);
         }
     }
 

@@ -76,14 +76,14 @@ public final class HeaderChain {
     }
 
     /** Returns the cached headers of a block and its ancestors, newest first, up to the first cache miss. */
-    public Stream<BlockHeader> knownFrom(Bytes32 hash) {
+    public Stream<BlockHeader> cachedAncestry(Bytes32 hash) {
         return Stream.iterate(known(hash), Optional::isPresent, child -> child.flatMap(one -> known(one.parentHash())))
                 .flatMap(Optional::stream);
     }
 
     /** Returns whether cached headers prove that the second block is {@code later} itself or one of its ancestors. */
     public boolean descendsFrom(BlockInfo later, BlockInfo earlier) {
-        return knownFrom(later.hash())
+        return cachedAncestry(later.hash())
                 .takeWhile(header -> header.block().number() >= earlier.number())
                 .anyMatch(header -> header.block().equals(earlier));
     }
@@ -179,7 +179,7 @@ public final class HeaderChain {
 
     /** Fetches the uncached headers back to block {@code first} from the PIR servers, as far as they have them. */
     synchronized void fetchFromParties(BlockInfo newest, long first) {
-        Optional<BlockHeader> oldest = knownFrom(newest.hash())
+        Optional<BlockHeader> oldest = cachedAncestry(newest.hash())
                 .takeWhile(header -> header.block().number() >= first)
                 .reduce((_, earlier) -> earlier)
                 .filter(header -> header.block().number() > Math.max(0, first));

@@ -118,7 +118,7 @@ public final class PartyBlocks {
     }
 
     /** Resets the prefetch window because the wallet is idle. Blocks produced while it is idle are not backfilled. */
-    public synchronized void rest() {
+    public synchronized void stopFollowing() {
         first = Long.MAX_VALUE;
     }
 

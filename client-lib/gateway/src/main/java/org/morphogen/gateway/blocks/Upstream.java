@@ -173,11 +173,11 @@ public final class Upstream {
                 }
             }
         }
-        throw late();
+        throw rateLimitTimeout();
     }
 
     /** Returns the error for a request that has timed out waiting for the upstream RPC provider's rate limit. */
-    static RpcError late() {
+    static RpcError rateLimitTimeout() {
         return UpstreamFailure.RATE_LIMIT.error("It refuses calls as too many.");
     }
 

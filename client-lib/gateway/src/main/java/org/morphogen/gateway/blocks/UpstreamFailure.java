@@ -26,7 +26,7 @@ public enum UpstreamFailure {
     /** Key in {@link MorphogenException#facts}: the JSON-RPC error code. */
     public static final String CODE = "code";
     /** Key in {@link MorphogenException#facts}: the JSON-RPC error message. */
-    public static final String WORDS = "words";
+    public static final String MESSAGE = "words";
     /** Key in {@link MorphogenException#facts}: the Retry-After header, in milliseconds. */
     public static final String RETRY_AFTER = "retryAfterMillis";
     /**
@@ -67,7 +67,7 @@ public enum UpstreamFailure {
         }
         String status = facts.getOrDefault(STATUS, "");
         String code = facts.getOrDefault(CODE, "");
-        String words = facts.getOrDefault(WORDS, "");
+        String words = facts.getOrDefault(MESSAGE, "");
         boolean isSearch = method.equals("eth_getLogs");
         if (status.equals("429") || code.equals("429") || (status.equals("503") && facts.containsKey(RETRY_AFTER))) {
             return RATE_LIMIT;

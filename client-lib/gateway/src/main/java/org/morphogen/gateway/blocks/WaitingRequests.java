@@ -27,7 +27,7 @@ public final class WaitingRequests {
         /** Returns the task's result or rethrows its exception. Throws a rate-limit error if the wait has timed out. */
         public T get() throws InterruptedException {
             if (!isInTime) {
-                throw Upstream.late();
+                throw Upstream.rateLimitTimeout();
             }
             return SharedFetches.await(work);
         }

@@ -184,7 +184,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
                 .with(
                         UpstreamFailure.CODE,
                         error.path("code").isInt() ? error.path("code").asText() : "")
-                .with(UpstreamFailure.WORDS, PrintableText.of(words, MAX_REASON_CHARS));
+                .with(UpstreamFailure.MESSAGE, PrintableText.of(words, MAX_REASON_CHARS));
         return status.retryAfter(Instant.now())
                 .map(pause -> failure.with(UpstreamFailure.RETRY_AFTER, Long.toString(pause.toMillis())))
                 .orElse(failure);

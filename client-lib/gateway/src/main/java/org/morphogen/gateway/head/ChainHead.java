@@ -266,7 +266,7 @@ public final class ChainHead {
         return live.head()
                 .map(head -> head.newest().number())
                 .filter(number -> trust.hasSources() && live.partiesNumber() - number >= blocks)
-                .map(number -> "The source of headers, " + trust.whose() + ", has fallen behind: it is at block "
+                .map(number -> "The source of headers, " + trust.describeSources() + ", has fallen behind: it is at block "
                         + number + ", the parties at " + live.partiesNumber() + ".");
     }
 

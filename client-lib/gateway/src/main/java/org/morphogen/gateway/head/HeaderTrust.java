@@ -47,7 +47,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /** Names who is trusted for the canonical chain, as a noun phrase for messages to the user. */
-    public String whose() {
+    public String describeSources() {
         return sources.isEmpty()
                 ? "both parties, who could lie together"
                 : sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));

@@ -97,7 +97,7 @@ public final class History {
         if (usage.isInUse() && blocks.store().areFromParties()) {
             return blocks.store().parties().follow(latest);
         }
-        blocks.store().parties().rest();
+        blocks.store().parties().stopFollowing();
         return CompletableFuture.completedFuture(null);
     }
 

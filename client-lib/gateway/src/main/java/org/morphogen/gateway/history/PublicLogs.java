@@ -179,7 +179,7 @@ public final class PublicLogs {
         }
 
         private void requireOnChain(LogCache.Page page) {
-            Map<Long, Bytes32> hashes = chain.knownFrom(latest.hash())
+            Map<Long, Bytes32> hashes = chain.cachedAncestry(latest.hash())
                     .limit(MIN_DEPTH)
                     .collect(Collectors.toMap(
                             one -> one.block().number(), one -> one.block().hash()));

@@ -165,7 +165,7 @@ final class SentSearch {
         }
         // The block is too deep for a reorg, but a devnet may have been reset, so check it against cached headers.
         return store.chain()
-                .knownFrom(latest.hash())
+                .cachedAncestry(latest.hash())
                 .filter(header -> header.block().number() == block.number())
                 .limit(1)
                 .allMatch(header -> header.block().equals(block));

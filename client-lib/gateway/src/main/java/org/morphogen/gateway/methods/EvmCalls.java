@@ -37,7 +37,7 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
             throws InterruptedException {
         List<BlockHeader> headers = new ArrayList<>(List.of(names.header(block)));
         names.chain()
-                .knownFrom(headers.getFirst().parentHash())
+                .cachedAncestry(headers.getFirst().parentHash())
                 .limit(MAX_ANCESTORS - 1)
                 .forEach(headers::add);
         JsonNode values = parameters.values().isArray() ? parameters.values() : JSON.arrayNode();

@@ -115,7 +115,7 @@ public final class StateMethods implements RpcMethods {
                     chosen.requireFresh();
                     throw e;
                 } catch (MorphogenException e) {
-                    if (!PrivateState.hasLeftBlock(e) || !namesLatest || attempt == reading.maxAttempts()) {
+                    if (!PrivateState.isBlockUnavailable(e) || !namesLatest || attempt == reading.maxAttempts()) {
                         throw e;
                     }
                 }

@@ -240,7 +240,7 @@ public final class BurstStream extends WaveStream {
             long now = clock.getAsLong();
             change(() -> onAnswered(burst, filled, proven, now));
         } catch (MorphogenException e) {
-            if (!PrivateState.hasLeftBlock(e) || !tryMoveToLatest(burst, e)) {
+            if (!PrivateState.isBlockUnavailable(e) || !tryMoveToLatest(burst, e)) {
                 change(() -> onRefused(burst, e));
             }
         } catch (RuntimeException e) {
@@ -292,7 +292,7 @@ public final class BurstStream extends WaveStream {
         burst.recordOutcome(Burst.Outcome.REFUSED, clock.getAsLong());
         if (burst.hasExhaustedRetries()) {
             // Report a non-retryable error: an automatic retry would show the server that a call was still waiting.
-            boolean isRetried = PrivateState.hasLeftBlock(why);
+            boolean isRetried = PrivateState.isBlockUnavailable(why);
             fail(burst, isRetried ? FailureReason.UNAVAILABLE.because(String.valueOf(why.getMessage())) : why);
         }
     }

@@ -96,7 +96,7 @@ public final class PrivateState implements AutoCloseable {
      * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. Requests for
      * "latest" are then retried.
      */
-    public static boolean hasLeftBlock(MorphogenException failure) {
+    public static boolean isBlockUnavailable(MorphogenException failure) {
         return LEFT_BLOCK.contains(failure.reason());
     }
 
@@ -115,7 +115,7 @@ public final class PrivateState implements AutoCloseable {
         return contracts;
     }
 
-    public StateDiffFollower lists() {
+    public StateDiffFollower stateDiffs() {
         return stateDiffs;
     }
 

@@ -35,20 +35,20 @@ public final class StateDiffFollower {
     private final CodeStore codes;
     private final Usage usage;
     private final BlockWrites.Keys keys = new BlockWrites.Keys();
-    private final AtomicLongMap<ListOutcome> counts = AtomicLongMap.create();
+    private final AtomicLongMap<StateDiffOutcome> counts = AtomicLongMap.create();
     private final ReentrantLock fetching = new ReentrantLock();
     private final boolean trustsChangeLists;
 
     private volatile boolean hasSeenForgery;
     private volatile Optional<Miss> lastMiss = Optional.empty();
 
-    private record Fetched(BlockHeader header, ListOutcome outcome, Optional<BlockWrites> writes) {
+    private record Fetched(BlockHeader header, StateDiffOutcome outcome, Optional<BlockWrites> writes) {
         static Fetched of(BlockHeader header, Optional<BlockWrites> writes) {
-            return new Fetched(header, writes.isPresent() ? ListOutcome.FOLLOWED : ListOutcome.NOT_SENT, writes);
+            return new Fetched(header, writes.isPresent() ? StateDiffOutcome.FOLLOWED : StateDiffOutcome.NOT_SENT, writes);
         }
     }
 
-    private record Miss(ListOutcome outcome, long block) {}
+    private record Miss(StateDiffOutcome outcome, long block) {}
 
     StateDiffFollower(
             Parties parties,
@@ -99,12 +99,12 @@ public final class StateDiffFollower {
             }
             BlockInfo block = header.block();
             List<Optional<Bytes32>> digests = parties.changeListDigests(block);
-            return ListOutcome.ofDigests(digests.getFirst(), digests.getLast())
+            return StateDiffOutcome.ofDigests(digests.getFirst(), digests.getLast())
                     .map(digestProblem -> new Fetched(header, digestProblem, Optional.empty()))
                     .orElseGet(() -> Fetched.of(
                             header, parties.changeList(block).map(rlp -> BlockWrites.ofChangeList(rlp, block, keys))));
         } catch (RlpException e) {
-            return new Fetched(header, ListOutcome.UNREADABLE, Optional.empty());
+            return new Fetched(header, StateDiffOutcome.UNREADABLE, Optional.empty());
         } catch (MorphogenException e) {
             return Fetched.of(header, Optional.empty());
         }
@@ -131,7 +131,7 @@ public final class StateDiffFollower {
     }
 
     /** Returns how many attempts to fetch a block's state diff had this outcome. */
-    public long count(ListOutcome outcome) {
+    public long count(StateDiffOutcome outcome) {
         return counts.get(outcome);
     }
 
@@ -159,7 +159,7 @@ public final class StateDiffFollower {
      */
     private List<BlockHeader> pathTo(BlockInfo block) {
         boolean takesChangeLists = trustsChangeLists && !hasSeenForgery;
-        List<BlockHeader> path = chain.knownFrom(block.hash())
+        List<BlockHeader> path = chain.cachedAncestry(block.hash())
                 .limit(MAX_BLOCKS)
                 .takeWhile(header -> !cache.has(header.block().hash()) && (takesChangeLists || hasCompleteAccessList(header)))
                 .toList()

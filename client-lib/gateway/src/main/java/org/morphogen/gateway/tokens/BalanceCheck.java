@@ -32,10 +32,10 @@ public final class BalanceCheck {
      * Calls {@code balanceOf} for every token and holder, and returns the results by token, then holder; empty where a
      * call failed. It never stops early, so that the traffic reveals nothing about the results.
      */
-    public List<List<Optional<BigInteger>>> said(List<Token> tokens, List<Address> holders) {
+    public List<List<Optional<BigInteger>>> callBalanceOf(List<Token> tokens, List<Address> holders) {
         return tokens.stream()
                 .map(token ->
-                        holders.stream().map(holder -> said(token, holder)).toList())
+                        holders.stream().map(holder -> callBalanceOf(token, holder)).toList())
                 .toList();
     }
 
@@ -55,7 +55,7 @@ public final class BalanceCheck {
         }
     }
 
-    private Optional<BigInteger> said(Token token, Address holder) {
+    private Optional<BigInteger> callBalanceOf(Token token, Address holder) {
         try {
             String word = node.call(
                             "eth_call",

@@ -61,7 +61,7 @@ class PublicLogsTest {
             throw FailureReason.UNAVAILABLE
                     .because("No.")
                     .with(UpstreamFailure.STATUS, "400")
-                    .with(UpstreamFailure.WORDS, "block range is too wide");
+                    .with(UpstreamFailure.MESSAGE, "block range is too wide");
         }
         pages.add(page);
         ArrayNode logs = JSON.createArrayNode();

@@ -13,13 +13,13 @@ const CAUSES = {
  * Why a block's state diff could not be applied. It depends only on the servers and the chain, so it is safe to
  * display.
  */
-export type ListOutcome = keyof typeof CAUSES;
+export type StateDiffOutcome = keyof typeof CAUSES;
 
 /**
  * Compares the digests that the two PIR servers announce for a block's state diff. Returns the problem if one is
  * missing or they differ.
  */
-export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): ListOutcome | undefined {
+export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): StateDiffOutcome | undefined {
   if (zero === undefined) {
     return one === undefined ? 'unstated' : 'unstated by party 0';
   }
@@ -30,7 +30,7 @@ export function outcomeOfDigests([zero, one]: readonly (string | undefined)[]): 
 }
 
 /** Returns the warning for the user about a block whose state diff could not be applied. */
-export function missedList(outcome: ListOutcome, block: number): MorphogenError {
+export function missedList(outcome: StateDiffOutcome, block: number): MorphogenError {
   return new MorphogenError(
     outcome === 'digests differ' ? 'PARTIES_DISAGREE' : 'UNAVAILABLE',
     `${CAUSES[outcome]} of block ${block}, so values are looked up anew, which costs time and traffic. If that lasts, ` +

@@ -7,7 +7,7 @@ import org.morphogen.hash.Bytes32;
  * The result of fetching a block's state diff. It depends only on the servers and the chain, so status pages and
  * metrics may show it.
  */
-public enum ListOutcome {
+public enum StateDiffOutcome {
     FOLLOWED(""),
     /** Neither PIR server announces a state diff for the block, for example because both run an older release. */
     UNSTATED("Neither party states a change list"),
@@ -19,7 +19,7 @@ public enum ListOutcome {
 
     private final String cause;
 
-    ListOutcome(String cause) {
+    StateDiffOutcome(String cause) {
         this.cause = cause;
     }
 
@@ -27,7 +27,7 @@ public enum ListOutcome {
      * Compares the digests that the two PIR servers announce for a block's state diff. Returns the problem if one is
      * missing or they differ.
      */
-    static Optional<ListOutcome> ofDigests(Optional<Bytes32> zero, Optional<Bytes32> one) {
+    static Optional<StateDiffOutcome> ofDigests(Optional<Bytes32> zero, Optional<Bytes32> one) {
         if (zero.isEmpty()) {
             return Optional.of(one.isEmpty() ? UNSTATED : UNSTATED_BY_PARTY_0);
         }
