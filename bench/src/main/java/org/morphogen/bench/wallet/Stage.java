@@ -15,8 +15,7 @@ import org.morphogen.coordinator.feed.account.SlotChange;
  * @param settings the client settings that lead to the parties, through the meter
  * @param timeout how long a request may take
  */
-record Stage(
-        Path folder, Path settings, FollowChainBench parties, Meter meter, Portfolio portfolio, Duration timeout) {
+record Stage(Path folder, Path settings, FollowChainBench parties, Meter meter, Portfolio portfolio, Duration timeout) {
     private static final int CHANGED_ACCOUNTS = 100;
     private static final int CHANGED_SLOTS = 200;
     private static final String EVM_SCRIPTS = "evm-*.mjs";

@@ -23,7 +23,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
 

@@ -67,7 +67,8 @@ public final class SnapshotCommand {
                             names = "--load",
                             paramLabel = "FACTOR",
                             defaultValue = "0.90",
-                            description = "Keys per row in tables of your own, from 0.50 to 0.915. Default: ${DEFAULT-VALUE}.")
+                            description =
+                                    "Keys per row in tables of your own, from 0.50 to 0.915. Default: ${DEFAULT-VALUE}.")
                     double load,
             @Option(
                             names = "--chunk-rows",
@@ -93,9 +94,13 @@ public final class SnapshotCommand {
                             fallbackValue = "" + Manifest.DEFAULT_LOAD_CHECK_BLOCKS,
                             description =
                                     "Also renew when a table is nearly full, checked every N blocks. Servers and Java clients"
-                    + " before 0.4.0 cannot read such a snapshot. Default: off; without N, ${FALLBACK-VALUE}.")
+                                            + " before 0.4.0 cannot read such a snapshot. Default: off; without N, ${FALLBACK-VALUE}.")
                     Optional<Long> loadCheckBlocks,
-            @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+            @Option(
+                            names = "--output",
+                            defaultValue = "text",
+                            paramLabel = "FORMAT",
+                            description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
                     OutputFormat output,
             @ArgGroup(exclusive = false, multiplicity = "0..*", heading = "For each table of your own:%n")
                     List<TableOptions> tables) {
@@ -121,7 +126,11 @@ public final class SnapshotCommand {
     @Command(name = "inspect", mixinStandardHelpOptions = true, description = "Show what a snapshot holds.")
     int inspect(
             @Parameters(paramLabel = "DIR", description = "The snapshot's folder.") Path folder,
-            @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+            @Option(
+                            names = "--output",
+                            defaultValue = "text",
+                            paramLabel = "FORMAT",
+                            description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
                     OutputFormat output) {
         show(SnapshotDirectory.open(folder), output);
         return ExitCode.OK;

@@ -40,10 +40,17 @@ final class SnapshotFetchCommand implements Callable<Integer> {
             description = "The snapshot's digest, as 'snapshot inspect' shows it to its maker.")
     private String digest = "";
 
-    @Option(names = "--connections", paramLabel = "N", description = "Files to fetch at a time. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "Files to fetch at a time. Default: ${DEFAULT-VALUE}.")
     private int connections = 4;
 
-    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            paramLabel = "FORMAT",
+            description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Spec

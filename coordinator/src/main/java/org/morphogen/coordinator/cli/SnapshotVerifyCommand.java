@@ -35,11 +35,14 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
     @Option(
             names = "--work",
             paramLabel = "DIR",
-            description =
-                    "Scratch folder, for up to half of the snapshot's size. Default: beside the snapshot.")
+            description = "Scratch folder, for up to half of the snapshot's size. Default: beside the snapshot.")
     private Optional<Path> work = Optional.empty();
 
-    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            paramLabel = "FORMAT",
+            description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Spec

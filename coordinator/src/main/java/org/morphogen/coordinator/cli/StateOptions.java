@@ -57,10 +57,7 @@ final class StateOptions {
     @Option(names = "--block-hash", paramLabel = "HASH", description = "Its hash.")
     private Optional<String> hash = Optional.empty();
 
-    @Option(
-            names = "--state-root",
-            paramLabel = "HASH",
-            description = "Its state root; compared with that of --state.")
+    @Option(names = "--state-root", paramLabel = "HASH", description = "Its state root; compared with that of --state.")
     private Optional<String> stateRoot = Optional.empty();
 
     /** Returns where the state comes from, if the snapshot is to have one. */

@@ -15,7 +15,7 @@ import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 
 /** Compares the views of both parties as a client does, since every lookup needs both. */
 record OtherPartyCheck(ObservedParty party) {

@@ -12,7 +12,7 @@ import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyWarning;
 import org.morphogen.protocol.v1.ProbeCoverage;
 import org.morphogen.protocol.v1.Problem;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 
 /** The metrics of one coordinator; docs/operating/monitoring.md lists them. Thread-safe. */
 public final class PartyMetrics {

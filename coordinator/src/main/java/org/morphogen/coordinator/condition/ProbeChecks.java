@@ -13,7 +13,7 @@ import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 
 /** Turns what the probes have found at this party into problems, and says how far they back a "yes". Stateless. */
 final class ProbeChecks {

@@ -38,8 +38,8 @@ public final class CertificatesCommand {
             description = {
                 "Make certificates.",
                 "Write NAME.pem and NAME.key for each, for processes NAME-zookeeper.pem, and"
-                    + " authority.pem, which is what 'tls.trusted' and 'tls.members' name. Keep authority.key"
-                    + " where nobody else can read it.",
+                        + " authority.pem, which is what 'tls.trusted' and 'tls.members' name. Keep authority.key"
+                        + " where nobody else can read it.",
                 "What is there already stays, unless its role or hosts have changed."
             },
             mixinStandardHelpOptions = true)

@@ -8,9 +8,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "coordinator", description = "Run a coordinator, which follows the chain and manages nodes.", mixinStandardHelpOptions = true)
+@Command(
+        name = "coordinator",
+        description = "Run a coordinator, which follows the chain and manages nodes.",
+        mixinStandardHelpOptions = true)
 final class CoordinatorCommand implements Callable<Integer> {
-    @Option(names = "--config", required = true, paramLabel = "FILE", description = "Settings, YAML; see 'morphogen settings coordinator'.")
+    @Option(
+            names = "--config",
+            required = true,
+            paramLabel = "FILE",
+            description = "Settings, YAML; see 'morphogen settings coordinator'.")
     private Path config = Path.of("");
 
     @Mixin

@@ -107,15 +107,13 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--headers",
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
-            description =
-                    "Accept only blocks that this execution client of your own has. Default: trust the blocks"
+            description = "Accept only blocks that this execution client of your own has. Default: trust the blocks"
                     + " on which both parties agree.")
     private @Nullable URI headers;
 
     @Option(
             names = "--trust-change-lists",
-            description =
-                    "With --headers or --consensus, still refresh without lookups on a chain without block"
+            description = "With --headers or --consensus, still refresh without lookups on a chain without block"
                     + " access lists. Both parties together could then forge a value.")
     private boolean trustsChangeLists;
 
@@ -139,24 +137,21 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--consensus",
             converter = NodeUrlConverter.class,
             paramLabel = "URL",
-            description =
-                    "Accept only blocks that the light client Helios has verified with this consensus client."
+            description = "Accept only blocks that the light client Helios has verified with this consensus client."
                     + " Mainnet only.")
     private @Nullable URI consensus;
 
     @Option(
             names = "--checkpoint",
             paramLabel = "ROOT",
-            description =
-                    "Finalized checkpoint root of the last two weeks at which Helios starts. Default: that of"
+            description = "Finalized checkpoint root of the last two weeks at which Helios starts. Default: that of"
                     + " the previous run, or else the consensus client's, which is then trusted.")
     private @Nullable String checkpoint;
 
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description =
-                    "Folder for your transactions, cached reads, contract code and Helios. Default:"
+            description = "Folder for your transactions, cached reads, contract code and Helios. Default:"
                     + " ${DEFAULT-VALUE}.")
     private Path folder = Path.of(System.getProperty("user.home"), ".cache", "morphogen");
 
@@ -164,16 +159,14 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--refresh",
             defaultValue = "0",
             paramLabel = "SECONDS",
-            description =
-                    "Advance 'latest' at most once per interval, which saves reads; 0 advances it with every"
+            description = "Advance 'latest' at most once per interval, which saves reads; 0 advances it with every"
                     + " block. Default: ${DEFAULT-VALUE}.")
     private int refresh;
 
     @Option(
             names = "--cover",
             paramLabel = "SECONDS",
-            description =
-                    "Send cover traffic: one wave of lookups per interval, from 1 to 60 seconds, so that the"
+            description = "Send cover traffic: one wave of lookups per interval, from 1 to 60 seconds, so that the"
                     + " parties do not see when you read. Each wave takes some 2 MB, reads are slow, 'latest'"
                     + " advances with every 16th wave, and --upstream is refused.")
     private @Nullable Integer cover;
@@ -195,16 +188,14 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--history-blocks",
             paramLabel = "N",
-            description =
-                    "Number of past blocks that can be verified by their parent hashes; --headers lifts this"
+            description = "Number of past blocks that can be verified by their parent hashes; --headers lifts this"
                     + " limit. Default: ${DEFAULT-VALUE}.")
     private int historyBlocks = HistoryLimits.USUAL.historyBlocks();
 
     @Option(
             names = "--public-contracts",
             paramLabel = "FILE",
-            description =
-                    "Contracts whose code is read in the clear, which is much faster: a Token List, CSV, or"
+            description = "Contracts whose code is read in the clear, which is much faster: a Token List, CSV, or"
                     + " one address per line. The parties see these contracts, so take a file that many use."
                     + " 'none' turns this off. Repeatable. Default: 'default', the built-in contracts for"
                     + " mainnet.")
@@ -224,8 +215,7 @@ final class GatewayCommand implements Callable<Integer> {
     @Option(
             names = "--fork",
             paramLabel = "NAME",
-            description =
-                    "Fork whose rules calls follow, such as prague. Default: the newest that fits the block's"
+            description = "Fork whose rules calls follow, such as prague. Default: the newest that fits the block's"
                     + " header and time.")
     private @Nullable String fork;
 

@@ -11,9 +11,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "node", description = "Run a shard node, which answers PIR queries from memory.", mixinStandardHelpOptions = true)
+@Command(
+        name = "node",
+        description = "Run a shard node, which answers PIR queries from memory.",
+        mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
-    @Option(names = "--config", required = true, paramLabel = "FILE", description = "Settings, YAML; see 'morphogen settings node'.")
+    @Option(
+            names = "--config",
+            required = true,
+            paramLabel = "FILE",
+            description = "Settings, YAML; see 'morphogen settings node'.")
     private Path config = Path.of("");
 
     @Option(

@@ -14,7 +14,7 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.snapshot.BlockInfo;
 
 /**

@@ -68,7 +68,11 @@ final class ProbeCommand implements Callable<Integer> {
             description = "With --listen: the pause between two reads. Default: ${DEFAULT-VALUE}.")
     private int everySeconds;
 
-    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            paramLabel = "FORMAT",
+            description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Mixin

@@ -56,7 +56,11 @@ final class QueryCommand implements Callable<Integer> {
             description = "Block whose state to read. Default: the newest that both parties have.")
     private @Nullable String block;
 
-    @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            paramLabel = "FORMAT",
+            description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
     private OutputFormat output = OutputFormat.TEXT;
 
     @Parameters(
@@ -126,7 +130,11 @@ final class QueryCommand implements Callable<Integer> {
 
     /** The options that name the parties' coordinators: a settings file, or one endpoint for each party. */
     static final class Parties {
-        @Option(names = "--config", required = true, paramLabel = "FILE", description = "Settings, YAML; see 'morphogen settings client'.")
+        @Option(
+                names = "--config",
+                required = true,
+                paramLabel = "FILE",
+                description = "Settings, YAML; see 'morphogen settings client'.")
         private @Nullable Path config;
 
         @ArgGroup(exclusive = false)

@@ -62,12 +62,15 @@ final class RoundCommand {
         @Option(
                 names = "--secret",
                 paramLabel = "FILE",
-                description =
-                        "File with the participants' shared secret, 64 hex digits. Without it, whoever guesses a"
-                    + " key can read its value.")
+                description = "File with the participants' shared secret, 64 hex digits. Without it, whoever guesses a"
+                        + " key can read its value.")
         private @Nullable Path secret;
 
-        @Option(names = "--output", defaultValue = "text", paramLabel = "FORMAT", description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
+        @Option(
+                names = "--output",
+                defaultValue = "text",
+                paramLabel = "FORMAT",
+                description = "Output format: text or json. Default: ${DEFAULT-VALUE}.")
         private OutputFormat output = OutputFormat.TEXT;
 
         private <T> T with(Function<Rounds, T> work) {

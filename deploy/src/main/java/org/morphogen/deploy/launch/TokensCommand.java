@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code morphogen tokens}: where tokens keep balances. */
 @Command(
         name = "tokens",
-        description =
-                "Find a token's balance slot, for 'query --token'.",
+        description = "Find a token's balance slot, for 'query --token'.",
         mixinStandardHelpOptions = true)
 final class TokensCommand {
     @Spec

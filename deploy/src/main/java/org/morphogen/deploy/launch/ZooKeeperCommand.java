@@ -12,16 +12,25 @@ import picocli.CommandLine.Option;
 /** The command {@code morphogen zookeeper}: runs one standalone ZooKeeper server, for a party on one machine. */
 @Command(
         name = "zookeeper",
-        description = {"Run one ZooKeeper server for a party on one machine.", "Larger parties run their own ensemble."},
+        description = {"Run one ZooKeeper server for a party on one machine.", "Larger parties run their own ensemble."
+        },
         mixinStandardHelpOptions = true)
 final class ZooKeeperCommand implements Callable<Integer> {
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "Data folder; created if missing.")
     private Path data = Path.of("");
 
-    @Option(names = "--listen", defaultValue = "127.0.0.1:2181", paramLabel = "HOST:PORT", description = "Where to listen. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--listen",
+            defaultValue = "127.0.0.1:2181",
+            paramLabel = "HOST:PORT",
+            description = "Where to listen. Default: ${DEFAULT-VALUE}.")
     private String listen = "";
 
-    @Option(names = "--tick", defaultValue = "1000", paramLabel = "MILLISECONDS", description = "Tick in milliseconds. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--tick",
+            defaultValue = "1000",
+            paramLabel = "MILLISECONDS",
+            description = "Tick in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int tickMillis;
 
     @Mixin

@@ -125,7 +125,8 @@ public final class BlockStore {
         return inRange(newest, wanted, bodies);
     }
 
-    private <T> List<T> inRange(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher) throws InterruptedException {
+    private <T> List<T> inRange(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher)
+            throws InterruptedException {
         return outcomes(newest, wanted, fetcher).stream().map(Outcome::get).toList();
     }
 
@@ -137,7 +138,8 @@ public final class BlockStore {
     private <T> List<Outcome<T>> outcomes(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher)
             throws InterruptedException {
         List<BlockHeader> wantedHeaders = chain.headers(newest, wanted);
-        boolean isCached = upstream.isRecent(wanted.first()) && wantedHeaders.stream().allMatch(fetcher::isCached);
+        boolean isCached =
+                upstream.isRecent(wanted.first()) && wantedHeaders.stream().allMatch(fetcher::isCached);
         if (isCached || wanted.first() > newest.number() - SINGLY_FETCHED_BLOCKS) {
             return Upstream.forAll(wantedHeaders, header -> outcome(header, fetcher));
         }
@@ -203,7 +205,8 @@ public final class BlockStore {
     }
 
     private static Stream<BlockInfo> blocksWith(Bytes32 transaction, Stream<Index> candidates) {
-        return candidates.filter(index -> index.transactions().contains(transaction))
+        return candidates
+                .filter(index -> index.transactions().contains(transaction))
                 .map(Index::block);
     }
 }

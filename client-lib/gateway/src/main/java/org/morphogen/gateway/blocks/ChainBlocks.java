@@ -63,7 +63,9 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /** Returns the canonical block with this number. */
     public VerifiedBlock block(BlockInfo latest, long number) throws InterruptedException {
-        return isFromParties(latest, number) ? blockWithReceipts(latest, number).block() : store().block(latest, number);
+        return isFromParties(latest, number)
+                ? blockWithReceipts(latest, number).block()
+                : store().block(latest, number);
     }
 
     /**

@@ -45,7 +45,9 @@ public final class Fees {
         BlockInfo newest = latest.block();
         Optional<BigInteger> known = tips.find(newest.hash());
         BlockRange range = new BlockRange(Math.max(1, newest.number() - GasPriceOracle.BLOCKS + 1), newest.number());
-        return known.isPresent() ? known.get() : tips.add(newest.hash(), GasPriceOracle.suggestedTip(blocksOf(newest, range)));
+        return known.isPresent()
+                ? known.get()
+                : tips.add(newest.hash(), GasPriceOracle.suggestedTip(blocksOf(newest, range)));
     }
 
     /** Answers eth_gasPrice. */

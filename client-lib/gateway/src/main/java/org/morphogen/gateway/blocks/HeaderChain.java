@@ -165,7 +165,9 @@ public final class HeaderChain {
                 at = new Link(at.number() - BlockRange.ALIGNED, skip.get());
                 continue;
             }
-            if (!hasCoverTraffic && known(at.hash()).isEmpty() && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
+            if (!hasCoverTraffic
+                    && known(at.hash()).isEmpty()
+                    && newest.number() - at.number() < PartyBlocks.MAX_SUFFIX) {
                 fetchFromParties(newest, newest.number() - PartyBlocks.MAX_SUFFIX + 1);
             }
             BlockHeader header = fetch(at);

@@ -156,8 +156,9 @@ final class Pacer {
     private void start(Turn turn) {
         if (mustSlow) {
             // Measure the accepted rate after the backoff, when the calls in flight at the rate-limit error have ended.
-            long count =
-                    acceptedStarts.stream().filter(at -> at > refusedAt - SECOND_MILLIS).count();
+            long count = acceptedStarts.stream()
+                    .filter(at -> at > refusedAt - SECOND_MILLIS)
+                    .count();
             double measured = MIN_SLOWING * SECOND_MILLIS / Math.max(1, count);
             double maxGap = Math.max(MAX_SLOWING * gap(), MAX_FIRST_GAP_MILLIS);
             gapMillis = Math.min(Math.clamp(measured, MIN_SLOWING * gap(), maxGap), MAX_GAP_MILLIS);

@@ -72,8 +72,8 @@ public final class VerifiedBlock {
                 fields,
                 "transactions",
                 transactions.stream().map(Transaction::raw).toList());
-        this.withdrawals =
-                Optional.of(Rlp.list(encodedWithdrawals.toArray(byte[][]::new))).filter(_ -> fields.has("withdrawalsRoot"));
+        this.withdrawals = Optional.of(Rlp.list(encodedWithdrawals.toArray(byte[][]::new)))
+                .filter(_ -> fields.has("withdrawalsRoot"));
         withdrawals.ifPresent(_ -> requireRoot(fields, "withdrawals", encodedWithdrawals));
         if (!Hex.hash(fields.path("sha3Uncles")).equals(Keccak256.of(Rlp.list()))) {
             throw new IllegalArgumentException("blocks with uncles are not read");
@@ -118,7 +118,9 @@ public final class VerifiedBlock {
     }
 
     private int size() {
-        int listed = transactions.stream().mapToInt(one -> one.blockBodyEncoding().length).sum();
+        int listed = transactions.stream()
+                .mapToInt(one -> one.blockBodyEncoding().length)
+                .sum();
         return Rlp.listBytes(header.rlp().length
                 + Rlp.listBytes(listed)
                 + Rlp.listBytes(0)

@@ -173,13 +173,15 @@ public final class ChainHead {
      */
     public synchronized Optional<Head> replacementOf(BlockInfo block) {
         return live.head()
-                .map(now -> held.filter(head -> !isReorgedOrExpired(head.latest(), now)).orElse(now))
+                .map(now -> held.filter(head -> !isReorgedOrExpired(head.latest(), now))
+                        .orElse(now))
                 .filter(head -> isReorgedOrExpired(block, head));
     }
 
     private boolean isReorgedOrExpired(BlockInfo block, Head head) {
         BlockInfo latest = head.latest();
-        boolean isOnChain = block.equals(latest) || chain.descendsFrom(latest, block) || chain.descendsFrom(block, latest);
+        boolean isOnChain =
+                block.equals(latest) || chain.descendsFrom(latest, block) || chain.descendsFrom(block, latest);
         return !isOnChain || latest.number() - block.number() >= Freshness.STATE_WINDOW_BLOCKS;
     }
 
@@ -266,8 +268,9 @@ public final class ChainHead {
         return live.head()
                 .map(head -> head.newest().number())
                 .filter(number -> trust.hasSources() && live.partiesNumber() - number >= blocks)
-                .map(number -> "The source of headers, " + trust.describeSources() + ", has fallen behind: it is at block "
-                        + number + ", the parties at " + live.partiesNumber() + ".");
+                .map(number ->
+                        "The source of headers, " + trust.describeSources() + ", has fallen behind: it is at block "
+                                + number + ", the parties at " + live.partiesNumber() + ".");
     }
 
     /**

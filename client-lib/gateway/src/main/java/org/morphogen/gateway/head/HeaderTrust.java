@@ -130,7 +130,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
      * Throws unless {@code block} is canonical: cached headers link it to the {@code confirmed} block, or else every
      * trusted header source has it.
      */
-    void requireAncestor(BlockInfo block, BlockInfo confirmed, HeaderChain chain) throws Conflict, InterruptedException {
+    void requireAncestor(BlockInfo block, BlockInfo confirmed, HeaderChain chain)
+            throws Conflict, InterruptedException {
         if (block.equals(confirmed) || chain.descendsFrom(confirmed, block)) {
             return;
         }

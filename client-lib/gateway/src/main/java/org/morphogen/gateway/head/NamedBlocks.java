@@ -45,7 +45,8 @@ public record NamedBlocks(
             case BlockName.OfHash(Bytes32 hash) -> {
                 Predicate<BlockInfo> matches = block -> block.hash().equals(hash);
                 Head now = head.await(window -> window.stream().anyMatch(matches) || isBefore(hash, window.getFirst()));
-                yield new ChosenBlock(findInWindow(now, matches, "header for hash not found: the block"), head.conflictReason(now));
+                yield new ChosenBlock(
+                        findInWindow(now, matches, "header for hash not found: the block"), head.conflictReason(now));
             }
         };
     }

@@ -35,7 +35,8 @@ public record BlockQueries(
         ResolvedBlock resolved = found.get();
         return Optional.of(
                 resolved.taggedHeader().isPresent()
-                        ? store.tagged(resolved.latest(), resolved.taggedHeader().get())
+                        ? store.tagged(
+                                resolved.latest(), resolved.taggedHeader().get())
                         : store.block(resolved.latest(), resolved.number()));
     }
 
@@ -56,7 +57,8 @@ public record BlockQueries(
         ResolvedBlock resolved = found.get();
         return Optional.of(
                 resolved.taggedHeader().isPresent()
-                        ? store.taggedWithReceipts(resolved.latest(), resolved.taggedHeader().get())
+                        ? store.taggedWithReceipts(
+                                resolved.latest(), resolved.taggedHeader().get())
                         : store.blockWithReceipts(resolved.latest(), resolved.number()));
     }
 

@@ -116,7 +116,8 @@ public final class PublicLogs {
 
         Search(BlockInfo latest) {
             this.latest = latest;
-            this.lastCacheable = Math.floorDiv(latest.number() - MIN_DEPTH, BlockRange.ALIGNED) * BlockRange.ALIGNED - 1;
+            this.lastCacheable =
+                    Math.floorDiv(latest.number() - MIN_DEPTH, BlockRange.ALIGNED) * BlockRange.ALIGNED - 1;
         }
 
         void collect(LogContract contract, BlockRange range) throws InterruptedException {
@@ -124,7 +125,8 @@ public final class PublicLogs {
             long end = Math.min(LogCache.endOf(range.last()), limit);
             for (long at = LogCache.startOf(contract, range.first()); at <= end; ) {
                 Optional<LogCache.Page> cached = cache.from(contract, at);
-                LogCache.Page page = cached.isPresent() ? cached.get() : fetch(contract, new BlockRange(at, limit), end);
+                LogCache.Page page =
+                        cached.isPresent() ? cached.get() : fetch(contract, new BlockRange(at, limit), end);
                 // Reject a query whose logs exceed the cache: retries resume from the cache, so they could never
                 // complete it.
                 bytes += PublicLog.bytesOf(page.between(at, end));

@@ -135,7 +135,8 @@ public final class TransactionQueries {
                                 && other.transaction().conflictsWith(one.transaction()));
     }
 
-    private Optional<SentTransaction.Outcome> searchRecentBlocks(Bytes32 hash, BlockInfo latest) throws InterruptedException {
+    private Optional<SentTransaction.Outcome> searchRecentBlocks(Bytes32 hash, BlockInfo latest)
+            throws InterruptedException {
         long last = latest.number();
         if (blocks.store().areFromParties()) {
             Optional<SentTransaction.Outcome> outcome = outcomeIn(blocks.store().suffix(latest).stream(), hash);

@@ -61,7 +61,8 @@ public final class RequestMemory {
 
     /** @param length the request's Content-Length, or -1 if unknown */
     Reservation open(long length) {
-        return new Reservation(length < 0 ? JsonRpc.MAX_REQUEST_BYTES : (int) Math.min(length, JsonRpc.MAX_REQUEST_BYTES));
+        return new Reservation(
+                length < 0 ? JsonRpc.MAX_REQUEST_BYTES : (int) Math.min(length, JsonRpc.MAX_REQUEST_BYTES));
     }
 
     /** The memory reserved for one request, from its first byte until its response is sent. Thread-safe. */

@@ -30,7 +30,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private final Cancellation cancellation = new Cancellation();
     private final Semaphore free = new Semaphore(MAX_CONCURRENT);
     /** The buffer of the partially received WebSocket message, if any. */
-    private final AtomicReference<Optional<RequestMemory.Reservation>> arriving = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<RequestMemory.Reservation>> arriving =
+            new AtomicReference<>(Optional.empty());
 
     private volatile Optional<Session> session = Optional.empty();
     private volatile boolean hasEnded;
@@ -87,7 +88,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
         if (hasEnded) {
             return;
         }
-        RequestMemory.Reservation reservation = arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
+        RequestMemory.Reservation reservation =
+                arriving.getAndSet(Optional.empty()).orElseGet(() -> memory.open(-1));
         try {
             byte[] bytes = piece.getBytes(StandardCharsets.UTF_8);
             reservation.add(bytes, bytes.length);

@@ -112,7 +112,8 @@ public final class JsonRpc {
                 beginReads(calls, i, begun, kept);
             }
             FutureTask<Optional<byte[]>> read = begun.remove(i);
-            Optional<byte[]> answer = read != null ? await(read) : late ? batchLimitError(call) : answerInBatch(call, kept);
+            Optional<byte[]> answer =
+                    read != null ? await(read) : late ? batchLimitError(call) : answerInBatch(call, kept);
             answer.ifPresent(answers::add);
         }
         return answers.isEmpty() ? Optional.empty() : Optional.of(array(answers));
@@ -174,8 +175,8 @@ public final class JsonRpc {
     private Optional<byte[]> answerCall(JsonNode call) throws InterruptedException, JsonProcessingException {
         ObjectNode reply = reply(id(call));
         if (!call.path("method").isTextual()) {
-            return Optional.of(
-                    JSON.writeValueAsBytes(failed(reply, RpcError.invalidRequest("A call is an object with a method."))));
+            return Optional.of(JSON.writeValueAsBytes(
+                    failed(reply, RpcError.invalidRequest("A call is an object with a method."))));
         }
         try {
             reply.set(

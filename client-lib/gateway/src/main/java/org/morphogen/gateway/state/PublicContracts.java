@@ -61,7 +61,8 @@ public final class PublicContracts {
         PublicLeaves leaves() throws InterruptedException;
     }
 
-    PublicContracts(Setup setup, Parties parties, ChainHead head, StateDiffFollower stateDiffs, StateCache cache, Usage usage) {
+    PublicContracts(
+            Setup setup, Parties parties, ChainHead head, StateDiffFollower stateDiffs, StateCache cache, Usage usage) {
         this.setup = setup;
         this.listed = Set.copyOf(setup.contracts());
         this.parties = parties;

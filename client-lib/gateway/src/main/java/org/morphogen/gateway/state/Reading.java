@@ -48,7 +48,8 @@ public final class Reading implements AutoCloseable {
             return;
         }
         boolean arePublicLoaded = sources.contracts().isLoaded();
-        RequiredBurst burstIfNew = arePublicLoaded && profile.isListed() ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE;
+        RequiredBurst burstIfNew =
+                arePublicLoaded && profile.isListed() ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE;
         RequiredBurst requiredBurst = sources.remembered().isNew(profile) ? burstIfNew : RequiredBurst.NONE;
         CallSize size = arePublicLoaded ? profile.size() : profile.size().withoutPublicContracts();
         pending = Optional.of(sources.stream().open(block, followsLatest, requiredBurst, size));

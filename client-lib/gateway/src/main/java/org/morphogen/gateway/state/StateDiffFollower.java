@@ -44,7 +44,8 @@ public final class StateDiffFollower {
 
     private record Fetched(BlockHeader header, StateDiffOutcome outcome, Optional<BlockWrites> writes) {
         static Fetched of(BlockHeader header, Optional<BlockWrites> writes) {
-            return new Fetched(header, writes.isPresent() ? StateDiffOutcome.FOLLOWED : StateDiffOutcome.NOT_SENT, writes);
+            return new Fetched(
+                    header, writes.isPresent() ? StateDiffOutcome.FOLLOWED : StateDiffOutcome.NOT_SENT, writes);
         }
     }
 
@@ -161,7 +162,8 @@ public final class StateDiffFollower {
         boolean takesChangeLists = trustsChangeLists && !hasSeenForgery;
         List<BlockHeader> path = chain.cachedAncestry(block.hash())
                 .limit(MAX_BLOCKS)
-                .takeWhile(header -> !cache.has(header.block().hash()) && (takesChangeLists || hasCompleteAccessList(header)))
+                .takeWhile(header ->
+                        !cache.has(header.block().hash()) && (takesChangeLists || hasCompleteAccessList(header)))
                 .toList()
                 .reversed();
         return !path.isEmpty() && cache.has(path.getFirst().parentHash()) ? path : List.of();

@@ -161,7 +161,9 @@ final class Track {
      * all its slots; a batch sent earlier would hold only dummies.
      */
     private static boolean needsHeadStart(ScheduledCall call) {
-        return call.isExecuting() && (call.requiredBurst == RequiredBurst.WITHOUT_CODE || (call.isInPortfolio && call.requiredBurst == RequiredBurst.NONE));
+        return call.isExecuting()
+                && (call.requiredBurst == RequiredBurst.WITHOUT_CODE
+                        || (call.isInPortfolio && call.requiredBurst == RequiredBurst.NONE));
     }
 
     /**

@@ -76,7 +76,8 @@ final class WaveFiller {
         if (slots.containsKey(account) && (leaf.kind() != Leaf.Kind.ACCOUNT || !known.containsKey(account))) {
             return true;
         }
-        Optional<ProvenAccount> cached = leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : cachedAccountWithRoot(account);
+        Optional<ProvenAccount> cached =
+                leaf.kind() == Leaf.Kind.ACCOUNT ? Optional.empty() : cachedAccountWithRoot(account);
         if (cached.isEmpty() && slots.size() - known.size() == shape.accounts()) {
             return false;
         }

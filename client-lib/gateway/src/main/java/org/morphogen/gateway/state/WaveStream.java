@@ -180,8 +180,10 @@ abstract class WaveStream implements AutoCloseable {
 
     /** Gives all waiting requests the cached values that they need, and fails those that have timed out. */
     void serveAll() {
-        change(() ->
-                reads.values().stream().filter(read -> read.call.isWaiting).toList().forEach(this::serve));
+        change(() -> reads.values().stream()
+                .filter(read -> read.call.isWaiting)
+                .toList()
+                .forEach(this::serve));
     }
 
     /** Returns the open requests, oldest first. The caller must hold the lock. */

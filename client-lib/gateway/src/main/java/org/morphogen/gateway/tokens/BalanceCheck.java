@@ -34,8 +34,9 @@ public final class BalanceCheck {
      */
     public List<List<Optional<BigInteger>>> callBalanceOf(List<Token> tokens, List<Address> holders) {
         return tokens.stream()
-                .map(token ->
-                        holders.stream().map(holder -> callBalanceOf(token, holder)).toList())
+                .map(token -> holders.stream()
+                        .map(holder -> callBalanceOf(token, holder))
+                        .toList())
                 .toList();
     }
 

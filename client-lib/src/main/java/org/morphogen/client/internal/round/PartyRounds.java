@@ -37,7 +37,8 @@ import org.morphogen.transport.Upload;
  * @param token what the party's operator has given to those who take part
  * @param callTimeout how long a call may take
  */
-public record PartyRounds(Coordinators coordinators, Optional<String> token, Duration callTimeout) implements RoundParty {
+public record PartyRounds(Coordinators coordinators, Optional<String> token, Duration callTimeout)
+        implements RoundParty {
     private static final Duration SENDING = Duration.ofMinutes(5);
 
     @Override

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
         name = "abandon",
         mixinStandardHelpOptions = true,
         description = "Cancel the publication of a generation, or retire at once an earlier generation that"
-                    + " nodes still hold. The served generation is refused, and without --force so is an earlier"
-                    + " one that clients may still need.")
+                + " nodes still hold. The served generation is refused, and without --force so is an earlier"
+                + " one that clients may still need.")
 final class AbandonCommand implements Callable<Integer> {
     @Mixin
     private GenerationChange change = new GenerationChange();

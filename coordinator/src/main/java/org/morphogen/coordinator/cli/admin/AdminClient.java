@@ -96,7 +96,8 @@ public final class AdminClient {
         }
     }
 
-    private <T> Answer<T> answer(Endpoint coordinator, long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
+    private <T> Answer<T> answer(
+            Endpoint coordinator, long timeoutNanos, Function<AdminServiceBlockingStub, T> question) {
         try {
             T value = call(coordinator, timeoutNanos, question);
             return new Answer<>(coordinator, Optional.of(value), Optional.empty());

@@ -16,10 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "adopt",
         mixinStandardHelpOptions = true,
-        description =
-                "Rebuild ZooKeeper's records from what nodes hold, after ZooKeeper has lost its data, or"
-                    + " has outdated data or those of another cluster. Run it once all nodes are running."
-                    + " Lookups continue meanwhile.",
+        description = "Rebuild ZooKeeper's records from what nodes hold, after ZooKeeper has lost its data, or"
+                + " has outdated data or those of another cluster. Run it once all nodes are running."
+                + " Lookups continue meanwhile.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:done", "1:failed; nothing changed", "2:usage"},
         footer = "JSON: clusterId, generation, snapshot, blockNumber, nodes.")

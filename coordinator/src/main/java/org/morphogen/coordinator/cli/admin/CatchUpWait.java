@@ -8,7 +8,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.StatusRequest;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 
 /** A party that served nothing serves a generation at once, and catches up afterwards. This looks at that part. */
 record CatchUpWait(AdminClient client, long generation) {

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         mixinStandardHelpOptions = true,
         description = {
-            "Move everything that a node holds to others, so that it can be switched off. Lookups go"
-                    + " on.",
+            "Move everything that a node holds to others, so that it can be switched off. Lookups go" + " on.",
             "'morphogen admin nodes' says DRAINED when it holds nothing any more; 'morphogen admin plan' shows beforehand what would"
                     + " move."
         },

@@ -18,9 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         mixinStandardHelpOptions = true,
-        description =
-                "Show which chunks will move to restore replicas and balance the nodes, or would move if"
-                    + " nodes were drained or lost. Nothing is changed.",
+        description = "Show which chunks will move to restore replicas and balance the nodes, or would move if"
+                + " nodes were drained or lost. Nothing is changed.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:done", "1:failed", "2:usage", "3:some chunks cannot have all their replicas"},
         footer = "JSON: steps[copies[node, chunks, bytes], releasing, fewestReplicas], problem.")

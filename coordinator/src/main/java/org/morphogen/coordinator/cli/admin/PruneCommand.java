@@ -39,8 +39,8 @@ final class PruneCommand implements Callable<Integer> {
             names = "--keep",
             paramLabel = "N",
             defaultValue = "2",
-            description = "Number of unused snapshots to keep, those of the newest blocks. Default:"
-                    + " ${DEFAULT-VALUE}.")
+            description =
+                    "Number of unused snapshots to keep, those of the newest blocks. Default:" + " ${DEFAULT-VALUE}.")
     private int keep;
 
     @Option(names = "--dry-run", description = "Delete nothing; list what would go.")

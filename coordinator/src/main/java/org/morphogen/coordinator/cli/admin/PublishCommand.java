@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
         name = "publish",
         mixinStandardHelpOptions = true,
         description = "Publish a snapshot as a new generation and wait until it is served. If the party follows"
-                    + " the chain, the new generation first catches up with the block of the served one."
-                    + " Interrupting the command does not stop the publication: run the same command to join it"
-                    + " again, or 'admin abandon' to cancel it.",
+                + " the chain, the new generation first catches up with the block of the served one."
+                + " Interrupting the command does not stop the publication: run the same command to join it"
+                + " again, or 'admin abandon' to cancel it.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:served",

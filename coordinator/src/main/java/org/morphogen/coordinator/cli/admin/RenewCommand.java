@@ -31,8 +31,7 @@ final class RenewCommand implements Callable<Integer> {
     @Option(
             names = "--block",
             paramLabel = "N",
-            description =
-                    "The block to build from, one that clients can still ask for or a later one. Default: a"
+            description = "The block to build from, one that clients can still ask for or a later one. Default: a"
                     + " round number, 50 to 150 blocks from now.")
     private @Nullable Long block;
 

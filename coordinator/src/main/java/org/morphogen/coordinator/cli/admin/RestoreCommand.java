@@ -13,7 +13,7 @@ import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.StatusRequest;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
         name = "serve",
         mixinStandardHelpOptions = true,
         description = "Serve a generation at once although it is still catching up with the chain, at the block"
-                    + " that it has reached. Clients then read the state of that block.")
+                + " that it has reached. Clients then read the state of that block.")
 final class ServeCommand implements Callable<Integer> {
     @Mixin
     private GenerationChange change = new GenerationChange();

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "status",
         mixinStandardHelpOptions = true,
         description = "Show whether clients can look up, and what to do if not. Only the named coordinators are"
-                    + " asked, so name all of the party's.",
+                + " asked, so name all of the party's.",
         exitCodeOnExecutionException = ExitCode.UNKNOWN,
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {

@@ -1,4 +1,4 @@
-package org.morphogen.server.metrics;
+package org.morphogen.server.cluster;
 
 import java.time.Duration;
 import org.morphogen.protocol.v1.PartyCondition;
