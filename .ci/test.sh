@@ -52,6 +52,8 @@ if command -v npm >/dev/null &&
     node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+(major * 1000 + +minor < 20019))'; then
     sh .ci/npm.sh client-lib/typescript proto/src/test/javascript
     [ "$tier" = quick ] || sh .ci/npm.sh deploy/src/test/javascript
+    # Some Java tests use the compiled client, which in the other tiers its own tests leave behind.
+    [ "$tier" != long ] || (cd client-lib/typescript && node_modules/.bin/tsc -p test)
 else
     npm_script=
     no_typescript="Skipped all TypeScript tests, and so the EVM's: they need Node.js 20.19 or newer with npm."

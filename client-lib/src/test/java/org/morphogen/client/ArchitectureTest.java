@@ -6,10 +6,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = "org.morphogen.client", importOptions = DoNotIncludeTests.class)
+@ArchTag("slow")
 final class ArchitectureTest {
     @ArchTest
     static final ArchRule KNOWS_ONLY_THE_PROTOCOL = noClasses()

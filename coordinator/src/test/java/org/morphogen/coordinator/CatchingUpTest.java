@@ -45,6 +45,7 @@ import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.TlsSettings;
 
 /** Publishes a newer snapshot while the party follows the chain. */
+@Tag("slow")
 class CatchingUpTest {
     private static final int WINDOW = 16;
     private static final BlockInfo OLD = Chains.info('a', 10);
@@ -125,7 +126,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void whileItCannotFollowTheOldOneIsServedAndEveryCoordinatorSaysWhy() {
         party.startCoordinator("c2");
         ethereum.refuseTraces(number -> number < 30);
@@ -207,7 +207,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aSnapshotOfABlockThatIsNotOnTheChainIsNotServed() {
         party.writeSnapshot("stray", Chains.info('b', 30));
         CompletableFuture<PublishProgress> publication = party.publishInBackground("stray");
@@ -221,7 +220,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aSnapshotOfABlockThatTheNodeDoesNotHaveYetWaitsForIt() {
         party.writeSnapshot("future", Chains.info('a', 43));
         CompletableFuture<PublishProgress> publication = party.publishInBackground("future");
@@ -271,7 +269,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void anotherLeaderGoesOnWhereTheOneBeforeWas() {
         haltAt(30);
         CompletableFuture<PublishProgress> publication = party.publishInBackground("new");
@@ -294,7 +291,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aNewLeaderShowsTheServedOneWhileAnEarlierOneIsFarBehind() {
         party.publish("new");
         ServedGeneration before = awaitServed("c1", 2, 40).getEarlier(0);
@@ -316,7 +312,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatIsAwayForAWhileIsWaitedFor() {
         haltAt(30);
         CompletableFuture<PublishProgress> publication = party.publishInBackground("new");
@@ -333,7 +328,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatStaysAwayIsLeftOutAndReplacedLater() {
         beImpatient();
         haltAt(30);
@@ -352,7 +346,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aPublicationFailsIfNoNodeHasItsChunksAnyMore() {
         beImpatient();
         haltAt(30);
@@ -379,7 +372,6 @@ class CatchingUpTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatRefusesBlocksIsLeftOutWhereEachChunkHasItsReplicasElsewhere() {
         FakeNode refusing = party.startNode("n3");
         refusing.epochControl().beforeApplyTo(2, FakeEpochControl.refusal(FailureReason.STORAGE_FAILED));

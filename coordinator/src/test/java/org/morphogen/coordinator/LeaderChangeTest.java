@@ -30,6 +30,7 @@ import org.morphogen.protocol.v1.StatusRequest;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** Leaders and ZooKeeper servers stop and return. */
+@Tag("slow")
 class LeaderChangeTest {
     private static final ClusterPaths PATHS = new ClusterPaths(0);
 
@@ -79,7 +80,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void aFollowerServesTheSameViewAndPointsToTheLeader() {
         Coordinator first = party.startCoordinator("c1");
         party.awaitLeader();
@@ -103,7 +103,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void aRestartNeedsNothingButZooKeeperAndTheSnapshots() {
         party.startCoordinator("c1");
         List<FakeNode> nodes = party.startNodes("n1", "n2");
@@ -140,7 +139,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void theLastViewIsServedWhileZooKeeperIsAwayAndWorkGoesOnAfterwards() {
         party.writeSnapshot("second", 2);
         party.startCoordinator("c1");
@@ -161,7 +159,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void aLeaderWhoseTermIsOverChangesNothingAndStepsDown() throws Exception {
         Coordinator leader = party.startCoordinator("c1");
         party.startNodes("n1", "n2");
@@ -183,7 +180,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatKnowsANewerTermMakesTheLeaderTakeOneAboveIt() {
         Coordinator leader = party.startCoordinator("c1");
         List<FakeNode> nodes = party.startNodes("n1", "n2");
@@ -196,7 +192,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatReportsAnImpossibleTermIsLeftOut() {
         Coordinator leader = party.startCoordinator("c1");
         party.startNodes("n1", "n2", "n3").getLast().haveSeenTerm(Long.MAX_VALUE);
@@ -222,7 +217,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void aCoordinatorEndsWhileItsZooKeeperIsAway() {
         party.startCoordinator("c1");
         party.awaitLeader();

@@ -31,6 +31,7 @@ import org.morphogen.server.cluster.ClusterId;
 import org.morphogen.server.zookeeper.ClusterPaths;
 
 /** ZooKeeper returns without data, with data of the day before, or with the data of another cluster. */
+@Tag("slow")
 class LostRecordsTest {
     @TempDir
     Path folder;
@@ -55,7 +56,6 @@ class LostRecordsTest {
     }
 
     @Test
-    @Tag("slow")
     void anEmptyZooKeeperCostsNoRowsAndIsWrittenAnew() {
         ClusterView before = party.view("c1");
 
@@ -107,7 +107,6 @@ class LostRecordsTest {
     }
 
     @Test
-    @Tag("slow")
     void processesThatKeepRunningFindItToo() {
         ClusterView before = party.view("c1");
 
@@ -121,7 +120,6 @@ class LostRecordsTest {
     }
 
     @Test
-    @Tag("slow")
     void recordsOfAnEarlierDayAreNotFollowed() {
         restartZooKeeper(() -> party.zooKeeper().save(folder.resolve("yesterday")));
         party.publish("second");
@@ -142,7 +140,6 @@ class LostRecordsTest {
     }
 
     @Test
-    @Tag("slow")
     void recordsOfAnotherClusterAreReplacedOnlyWhenTheyAreNamed() {
         ClusterView before = party.view("c1");
         ClusterId own = new ClusterId(before.getClusterId());
@@ -178,7 +175,6 @@ class LostRecordsTest {
 
     /** The publication has to be started again. An administrator abandons what nodes hold of the first attempt. */
     @Test
-    @Tag("slow")
     void aGenerationThatWasBeingPublishedStaysWithoutARecord() {
         ClusterView before = party.view("c1");
         nodes.getFirst().hold(2, party.writeSnapshot("other", 3), List.of());

@@ -27,6 +27,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.StatusRequest;
 
 /** Nodes die, hang, report problems or lose their data. */
+@Tag("slow")
 class NodeFaultsTest {
     @TempDir
     Path folder;
@@ -47,7 +48,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatDiesWhileLoadingAndComesBackHoldsUpButDoesNotFailThePublication() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         nodes.get(1).setLoading(false);
@@ -67,7 +67,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatStaysDeadFailsThePublicationAndTheOldGenerationIsServedOn() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
@@ -95,7 +94,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void aHangingNodeFailsThePublicationThatNeedsIt() {
         restartToNoticeHangingNodes();
         List<FakeNode> nodes = party.startNodes("n1", "n2");
@@ -114,7 +112,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatHangsFromTheStartDelaysNothingElse() {
         restartToNoticeHangingNodes();
         FakeNode hanging = party.startNode("n3");
@@ -170,7 +167,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void otherNodesStandInForOneThatCannotLoad() {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3", "n4");
         nodes.getFirst().setProblem("The disk /data is full; free 3 GiB.");
@@ -205,7 +201,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void nothingIsPlacedOnAFullDisk() {
         List<FakeNode> nodes = party.startNodes("n1", "n2", "n3");
         nodes.getFirst().setDiskFreeBytes(100);
@@ -220,7 +215,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void memoryThatAServedGenerationIsStillBeingLoadedIntoIsNotGivenAway() {
         List<FakeNode> nodes = party.startNodes("n1", "n2");
         party.publish("first");
@@ -268,7 +262,6 @@ class NodeFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void aGenerationWithoutARecordStaysUntilAnAdministratorGivesItUp() {
         party.writeSnapshot("second", 2);
         List<FakeNode> nodes = party.startNodes("n1", "n2");

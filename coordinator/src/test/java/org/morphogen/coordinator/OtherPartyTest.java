@@ -20,6 +20,7 @@ import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.transport.Endpoint;
 
 /** Earlier generations are kept while the other party is slower, faster or unreachable. */
+@Tag("slow")
 class OtherPartyTest {
     @TempDir
     Path folder;
@@ -47,7 +48,6 @@ class OtherPartyTest {
     }
 
     @Test
-    @Tag("slow")
     void aGenerationOutlastsItsGraceUntilTheOtherPartyHasMovedOn() {
         party.startCoordinator("c1");
         other.serve(first);
@@ -64,7 +64,6 @@ class OtherPartyTest {
     }
 
     @Test
-    @Tag("slow")
     void whatClientsNeedIsGivenUpByForceAlone() {
         party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");
@@ -85,7 +84,6 @@ class OtherPartyTest {
     }
 
     @Test
-    @Tag("slow")
     void anOtherPartyThatIsAwayMayNeedWhatItNeededBefore() {
         party.noticeSilentOtherParty();
         party.keepSuperseded(TestParty.NEVER);
@@ -100,7 +98,6 @@ class OtherPartyTest {
     }
 
     @Test
-    @Tag("slow")
     void aPublicationWithoutRoomTellsWhetherAnEarlierGenerationCanGo() {
         party.keepSuperseded(TestParty.NEVER);
         party.startCoordinator("c1");

@@ -8,11 +8,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks the dependency rules of docs/architecture.md for all modules. */
 @AnalyzeClasses(packages = "org.morphogen", importOptions = DoNotIncludeTests.class)
+@ArchTag("slow")
 class ArchitectureTest {
     private static final String DEMO_JAR = "org.morphogen.deploy.(demo|ethereum|genesis.Recorded).*";
     private static final String[] PROTO = {

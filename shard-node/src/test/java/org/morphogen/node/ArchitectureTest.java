@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.lang.foreign.MemorySegment;
@@ -13,6 +14,7 @@ import org.morphogen.node.memory.HostRows;
 
 /** The permitted dependencies between the parts of a node. */
 @AnalyzeClasses(packages = "org.morphogen.node", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule ENGINES_KNOW_ROWS_AND_KEYS_ALONE = noClasses()

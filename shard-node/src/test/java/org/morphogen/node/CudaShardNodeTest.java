@@ -15,7 +15,6 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.failure.FailureReason;
@@ -74,7 +73,6 @@ class CudaShardNodeTest {
     }
 
     @Test
-    @Tag("slow")
     void registersItsCapacityAnswersAndGivesEverythingBack() throws Exception {
         SyntheticSnapshot snapshot =
                 SyntheticSnapshot.make(folder.resolve("snapshot"), 1, new TableSpec("t", 32, 3, 1280, 256));

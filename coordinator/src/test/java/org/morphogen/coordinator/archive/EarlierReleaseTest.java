@@ -47,7 +47,7 @@ class EarlierReleaseTest {
     /** Records this version's archive. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
-    @Tag("long")
+    @Tag("record")
     void record() throws IOException {
         Path release = RELEASES.resolve(System.getProperty("record.release"));
         assertThat(release)

@@ -43,7 +43,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
-import org.morphogen.server.metrics.LookupVerdict;
+import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.zookeeper.NodeRegistration;
 
 /** A party with one shard of four chunks on one node, which asks for one replica and serves block 100. */

@@ -20,6 +20,7 @@ import org.morphogen.fixture.Tier;
 
 /** Applies random blocks to small tables, and compares the results with a map and with {@link ReferencePlan}. */
 @Tag("slow")
+@Tag("sized")
 class DeltaPlannerModelTest {
     private static final int TABLES = Tier.size(30, 100);
     private static final int BLOCKS = 25;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeEpochControl;
@@ -16,6 +17,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.fixture.Seeds;
 
 /** Leaders that stop in the middle of a block or a reorganisation, and the work of the next leader. */
+@Tag("slow")
 class LeaderFailoverTest {
     @TempDir
     Path folder;

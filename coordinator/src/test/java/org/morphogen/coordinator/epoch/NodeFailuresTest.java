@@ -26,6 +26,7 @@ import org.morphogen.fixture.Seeds;
 import org.slf4j.LoggerFactory;
 
 /** Nodes that are slow, refuse deltas, lose data, die or send invalid answers while the others follow the chain. */
+@Tag("slow")
 class NodeFailuresTest {
     /** Longer than the tests' timeout, so that a test fails if it waits for this deadline. */
     private static final Duration ENDLESS = Duration.ofMinutes(5);
@@ -218,7 +219,6 @@ class NodeFailuresTest {
     }
 
     @Test
-    @Tag("slow")
     void aFollowerThatDoesNotEndIsNotWaitedForForever() throws InterruptedException {
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);
@@ -384,7 +384,6 @@ class NodeFailuresTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatTalksNonsenseIsLeftOut() {
         party.node(3).epochControl().omitEpochs(true);
 

@@ -33,7 +33,7 @@ class RandomFaultsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void allIsRightAfterManyFaults() throws InterruptedException {
         long first = Seeds.seed();

@@ -22,6 +22,7 @@ import org.morphogen.fixture.Seeds;
 import org.morphogen.fixture.Tier;
 import org.morphogen.snapshot.ChunkId;
 
+@Tag("sized")
 final class RebalancePlannerTest {
     private static final int CLUSTERS = Integer.getInteger("morphogen.clusters", Tier.size(25, 150));
     private static final long AMPLE = 1L << 40;

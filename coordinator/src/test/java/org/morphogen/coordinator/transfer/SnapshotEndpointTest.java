@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.TestSnapshots;
@@ -42,6 +43,7 @@ import org.morphogen.transport.GrpcChannels;
 import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
 
+@Tag("slow")
 class SnapshotEndpointTest {
     /** Makes chunks of 4 MiB, so that each needs several pieces. */
     private static final int CHUNK_ROWS = 1 << 17;

@@ -97,7 +97,7 @@ class FlatOutTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void manyMinutes() throws Exception {
         run(Integer.getInteger("morphogen.blocks", 3000));

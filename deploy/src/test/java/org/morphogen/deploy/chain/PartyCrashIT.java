@@ -155,7 +155,7 @@ class PartyCrashIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void manyTimes() throws Exception {
         rounds(Integer.getInteger("morphogen.rounds", 200));

@@ -23,7 +23,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,7 +124,6 @@ class GatewayIT {
     }
 
     @Test
-    @Tag("quick")
     void aWalletSeesItsTokensAndSends() throws IOException {
         String sent = usePrograms(gateway.url(), wallet, chain, rich, proxy);
 

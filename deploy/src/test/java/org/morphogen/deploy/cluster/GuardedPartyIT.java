@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.ClientSettings;
@@ -39,6 +40,7 @@ import org.morphogen.settings.SettingsFile;
 import org.morphogen.transport.Endpoint;
 
 /** Two parties whose processes speak TLS, with certificates that the command line makes, and ports of their own for clients. */
+@Tag("sized")
 class GuardedPartyIT {
     private static final Address RICH = Address.parse("0x5abfec25f74cd88437631a7731906932776356f9");
 

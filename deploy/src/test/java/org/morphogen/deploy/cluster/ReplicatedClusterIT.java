@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.client.MorphogenClient;
@@ -36,6 +37,7 @@ import org.morphogen.row.BasicAccount;
 import org.morphogen.snapshot.BlockInfo;
 
 /** Two parties of two nodes each, with every chunk on both nodes. */
+@Tag("sized")
 class ReplicatedClusterIT {
     @Test
     void losesNoLookupWithANodeAndRefusesPartiesThatDisagree(@TempDir Path folder) throws IOException {

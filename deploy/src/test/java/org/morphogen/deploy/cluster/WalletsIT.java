@@ -62,7 +62,7 @@ class WalletsIT {
     /** Records this version's folder and notes. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
-    @Tag("long")
+    @Tag("record")
     void record(@TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, "amsterdam", Form.LONG)) {
             cases.record(Path.of(

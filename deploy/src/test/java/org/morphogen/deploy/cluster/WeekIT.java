@@ -36,7 +36,7 @@ import org.morphogen.protocol.v1.PartyStatus;
  * restarted, and generations renew themselves, while blocks come and clients ask. No lookup may fail or be wrong, and at the end
  * both parties hold the same. A seed decides what happens when and to whom.
  */
-@Tag("long")
+@Tag("soak")
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 class WeekIT {
     private static final long SEED = Seeds.seed();

@@ -59,7 +59,7 @@ class DemoIT {
         assertThat(report.get("chain").get("node").isNull()).isTrue();
     }
 
-    /** Without a browser, npm's packages and the client that TypeScriptTest builds, nobody looks at the page. */
+    /** Without a browser, npm's packages and the client that ./morphogen test compiles, nobody looks at the page. */
     @Test
     void peopleAskInABrowserUntilCtrlCLeavesNothingBehind() throws Exception {
         if (PageVisit.isPossible()) {
@@ -105,6 +105,12 @@ class DemoIT {
         } finally {
             demo.destroyForcibly();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void theReadmesExampleReadsFromRecordedBlocks() throws Exception {
+        endsCleanly(interrupt(), 8, TOLD, "--chain=recorded");
     }
 
     /** It need not have told its whole story: all of its processes run before the first question. */
@@ -158,7 +164,7 @@ class DemoIT {
             assertThat(pids).hasSize(processes).noneMatch(DemoIT::isGone);
             if (at.equals(TOLD)) {
                 requireEndpoint(out);
-                if (PageVisit.isPossible()) {
+                if (PageVisit.isPossible() && arguments.contains("--chain=live")) {
                     PageVisit.make(Files.readString(out));
                 }
             }
@@ -193,10 +199,12 @@ class DemoIT {
     /** Asks the endpoint for wallets for a balance that the story tells too. */
     private static void requireEndpoint(Path story) throws IOException {
         Pattern url = Pattern.compile("RPC URL.*\n +(http://127.0.0.1:\\d+)\n");
-        await().atMost(TIMEOUT)
-                .until(() -> url.matcher(Files.readString(story)).find());
+        await().atMost(TIMEOUT).until(() -> url.matcher(Files.readString(story)).find());
         Matcher found = url.matcher(Files.readString(story));
         assertThat(found.find()).isTrue();
+        if (Files.isDirectory(Path.of("src/test/javascript/node_modules/viem"))) {
+            requireReadmeExample(found.group(1));
+        }
         try (EthereumNodeClient wallet = new EthereumNodeClient(URI.create(found.group(1)))) {
             assertThat(wallet.call("eth_getBalance", "0x5abfec25f74cd88437631a7731906932776356f9", "latest")
                             .asText())

@@ -209,7 +209,7 @@ class EarlierReleaseIT {
     /** Records this version's files, records and messages. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
-    @Tag("long")
+    @Tag("record")
     void record() throws Exception {
         Path genesis = Files.writeString(folder.resolve("genesis.json"), chain.genesis());
         SnapshotPlan plan = SnapshotPlan.ofState(

@@ -66,7 +66,7 @@ class EarlierReleaseTest {
     /** Records this version's protocol. CONTRIBUTING.md says when. */
     @Test
     @EnabledIfSystemProperty(named = "record.release", matches = ".+")
-    @Tag("long")
+    @Tag("record")
     void record() throws IOException {
         Path file = Path.of("../src/test/resources/releases/" + System.getProperty("record.release") + ".protoset");
         Files.write(

@@ -39,7 +39,7 @@ class EthereumJsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void rootsAndProofsAreTheSameManyTimes() throws IOException {
         compare(500, 60);

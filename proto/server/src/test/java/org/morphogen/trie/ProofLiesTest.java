@@ -30,7 +30,7 @@ class ProofLiesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void noneOfAMillionLiesIsBelieved() {
         tell(1_000_000);

@@ -36,7 +36,7 @@ class TrieEditorTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void changedTriesHaveThePiecesOfTriesBuiltAnewManyTimes() {
         changeManyTries(6000);

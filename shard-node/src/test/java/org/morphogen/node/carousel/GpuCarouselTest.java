@@ -27,7 +27,6 @@ class GpuCarouselTest {
     /** Fewer workers than GPUs, as many as the engine wants, and more. */
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 1", "2, 4", "3, 7"})
-    @Tag("slow")
     void queriesThatStartAtAnyTimeGetTheirRows(int count, int workers) throws Exception {
         long seed = Seeds.seed();
         Random random = new Random(seed);

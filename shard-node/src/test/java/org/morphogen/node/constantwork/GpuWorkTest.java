@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Epoch;
@@ -43,7 +42,6 @@ class GpuWorkTest {
     private long queryId;
 
     @Test
-    @Tag("slow")
     void isTheSameForAnyQuery() {
         SyntheticSnapshot snapshot = SyntheticSnapshot.make(folder.resolve("snapshot"), SEED, TABLE);
         Chain chain = new Chain(snapshot, new SplittableRandom(SEED));

@@ -55,7 +55,6 @@ class CudaAnswersTest {
     }
 
     @Test
-    @Tag("slow")
     void everyWidthAndOddSizes() {
         for (int rowBytes : WIDTHS) {
             for (int rows : rowBytes < 1000 ? ROWS : FEW_ROWS) {
@@ -65,7 +64,6 @@ class CudaAnswersTest {
     }
 
     @Test
-    @Tag("slow")
     void batchesAroundPowersOfTwo() {
         for (int keys : new int[] {1, 8, 9, 16, 17, 33, 65}) {
             check(48, 1024 + 256, 0, keys, 0);
@@ -91,7 +89,6 @@ class CudaAnswersTest {
     }
 
     @Test
-    @Tag("slow")
     void rowsAsTheyWereAtOtherEpochs() {
         for (int entries : new int[] {1, 2, 31, 500}) {
             for (int rowBytes : new int[] {16, 48, 256, 1008}) {
@@ -102,7 +99,6 @@ class CudaAnswersTest {
     }
 
     @Test
-    @Tag("slow")
     void rowsWiderThanThoseOfOtherEngines() {
         for (int keyCount : new int[] {1, 9}) {
             checkPlainly(4112, 384, keyCount);

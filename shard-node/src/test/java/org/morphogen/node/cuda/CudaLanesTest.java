@@ -41,7 +41,6 @@ class CudaLanesTest {
     private static final Lanes LANES = new Lanes(2, 3, new HashSeed(1, 2), ROW_BYTES);
 
     @Test
-    @Tag("slow")
     void keysInLanesAndPlainOnesGetWhatTheScalarEngineGets() {
         long seed = Seeds.seed();
         Random random = new Random(seed);

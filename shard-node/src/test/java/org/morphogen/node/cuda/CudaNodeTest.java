@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Delta;
@@ -103,7 +102,6 @@ class CudaNodeTest {
     }
 
     @Test
-    @Tag("slow")
     void followsTheChainAndAnswersEveryEpochOfItsWindow() {
         SyntheticSnapshot snapshot = snapshot();
         Chain chain = new Chain(snapshot, random);
@@ -131,7 +129,6 @@ class CudaNodeTest {
     }
 
     @Test
-    @Tag("slow")
     void isTheSameAfterARestartFromDisk() {
         SyntheticSnapshot snapshot = snapshot();
         Chain chain = new Chain(snapshot, random);

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,7 +101,6 @@ class GpuMemoryTest {
         "cuEventRecord, 1",
         "cuStreamSynchronize, 1"
     })
-    @Tag("slow")
     void whatLoadingFailsWithLeavesNothing(String call, int nth) {
         for (int i = 0; i < 20; i++) {
             ChunkMemory chunk = allocate(ROWS);
@@ -144,7 +142,6 @@ class GpuMemoryTest {
         "cuMemcpyDtoHAsync, 1",
         "cuStreamSynchronize, 1"
     })
-    @Tag("slow")
     void whatAScanFailsWithLeavesNothing(String call, int nth) {
         Random random = new Random(1);
         try (ComparedChunk subject = new ComparedChunk(gpus, DOMAIN, ROW_BYTES, ROWS, 0, random)) {
@@ -164,7 +161,6 @@ class GpuMemoryTest {
     /** The sums of many keys with wide rows need more room than a scan has at first. */
     @ParameterizedTest
     @ValueSource(strings = {"cuMemHostAlloc", "cuMemAlloc", "cuMemFree", "cuMemFreeHost"})
-    @Tag("slow")
     void whatRoomForSumsFailsWithLeavesNothing(String call) {
         Random random = new Random(1);
         DpfDomain domain = new DpfDomain(128);

@@ -131,7 +131,6 @@ class GpuRowsTest {
     }
 
     @Test
-    @Tag("slow")
     void whatIsWrittenIsRead() {
         for (int rowBytes : new int[] {16, 48, 272}) {
             for (int rows : new int[] {128, 256, 384, 1024 + 128}) {
@@ -159,7 +158,6 @@ class GpuRowsTest {
 
     /** Reads more rows at once than half of a staging holds. */
     @Test
-    @Tag("slow")
     void moreRowsThanPassThroughAtOnce() {
         int rows = RowTransferBuffer.HALF_BYTES / 16 + 128;
         try (Chunk chunk = chunk(16, rows)) {
@@ -235,7 +233,6 @@ class GpuRowsTest {
     }
 
     @Test
-    @Tag("slow")
     void moreDifferencesThanPassThroughAtOnce() {
         int rowBytes = 4096;
         int fit = RowTransferBuffer.HALF_BYTES / (rowBytes + Integer.BYTES);
@@ -287,7 +284,6 @@ class GpuRowsTest {
     }
 
     @Test
-    @Tag("slow")
     void manyAreLoadedAtOnce() throws InterruptedException, ExecutionException {
         List<Future<Chunk>> loading = new ArrayList<>();
         List<byte[]> plains = new ArrayList<>();
@@ -311,7 +307,6 @@ class GpuRowsTest {
     }
 
     @Test
-    @Tag("slow")
     void whatIsNotWrittenToTheEndCanBeFreed() {
         for (int pieces : new int[] {0, 1, 3}) {
             ChunkMemory memory = ChunkMemory.allocate(1024, 4096, gpus.memory());

@@ -13,7 +13,6 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,7 +110,6 @@ class LostGpuTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 7})
-    @Tag("slow")
     void failsWhileItScans(int nth) {
         load();
         apply();
@@ -171,7 +169,6 @@ class LostGpuTest {
 
     /** Another process takes all of the GPU's memory for a while. */
     @Test
-    @Tag("slow")
     void hasNoMemoryForTheChunksUntilOthersLetGo() {
         CudaDriver other = CudaDriver.open(0, Probes.module());
         long taken = other.allocate(other.freeBytes());
@@ -193,7 +190,6 @@ class LostGpuTest {
 
     @ParameterizedTest
     @CsvSource({"cuLaunchKernel, 1", "cuLaunchKernel, 2", "cuMemcpyHtoDAsync, 1", "cuStreamSynchronize, 1"})
-    @Tag("slow")
     void aCallThatFailsOnceEndsThatQueryAlone(String call, int result) {
         load();
         gpus.host().fail(call, 1, result);
@@ -210,7 +206,6 @@ class LostGpuTest {
 
     @ParameterizedTest
     @CsvSource({"cuLaunchKernel", "cuMemcpyHtoDAsync", "cuEventSynchronize"})
-    @Tag("slow")
     void aMergeThatFailsOnceIsMadeUpForLater(String call) {
         load();
         gpus.host().fail(call, 1, INVALID_VALUE);
@@ -228,7 +223,6 @@ class LostGpuTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cuLaunchKernel", "cuMemAlloc", "cuMemcpyHtoDAsync", "cuMemsetD8Async", "cuEventRecord"})
-    @Tag("slow")
     void aChunkThatFailsOnceToLoadIsLoadedAgain(String call) {
         gpus.host().fail(call, 2, call.endsWith("Alloc") ? OUT_OF_MEMORY : INVALID_VALUE);
         hold();

@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
@@ -15,4 +16,5 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
         value = "org.morphogen.node.cuda.TestGpus#areOfTheProcessor",
         disabledReason = "the build found no C++ compiler, or the GPUs are real")
+@Tag("slow")
 public @interface NeedsHostGpu {}

@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
@@ -14,4 +15,5 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
         value = "org.morphogen.node.cuda.TestGpus#areThere",
         disabledReason = "the build found no C++ compiler, so there is no CUDA driver for the processor")
+@Tag("slow")
 public @interface NeedsTestGpus {}

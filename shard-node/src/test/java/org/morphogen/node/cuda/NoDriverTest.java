@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests, in separate JVMs, the messages for a missing driver and for one that does not work. */
+@Tag("slow")
 class NoDriverTest {
     @TempDir
     Path temporary;
 
     @Test
-    @Tag("slow")
     void saysInOneSentenceThatThereIsNone() throws IOException, InterruptedException {
         List<String> output = child(List.of("--enable-native-access=ALL-UNNAMED"), "");
         Assumptions.assumeFalse(output.getFirst().startsWith("runs"), "this machine has a GPU");
@@ -38,7 +38,6 @@ class NoDriverTest {
     }
 
     @Test
-    @Tag("slow")
     void saysWhichFlagIsMissing() throws IOException, InterruptedException {
         Assumptions.assumeTrue(isForJCuda());
 
@@ -65,7 +64,6 @@ class NoDriverTest {
     }
 
     @Test
-    @Tag("slow")
     void saysThatTheDriverFindsNoGpu() throws IOException, InterruptedException {
         Assumptions.assumeTrue(isForJCuda());
 

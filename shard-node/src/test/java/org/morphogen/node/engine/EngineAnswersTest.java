@@ -14,6 +14,7 @@ import org.morphogen.fixture.Tier;
 import org.morphogen.node.layout.SlicedLayout;
 
 /** Compares every engine that this machine can run with sums over plain rows that are computed bit by bit. */
+@Tag("sized")
 class EngineAnswersTest {
     private static final int[] WIDTHS = {16, 32, 48, 64, 80, 96, 112, 128, 144, 256, 272, 1008, 1024, 2064, 4096};
     private static final int[] ROWS = {128, 384, 1024, 1024 + 896, 2048 + 256};

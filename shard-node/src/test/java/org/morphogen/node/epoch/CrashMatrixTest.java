@@ -54,7 +54,7 @@ class CrashMatrixTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void manyTimes() throws IOException, InterruptedException {
         rounds(240, SEED + 1);

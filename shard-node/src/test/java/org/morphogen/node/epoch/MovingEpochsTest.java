@@ -120,7 +120,7 @@ class MovingEpochsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void manyBlocks() throws InterruptedException, ExecutionException {
         run(many());

@@ -23,6 +23,7 @@ import org.morphogen.node.query.QueryLimits;
 import org.morphogen.snapshot.ChunkId;
 
 /** Nodes that load the same chunks give each other what they have. */
+@Tag("slow")
 class HeldPartsTest {
     /** With rows of this size a part has 2 MiB. */
     private static final int ROW_BYTES = 2064;
@@ -98,7 +99,6 @@ class HeldPartsTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeGivesWhatItHasAfterARestart() {
         hold(b, firstCoordinator, a, 1);
         awaitAllRows(b, "b");
@@ -145,7 +145,6 @@ class HeldPartsTest {
     }
 
     @Test
-    @Tag("slow")
     void theOtherNodesAreKnownAfterARestart() {
         hold(a, firstCoordinator, b, 1);
         AssignedChunks before = a.holder().progress(1).assignment();

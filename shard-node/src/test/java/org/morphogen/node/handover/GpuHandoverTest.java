@@ -22,7 +22,6 @@ class GpuHandoverTest {
     private Path folder;
 
     @Test
-    @Tag("slow")
     void rowsAreCopiedFromAGpuToAnotherEngine() {
         try (TestGpus gpus = TestGpus.open(1);
                 Pair pair = new Pair(folder, SEED, gpus.engine(), new ScalarEngine(), NARROW, WIDE)) {
@@ -34,7 +33,6 @@ class GpuHandoverTest {
     }
 
     @Test
-    @Tag("slow")
     void rowsAreCopiedToAGpuAndAreTheSameAfterARestart() {
         try (TestGpus gpus = TestGpus.open(2);
                 Pair pair = new Pair(folder, SEED + 1, new ScalarEngine(), gpus.engine(), NARROW, WIDE)) {

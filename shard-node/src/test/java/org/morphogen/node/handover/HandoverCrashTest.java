@@ -89,7 +89,7 @@ class HandoverCrashTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void manyTimes() throws IOException, InterruptedException {
         rounds(120, SEED + 1);

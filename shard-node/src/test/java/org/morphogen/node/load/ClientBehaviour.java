@@ -112,8 +112,7 @@ enum ClientBehaviour {
         List<SentQuery> asked = new ArrayList<>();
         int count = 1 + visit.random().nextInt(most);
         for (int i = 0; i < count; i++) {
-            asked.add(
-                    visit.ask(maxKeys, maxMillis == 0 ? 0 : 1 + visit.random().nextInt(maxMillis)));
+            asked.add(visit.ask(maxKeys, maxMillis == 0 ? 0 : 1 + visit.random().nextInt(maxMillis)));
         }
         return asked;
     }

@@ -37,7 +37,7 @@ class MixedLoadTest {
 
     /** Also watches the resident set of the process. */
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void halfAnHour() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(List.of(

@@ -24,6 +24,7 @@ import org.morphogen.node.epoch.EpochStore;
  * are added and removed, stops and kills at any point, and queries of any epoch. Repeat a run with
  * {@code -Dmorphogen.seed=...}.
  */
+@Tag("sized")
 class ShakenEpochsTest {
     private static final long SEED = Long.getLong("morphogen.seed", 20261201);
     private static final boolean REPLAY = Long.getLong("morphogen.seed") != null;
@@ -59,7 +60,7 @@ class ShakenEpochsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void manySchedules() {
         runStories(Integer.getInteger("morphogen.stories", 20_000));

@@ -55,7 +55,8 @@ class RequestMemoryTest {
     void batchesShareTheMemoryForAnswersBeyondTheirFirstFew() {
         try (RequestMemory.Reservation second = memory.open(0)) {
             try (RequestMemory.Reservation first = memory.open(0)) {
-                assertThat(first.tryReserveAnswer(JsonRpc.MAX_BATCH_ANSWER_BYTES)).isTrue();
+                assertThat(first.tryReserveAnswer(JsonRpc.MAX_BATCH_ANSWER_BYTES))
+                        .isTrue();
 
                 assertThat(second.tryReserveAnswer(RequestMemory.SMALL_BYTES)).isTrue();
                 assertThat(second.tryReserveAnswer(1 << 20)).isFalse();

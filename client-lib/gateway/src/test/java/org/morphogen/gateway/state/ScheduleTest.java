@@ -125,7 +125,8 @@ class ScheduleTest {
                     Burst burst = flying.get(track);
                     if (burst != null
                             && now == requireNonNull(departures.get(burst)).getLast() + WAVE_MILLIS) {
-                        recordOutcome(burst, faults.path(Integer.toString(sent++)).asText("answered"), now);
+                        recordOutcome(
+                                burst, faults.path(Integer.toString(sent++)).asText("answered"), now);
                         flying.remove(track);
                     }
                 }
@@ -169,7 +170,9 @@ class ScheduleTest {
                 caller.call = new ScheduledCall(
                         block(plan.path("block").asInt(1)),
                         !plan.has("block"),
-                        plan.has("new") ? (plan.has("listed") ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE) : RequiredBurst.NONE,
+                        plan.has("new")
+                                ? (plan.has("listed") ? RequiredBurst.WITHOUT_CODE : RequiredBurst.WITH_CODE)
+                                : RequiredBurst.NONE,
                         new CallSize(
                                 plan.path("bytes").asInt(),
                                 plan.path("targets").asInt(1),

@@ -33,7 +33,7 @@ class BinsChurnTest {
 
     /** Takes some ten minutes. As many leaves come and go as a table of 10 million has in four times its life. */
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void groupsFindRowsFortyMillionTimes() {
         for (long seed = 1; seed <= 2; seed++) {
