@@ -358,7 +358,7 @@ final class Story implements AutoCloseable {
         cover.readPublicContracts();
     }
 
-    /** Lets so many ticks pass, in which the calls must be answered. The waves that hang end afterwards. */
+    /** Lets the given number of ticks pass, in which the calls must be answered. The waves that hang end afterwards. */
     private void sendCover(CoverStream cover, int ticks, CompletableFuture<Void> calls) {
         long end = millis.get() + 1000L * ticks * settings.path("coverSeconds").asInt();
         while (millis.get() < end) {

@@ -20,7 +20,7 @@ import org.morphogen.trie.AccountLeaf;
  * afterwards.
  */
 final class NewBlockLookups {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final MorphogenClient client;
@@ -48,7 +48,7 @@ final class NewBlockLookups {
      */
     List<ChangedAccount> lookUpWhileBlocksArrive() {
         List<Answer> seen = new ArrayList<>();
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         long newest = -1;
         while (newest < chain.last()) {
             if (System.nanoTime() > endNanos) {

@@ -250,7 +250,7 @@ class LargeRepliesTest {
             }
         }
 
-        /** Returns the block that has so many logs. */
+        /** Returns the block that has the given number of logs. */
         private static VerifiedBlock block(int count) throws IOException {
             JsonNode body = new ObjectMapper().readTree(json("{'transactions':[" + TRANSACTION + "]}"));
             byte[][] logs = new byte[count][];

@@ -17,7 +17,7 @@ class FilterTest {
     private final HeaderChain chain =
             new HeaderChain(Optional.of(new Upstream(node, Duration.ZERO, 1)), _ -> Optional.empty());
 
-    /** Returns a filter from block 9 on, in which each block has so many logs. */
+    /** Returns a filter from block 9 on, in which each block has the given number of logs. */
     private Filter filter(int logs) {
         return new Filter(
                 chain,
