@@ -12,7 +12,8 @@ export interface AccountWrites {
 }
 
 /**
- * The changes of one field within a block: pairs of a transaction index and the field's value after that transaction.
+ * The changes of one balance, nonce, code or slot within a block: pairs of a transaction index and the value after that
+ * transaction.
  */
 type Changes = [index: Uint8Array, value: Uint8Array][];
 type Entry = [

@@ -3,20 +3,25 @@ const MAX_MILLIS = 3_600_000;
 const RESET_AFTER_MILLIS = 86_400_000;
 
 /**
- * Exponential back-off after a PIR answer with a wrong seal (row checksum). No burst of lookups starts during it, which
- * limits how often a malicious server can corrupt a row to test whether the wallet reads it. Times are in milliseconds.
+ * Exponential back-off after a PIR answer fails its checksum. Pausing PIR lookups limits how often a malicious server
+ * can corrupt a database row to test whether the wallet reads it. Times are in milliseconds.
  */
 export class BackOff {
   static readonly NONE = new BackOff(0, -Infinity);
 
-  /** @param millis duration of the most recent back-off; 0 if there was none */
+  /**
+   * Creates a back-off that pauses PIR lookups until the time `until`.
+   *
+   * @param millis duration of the most recent back-off; 0 if there was none
+   */
   constructor(
     readonly millis: number,
     readonly until: number,
   ) {}
 
   /**
-   * Returns the back-off after another corrupt answer: twice as long, up to an hour, or 1 s after a day without one.
+   * Returns the back-off after another corrupt PIR answer: twice as long, up to an hour, or 1 s after a day without
+   * one.
    */
   next(now: number): BackOff {
     const isFirst = this.millis === 0 || now - this.until > RESET_AFTER_MILLIS;
@@ -25,8 +30,8 @@ export class BackOff {
   }
 
   /**
-   * Converts the deadline to another clock (monotonic or wall time), given the current time on both. Setting a clock
-   * back cannot make the remaining time exceed the back-off's duration.
+   * Converts the back-off's end time between the monotonic clock and the wall clock, given the current time on both.
+   * The remaining time is capped at the back-off's duration, in case a clock was set back.
    */
   toClock(ownNow: number, otherNow: number): BackOff {
     const length = Math.min(this.millis, MAX_MILLIS);

@@ -10,7 +10,10 @@ import type { CodeStore } from './code-store.js';
 import { accountOf, slotOf } from './leaf.js';
 import type { Value } from './value.js';
 
-/** Placeholder for a storage root that a block has changed. Block access lists do not contain the new root. */
+/**
+ * Placeholder for an account's storage root after a block wrote to its storage. Block access lists (EIP-7928) give the
+ * new slot values, but not the new root.
+ */
 export const UNKNOWN_ROOT = word(1n);
 const NO_ACCOUNT: AccountLeaf = {
   nonce: '0x0',
@@ -21,16 +24,17 @@ const NO_ACCOUNT: AccountLeaf = {
 const MAX_KEYS = 1 << 15;
 
 /**
- * A block's state diff, decoded from its access list (EIP-7928) or from the PIR servers' change list. It only updates
- * values that are already cached, and never replaces the first lookup of an account or slot.
+ * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. It only updates accounts and
+ * slots that are already cached. If it added others, a server could send dust to an address and see whether the wallet
+ * skips a PIR lookup.
  */
 export interface BlockWrites {
   /**
-   * True for a change list, which is trusted only because both PIR servers agree on it. False for a block access list,
-   * to which the header commits.
+   * True for a change list: a state diff trusted only because both PIR servers agree on it. False for a block access
+   * list (EIP-7928), to which the block header commits.
    */
   readonly isChangeList: boolean;
-  /** The approximate memory use of this state diff, in cache entries. */
+  /** The approximate memory use of this state diff, in units of one cached account or slot. */
   readonly weight: number;
   /** Returns the value of an account or storage slot after the block, given its value before. */
   readonly after: (leaf: Leaf, before: Value) => Value;
@@ -72,7 +76,7 @@ export function writesOfAccessList(rlp: Uint8Array, codes: CodeStore): BlockWrit
   };
 }
 
-/** Decodes a change list (the PIR servers' state diff). Throws if it is malformed or for another block. */
+/** Decodes a change list (a state diff computed by the PIR servers). Throws if it is malformed or for another block. */
 export function writesOfChangeList(rlp: Uint8Array, block: Block, keys: ChangeListKeys): BlockWrites {
   const { blockHash, accounts } = readChangeList(rlp);
   if (blockHash !== block.hash) {

@@ -21,7 +21,10 @@ import { isBlockUnavailable, MAX_CALLS, MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, 
 import type { FilledWave, Waves } from './waves.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 
-/** Longest remaining back-off that calls wait out, in milliseconds. During a longer one they fail immediately. */
+/**
+ * How long an RPC call may wait for the back-off after a corrupt PIR answer, in milliseconds. If more of the back-off
+ * remains, the call fails immediately.
+ */
 const MAX_AWAITED_BACK_OFF = 8_000;
 
 /** Callbacks for invalid answers from the PIR servers, and for the back-off that follows them. */
@@ -31,14 +34,14 @@ export interface StreamListener {
 }
 
 /**
- * Sends PIR lookups on demand, in bursts of padded batches (waves) whose timing and size `Schedule` decides. Holds
- * private data.
+ * Sends PIR lookups when RPC calls need state, in bursts (series of padded batches). `Schedule` decides their timing
+ * and size. Holds private data.
  */
 export class BurstStream extends WaveStream {
   readonly maxAttempts = 3;
   private readonly schedule: Schedule;
   private replica = Math.floor(Math.random() * 2 ** 30);
-  /** The tracks (call queues) that have a wave of PIR lookups in flight. */
+  /** The tracks (queues of RPC calls) that have a batch of PIR lookups in flight. */
   private readonly sending = new Set<TrackKind>();
   private hasBurstEnded = false;
   private answeredAt = -Infinity;
@@ -76,7 +79,8 @@ export class BurstStream extends WaveStream {
   }
 
   protected override onAdded(call: ScheduledCall): void {
-    // The schedule needs its own limit: it also holds closed calls whose padding lookups have yet to be sent.
+    // Limiting open RPC calls is not enough: the schedule also keeps finished ones until the dummy PIR lookups that
+    // hide their cache hits are scheduled.
     if (this.schedule.size >= MAX_CALLS) {
       throw tooManyReads();
     }
@@ -106,15 +110,16 @@ export class BurstStream extends WaveStream {
   }
 
   /**
-   * Counts the values of public contracts that a request is waiting for. If it wants Merkle proofs, only slots count:
-   * even the largest batch of lookups has room for few accounts.
+   * Counts the accounts, slots and code that an RPC request still needs from listed contracts (well-known ones,
+   * preloaded without PIR). A high count selects PIR batches with room for many slots but few accounts. So if the
+   * request needs Merkle proofs, which take a PIR lookup per account, only slots count.
    */
   private listedNeeds({ needs, withProofs }: PendingRead): number {
     const isListed = (leaf: Leaf): boolean => this.contracts.isLoaded && this.contracts.has(accountOf(leaf));
     return needs.filter((leaf) => isListed(leaf) && (!withProofs || slotOf(leaf))).length;
   }
 
-  /** Returns the error for calls to fail with, if the remaining back-off is too long to wait out. */
+  /** Returns the error for RPC calls if the back-off after a corrupt PIR answer has too long left to wait out. */
   private backOffError(): Error | undefined {
     const left = this.schedule.backOff.until - this.clock.now();
     return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
@@ -122,7 +127,7 @@ export class BurstStream extends WaveStream {
 
   private hold(): void {
     this.head.hold();
-    // Fetch state diffs now. Fetching them on demand would reveal when the next call arrives.
+    // Fetch state diffs now. Leaving that to the next RPC call would show the servers when it arrives.
     void this.stateDiffs.follow(this.head.last);
     void this.contracts.update();
   }
@@ -130,22 +135,23 @@ export class BurstStream extends WaveStream {
   private onBurstEnded(burst: Burst): void {
     this.hasBurstEnded = true;
     if (burst.hasWrongSeal) {
-      // Switch replicas only after the burst. Switching earlier would tell a malicious server, batch by batch, whether
-      // the wallet had read a row that it corrupted.
+      // Switch server replicas only now that the whole series of PIR batches is over. Switching right after a checksum
+      // failure would tell a malicious server which batch had read the row that it corrupted.
       this.replica++;
       this.listener.backOffChanged(this.schedule.backOff);
       this.serveAll();
     }
   }
 
-  /** Sends the waves of PIR lookups that are due, and sets a timer for the next. */
+  /** Sends the waves (batches of PIR lookups) that are due, and sets a timer for the next. */
   private advance(): void {
     this.cancelTimer();
     if (this.isClosed) {
       return;
     }
     let due: number;
-    // Poll again whenever a burst of lookups ends, since that may unblock the other call queue.
+    // Poll again whenever a burst (series of PIR batches) ends, since another queue of RPC calls may be waiting for
+    // that.
     do {
       this.hasBurstEnded = false;
       due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
@@ -155,7 +161,7 @@ export class BurstStream extends WaveStream {
     }
   }
 
-  /** Sends a call queue's next wave of PIR lookups if it is due. Returns when to poll again. */
+  /** Sends the next batch of PIR lookups for a track (queue of RPC calls) if it is due. Returns when to poll again. */
   private advanceOn(track: TrackKind): number {
     const next = this.sending.has(track) ? Infinity : this.schedule.poll(track, this.clock.now());
     if (typeof next === 'number') {
@@ -179,8 +185,8 @@ export class BurstStream extends WaveStream {
     return this.waves.fill(
       this.waves.filler(burst.shape.capacity, burst.block),
       this.readsOf(burst).filter(({ block }) => isSame(block, burst.block)),
-      // No prefetching in bursts that fetch code: the amount prefetched would reveal how much state a first-time call
-      // has read.
+      // Do not prefetch in PIR batches that can fetch bytecode, which serve the first call to a contract. Prefetches
+      // use the capacity that the call leaves, so later cache hits would reveal how much it read.
       !hasCode(burst.shape),
       this.replica,
     );
@@ -219,8 +225,8 @@ export class BurstStream extends WaveStream {
   }
 
   /**
-   * Restarts a burst of lookups at the latest block, after its own was reorged out or became too old. Returns false if
-   * the headers do not confirm that, or the restart limit is reached.
+   * Restarts a burst (series of PIR batches) at the latest block, after a server reported the burst's block as reorged
+   * out or too old. Returns false if the block headers do not confirm that, or the restart limit is reached.
    */
   private async tryMoveToLatest(burst: Burst, why: MorphogenError): Promise<boolean> {
     await this.head.poll();
@@ -228,8 +234,8 @@ export class BurstStream extends WaveStream {
     if (target === undefined || !burst.mayMoveTo(target.latest)) {
       return false;
     }
-    // Fetch the state diffs before the burst resumes. Otherwise a server could delay one, and learn from the burst's
-    // growth whether a call was still open.
+    // Fetch the new block's state diffs before PIR lookups resume. Otherwise a server could delay a diff to cause cache
+    // misses, and learn from the extra lookups that an RPC call was still open.
     await this.stateDiffs.follow(target.latest);
     this.head.hold(target);
     burst.moveTo(target.latest, this.clock.now());
@@ -244,12 +250,13 @@ export class BurstStream extends WaveStream {
   private onRefused(burst: Burst, why: MorphogenError): void {
     burst.recordOutcome('refused', this.clock.now());
     if (burst.hasExhaustedRetries) {
-      // Report a non-retryable error: an automatic retry would show the server that a call was still waiting.
+      // Make a "block unavailable" error non-retryable: an automatic retry would show the PIR server that an RPC call
+      // still lacked state.
       this.fail(burst, isBlockUnavailable(why) ? new MorphogenError('UNAVAILABLE', why.message) : why);
     }
   }
 
-  /** Marks all calls of a burst with the same error, which each throws as soon as it needs a PIR lookup. */
+  /** Records an error on all RPC calls that a burst (series of PIR batches) serves. Each throws it on a cache miss. */
   private fail(burst: Burst, why: Error): void {
     this.readsOf(burst).forEach((read) => read.fail('wave', why));
   }

@@ -12,20 +12,20 @@ const MAX_IDLE_GAPS = 8;
 const MAX_HEAD_START_GAPS = 80;
 
 /**
- * The result of one wave (batch of PIR lookups). `unproven`: a Merkle proof failed although all seals (row checksums)
- * were correct.
+ * The result of one wave (batch of PIR lookups). `unproven`: a Merkle proof failed although the answers passed their
+ * checksums. `wrong seal`: a checksum failed.
  */
 export type Outcome = 'answered' | 'unproven' | 'wrong seal' | 'refused';
 
-/** The stage of a burst of PIR lookups in its life cycle. */
+/** The life-cycle stage of a burst (series of PIR batches). */
 type Phase =
-  /** The next wave of PIR lookups is postponed while calls execute in the EVM to find the slots they need. */
+  /** The next batch of PIR lookups is postponed while RPC calls execute in the EVM to find the slots they need. */
   | 'head start'
-  /** Waves of PIR lookups are sent at a fixed interval. */
+  /** Batches of PIR lookups are being sent, with a fixed pause between them. */
   | 'sending'
-  /** All planned PIR lookups are sent, but a call that is still executing may need more. */
+  /** All planned PIR lookups are sent, but an RPC call that is still executing in the EVM may need more. */
   | 'lingering'
-  /** The burst sends no more PIR lookups. */
+  /** This series of PIR batches is over; further lookups need a new one. */
   | 'ended';
 
 export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
@@ -36,23 +36,26 @@ export function outcomeOf({ isIntact, failures }: ProvenWave): Outcome {
 }
 
 /**
- * A sequence of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves can grow
- * but never shrinks, so the servers cannot tell when the calls were answered.
+ * A burst is a series of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves
+ * can grow but never shrinks, so the servers cannot tell when the user's RPC calls were answered.
  */
 export class Burst {
-  /** The unfinished RPC calls that this burst of lookups serves, oldest first. */
+  /** The unfinished RPC calls whose state this series of PIR batches fetches, oldest first. */
   readonly calls = new Set<ScheduledCall>();
-  /** The time at which the next wave of PIR lookups is due, in milliseconds. */
+  /** The time at which the next batch of PIR lookups is due, in milliseconds. */
   due = 0;
   sent = 0;
   phase: Phase = 'sending';
-  /** Whether the public contracts' storage roots at this block must be loaded before the next wave of PIR lookups. */
+  /**
+   * Whether the storage roots of the well-known contracts (preloaded without PIR) must be loaded before the next PIR
+   * batch, whose storage proofs are verified against them.
+   */
   needsStorageRoots: boolean;
   private readonly maxLength: number;
   private readonly gap: number;
   /**
-   * The failures so far. After any failure the burst gets no extra waves of lookups: they would tell a malicious server
-   * that a call is still waiting.
+   * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
+   * extra ones would tell a malicious server that an RPC call still lacks state.
    */
   private readonly faults = new Set<Outcome>();
   private length = 0;
@@ -78,8 +81,8 @@ export class Burst {
   }
 
   /**
-   * Whether a wave of PIR lookups has used up its retries, which fails the burst's calls. The remaining waves are still
-   * sent, without retries.
+   * Whether a batch of PIR lookups has used up its retries, which fails the RPC calls waiting for it. The remaining
+   * planned batches are still sent, once each, as padding.
    */
   get hasExhaustedRetries(): boolean {
     return this.faults.has('refused');
@@ -93,7 +96,7 @@ export class Burst {
     return [...this.calls].some(({ isExecuting }) => isExecuting);
   }
 
-  /** Whether calls are waiting for lookups that suit this burst's batch size, and so justify extending it. */
+  /** Whether RPC calls still need PIR lookups that suit the current batch size, which justifies more batches. */
   private get hasMatchingDemand(): boolean {
     const calls = [...this.calls];
     const areMany = needPortfolioWave(calls);
@@ -101,9 +104,9 @@ export class Burst {
   }
 
   /**
-   * Returns whether a call can stay in this burst: it needs no lookup, or needs one at this block that the burst can
-   * make. Portfolio bursts (bulk slot reads) fetch no code, but keep a call that needs code in order to fetch its
-   * slots.
+   * Returns whether an RPC call can stay in this burst (series of PIR batches). It must leave if it waits for state at
+   * another block, or for bytecode that these batches cannot fetch. The exception is `PORTFOLIO`, the batch size for
+   * hundreds of slots: there a call that lacks bytecode stays to get its slots first.
    */
   canServe({ isWaiting, block, needsCode }: ScheduledCall): boolean {
     return !isWaiting || (isSame(block, this.block) && (hasCode(this.shape) || this.shape === PORTFOLIO || !needsCode));
@@ -115,8 +118,8 @@ export class Burst {
   }
 
   /**
-   * Adds calls to the burst, and reserves as many more waves of lookups as they would get on their own. The burst's
-   * length therefore does not reveal how soon earlier calls were answered.
+   * Adds RPC calls to this burst (series of PIR batches), and reserves as many more batches as they would get on their
+   * own. The total, which the servers see, thus does not reveal how soon earlier calls were answered.
    */
   add(more: readonly ScheduledCall[], demand: Demand): void {
     more.forEach((call) => this.calls.add(call));
@@ -126,8 +129,8 @@ export class Burst {
   }
 
   /**
-   * Decides whether the burst sends another wave of lookups, lingers or ends, and sets the phase accordingly. If all
-   * planned waves are sent and calls still wait, the burst first grows to the next allowed length.
+   * Sets `phase`: send another batch of PIR lookups, wait for EVM execution, or end. If all planned batches are sent
+   * and RPC calls still lack state, first raises the planned count (`length`) to the next allowed one.
    */
   advance(): void {
     if (this.sent === this.length && this.canGrow && this.hasMatchingDemand) {
@@ -142,10 +145,10 @@ export class Burst {
   }
 
   /**
-   * Records that the public contracts' storage roots were loaded.
+   * Records that the storage roots of the well-known contracts (preloaded without PIR) are loaded.
    *
-   * @param wasFetched whether that took a fetch. If so, the next wave of lookups is delayed while calls re-execute with
-   *   the new data
+   * @param wasFetched whether they had to be downloaded. If so, the next PIR batch is delayed while RPC calls
+   *   re-execute with the downloaded state
    */
   recordStorageRoots(wasFetched: boolean, now: number): void {
     this.needsStorageRoots = false;
@@ -157,8 +160,8 @@ export class Burst {
   }
 
   /**
-   * In the head start phase, postpones the next wave of lookups by one interval if a call is still executing in the
-   * EVM. Ends that phase once none is, or at the time limit.
+   * Extends the head start, a delay of the next PIR batch that lets RPC calls execute in the EVM and find the slots
+   * they need. The delay ends once no call is executing, or at a time limit.
    */
   advanceHeadStart(): void {
     if (this.phase !== 'head start') {
@@ -173,8 +176,8 @@ export class Burst {
   }
 
   /**
-   * After the last wave of lookups, waits one more interval if an executing call may need more state; else ends the
-   * burst.
+   * After the last planned PIR batch, waits another `gap` milliseconds if an RPC call is still executing in the EVM and
+   * may need more state. Otherwise ends this series of batches.
    */
   private lingerOrEnd(): void {
     this.due += this.gap;
@@ -183,8 +186,8 @@ export class Burst {
   }
 
   /**
-   * Records the result of a wave of PIR lookups and schedules the next. A refused wave is retried even if it held only
-   * dummy lookups, so retries reveal nothing.
+   * Records the result of a batch of PIR lookups and schedules the next. A batch that a server refused is retried even
+   * if it held only dummy lookups, so that a retry does not reveal which batches are real.
    */
   recordOutcome(outcome: Outcome, now: number): void {
     this.idleGaps = 0;
@@ -208,8 +211,8 @@ export class Burst {
   }
 
   /**
-   * Restarts the burst at another block, with the same planned length, because the PIR servers no longer serve its
-   * block.
+   * Restarts this series of PIR batches at block `other`, because the servers no longer serve the original block. The
+   * planned number of batches stays the same.
    */
   moveTo(other: Block, now: number): void {
     this.moves++;

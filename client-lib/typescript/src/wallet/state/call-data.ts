@@ -7,8 +7,8 @@ const MAX_INNER_CALLS = 4096;
 const MAX_ADDRESSES = 8192;
 
 /**
- * ABI layout by Multicall3 selector: the index of the argument with the array of calls, and of the calldata field in
- * each call.
+ * For each Multicall3 function selector: which argument holds the array of subcalls, and which field of a subcall holds
+ * its calldata.
  */
 const MULTICALLS = new Map([
   ['252dba42', [0, 1]],
@@ -27,13 +27,14 @@ export interface Target {
 
 export const selectorOf = (data: string): string => data.slice(0, SELECTOR);
 
-/** Returns the calls inside a Multicall3. One that is malformed is skipped. */
+/** Returns the contract and selector of each subcall, if the calldata is for Multicall3. Skips malformed subcalls. */
 export function innerCalls(data: string): Target[] {
   const layout = MULTICALLS.get(selectorOf(data));
   if (layout === undefined) {
     return [];
   }
-  // Reads an ABI word. Gives NaN, which propagates, if it is out of bounds or too large for an offset or a length.
+  // Reads an ABI word as a number. Gives NaN if it is out of bounds or too large for an offset or a length, so that
+  // offsets computed from it are invalid too.
   const number = (at: number): number => {
     const word = at >= 0 ? data.slice(at, at + WORD) : '';
     return /^0{58}[0-9a-f]{6}$/.test(word) ? parseInt(word, 16) : NaN;
@@ -52,7 +53,7 @@ export function innerCalls(data: string): Target[] {
 /**
  * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more zero
  * bytes. Scans every byte offset, since arguments may follow creation code. An address that starts with a zero byte is
- * found only if it is on the list of public contracts.
+ * found only if it is listed, meaning that it is one of the configured well-known contracts.
  */
 export function addressesIn(data: string, isListed: (address: string) => boolean): Set<string> {
   const found = new Set<string>();
@@ -70,8 +71,8 @@ export function addressesIn(data: string, isListed: (address: string) => boolean
 }
 
 /**
- * Returns the likely address that starts at hex digit `at`, or a public contract's address that starts up to
- * `maxBefore` digits earlier (because it has leading zeros).
+ * Returns the likely address that starts at hex digit `at` of the calldata. The address of a listed (configured,
+ * well-known) contract may start up to `maxBefore` digits earlier, since it may have leading zeros.
  */
 function addressAround(
   data: string,

@@ -8,23 +8,22 @@ import { accountOf, isCode, isLeaf } from './leaf.js';
 
 /** The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data. */
 export interface CallProfile {
-  /** A hash that is equal for requests that probably read the same state. */
+  /** A hash that is equal for RPC requests that probably read the same state. */
   readonly key: string;
-  /** The (contract, selector) pairs called. The request counts as a first-time call unless all were called before. */
+  /**
+   * Hashes of the (contract, selector) pairs called. A pair never called before forces PIR traffic, to hide cache hits.
+   */
   readonly targets: readonly string[];
   /** The addresses of the called contracts, outermost first. */
   readonly called: readonly Hex[];
-  /** The accounts and code that the request's parameters mention, to prefetch before the EVM has run the call. */
+  /** The accounts and code that the RPC request's parameters mention, to prefetch before the EVM has run the call. */
   readonly named: readonly Leaf[];
   readonly size: CallSize;
-  /**
-   * Whether every called contract is on the list of public contracts (fetched without PIR), or has its code in the
-   * request.
-   */
+  /** Whether every called contract is a well-known one, preloaded without PIR, or has its code in the RPC request. */
   readonly isListed: boolean;
 }
 
-/** The set of public contracts: well-known contracts whose code the wallet fetches without PIR. */
+/** The addresses of the well-known contracts, such as popular tokens, whose code the wallet preloads without PIR. */
 export interface Listed {
   has(address: Hex): boolean;
 }
@@ -37,8 +36,8 @@ const fieldsOf = (value: unknown): Record<string, unknown> => (value ?? {}) as R
 const itemsOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
 /**
- * Describes a direct state read, such as eth_getBalance, for scheduling. A code read counts as a first-time call once
- * per address.
+ * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode of
+ * each address is padded with dummy lookups, like the first call to a contract.
  */
 export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile {
   const ofListed = (leaf: Leaf): boolean => listed.has(accountOf(leaf));
@@ -58,8 +57,8 @@ export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile 
 }
 
 /**
- * Describes an EVM request, such as eth_call, for scheduling. Tolerates malformed parameters, which the EVM rejects
- * later.
+ * Describes an RPC request that runs in the EVM, such as eth_call, for the PIR scheduler. Tolerates malformed
+ * parameters, which the EVM rejects later.
  */
 export function profileOfCalls(method: string, parameters: readonly unknown[], listed: Listed): CallProfile {
   const blocks =

@@ -1,6 +1,6 @@
 /**
- * Maximum number of calls, addresses or slots in an ordinary request. A larger one is scheduled as a portfolio (bulk
- * read).
+ * Maximum number of subcalls, addresses or slots in an ordinary RPC request. A larger one, such as a scan of token
+ * balances, is called a portfolio and is queued separately.
  */
 export const MAX_ORDINARY = 64;
 
@@ -9,12 +9,11 @@ export interface CallSize {
   readonly dataBytes: number;
   /**
    * The number of calls (a Multicall3 counts as its subcalls) or of addresses in the calldata, whichever is greater.
-   * For a direct state read, the number of slots and codes.
+   * For an RPC request that needs no EVM, the number of slots and bytecodes read.
    */
   readonly targets: number;
   /**
-   * The number of the request's targets (calls, addresses or slots) that belong to contracts on the list of public
-   * contracts.
+   * How many of the RPC request's subcalls, addresses or slots belong to well-known contracts (preloaded without PIR).
    */
   readonly listed: number;
 }

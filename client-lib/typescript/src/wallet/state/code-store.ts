@@ -4,7 +4,7 @@ import { NO_CODE } from '../../trie/account.js';
 import { keccak } from '../../trie/keccak.js';
 import type { PersistedJson } from './persisted-json.js';
 
-/** Memory limit for bytecode, in hex digits. It must fit the code of the longest allowed list of public contracts. */
+/** Memory limit for bytecode, in hex digits. It must fit the code of up to 5,000 preloaded contracts. */
 const MAX_DIGITS = 128 << 20;
 /** Maximum amount of bytecode to persist, in hex digits. A browser's localStorage holds about 5 million characters. */
 const MAX_PERSISTED_DIGITS = 1 << 20;

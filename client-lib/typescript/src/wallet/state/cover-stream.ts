@@ -17,25 +17,25 @@ import { unproven, wrongSeal } from './wrong-answers.js';
 
 const SHAPE: WaveShape = { accounts: 8, slots: 16, codes: 2 };
 /**
- * Milliseconds between assembling a wave of PIR lookups and sending it. Hides that assembly takes longer in a busy
- * wallet.
+ * How long before its send time a batch of PIR lookups is assembled. Assembly takes longer in a busy wallet, which must
+ * not show in the send time.
  */
 const FILL_LEAD_MILLIS = 200;
-/** Maximum number of waves of PIR lookups in flight. More would only congest a slow connection. */
+/** Maximum number of batches of PIR lookups in flight. More would only congest a slow connection. */
 const MAX_IN_FLIGHT = 4;
 const MAX_SILENT_TICKS = 16;
 const MAX_TICKS_OF_A_CALL = 128;
 
 /**
- * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per clock tick, whether or not the
- * wallet needs anything. A wave's time, block and replica depend only on the clock and on what the servers announce,
- * never on requests or answers. A malicious server thus learns nothing by corrupting an answer, and no back-off is
- * needed. Times are in milliseconds. Holds private data.
+ * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per fixed interval (tick), whether or
+ * not the wallet needs anything. A wave's time, block and server replica depend only on the clock and on what the
+ * servers announce, never on RPC requests or PIR answers. A malicious server thus learns nothing by corrupting an
+ * answer, and no back-off is needed. Times are in milliseconds. Holds private data.
  */
 export class CoverStream extends WaveStream {
-  /** Unlimited: under cover traffic, a call is retried at each new block until it times out. */
+  /** No limit: with constant-rate cover traffic, an RPC call restarts whenever "latest" moves, until it times out. */
   readonly maxAttempts = Infinity;
-  /** The newest chain head up to which state diffs and blocks have been requested. */
+  /** The newest chain head for which state diff downloads have finished. PIR lookups never use a newer block. */
   private followed: Head | undefined;
   private pinned: Head | undefined;
   private pinnedTicks = 0;
@@ -67,8 +67,8 @@ export class CoverStream extends WaveStream {
   }
 
   /**
-   * Applies state diffs to the cache up to a new head, and only then lets lookups use that head. Cover traffic thus
-   * never waits for a download.
+   * Applies state diffs to the cache up to a new chain head, and only then lets PIR lookups use that head. A slow
+   * download thus cannot delay the lookups, which must leave at a constant rate.
    */
   async follow(newest: Head | undefined): Promise<void> {
     if (newest === undefined || this.isFollowing) {
@@ -84,8 +84,8 @@ export class CoverStream extends WaveStream {
   }
 
   /**
-   * Refreshes the public contracts (read without PIR), and loads their storage roots once for each block that cover
-   * traffic queries.
+   * Updates the cached state of the public contracts (well-known ones, preloaded without PIR). Also loads their storage
+   * roots whenever PIR lookups move to a new block.
    */
   async readPublicContracts(): Promise<void> {
     if (this.isReadingContracts) {
@@ -95,7 +95,8 @@ export class CoverStream extends WaveStream {
     try {
       await this.contracts.update();
       const { last } = this.head;
-      // Skip blocks at which the public contracts' state is not cached: loading the roots would fetch all of it again.
+      // Load the preloaded contracts' storage roots only if their other state is cached at this block. Otherwise
+      // `loadStorageRoots` would download all of that state again.
       if (last && this.cache.publicLeaves(last) && last.hash !== this.rootsReadAt?.hash && this.contracts.isLoaded) {
         this.rootsReadAt = last;
         await this.contracts.loadStorageRoots(last);
@@ -105,7 +106,9 @@ export class CoverStream extends WaveStream {
     }
   }
 
-  /** Does nothing: under cover traffic, a request must never trigger a fetch. */
+  /**
+   * Does nothing: with constant-rate cover traffic, a download triggered by an RPC request would reveal user activity.
+   */
   async prepare(): Promise<void> {}
 
   protected failureOf(read: PendingRead, now: number): Error | undefined {
@@ -139,12 +142,12 @@ export class CoverStream extends WaveStream {
     read.call.setWaiting(read.isWaiting, false, 0, now);
   }
 
-  /** Assembles the next wave of PIR lookups, and sets a timer to send it at time `due`. */
+  /** Assembles the next batch of PIR lookups, and sets a timer to send it at time `due`. */
   private fillFor(due: number): void {
     const filled = this.fill();
     this.at(due, () => {
       const late = Math.max(0, this.clock.now() - due);
-      // Skip the ticks that were missed while the page was suspended.
+      // Skip the send times that were missed while the page was suspended.
       const next = due + this.tick * (1 + Math.floor(late / this.tick));
       this.at(next - FILL_LEAD_MILLIS, () => this.fillFor(next));
       void this.send(filled, performance.now() - late);
@@ -163,10 +166,12 @@ export class CoverStream extends WaveStream {
     );
     const filled = this.waves.fill(
       this.waves.filler(SHAPE, block, new Set(asked)),
-      // Include calls for "latest" that are about to restart at this block: they will mostly need the same state.
+      // Include RPC requests for "latest" that began at an older block: they are about to restart at this one, and will
+      // mostly need the same state.
       [...this.reads.values()].filter((read) => read.call.followsLatest || isSame(read.block, block)),
       true,
-      // Round-robin, so that the wallet moves off a faulty replica without visibly reacting to its answers.
+      // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a malicious
+      // server that the wallet had read the corrupted row.
       this.replica++,
     );
     this.unanswered.add(filled);
@@ -201,7 +206,7 @@ export class CoverStream extends WaveStream {
         ),
       );
     }
-    // This wave of lookups is finished, so later waves can retry whatever it failed to fetch.
+    // This batch of PIR lookups is finished, so later ones can retry whatever it failed to fetch.
     this.unanswered.delete(filled);
     this.serveAll();
   }
@@ -216,8 +221,8 @@ export class CoverStream extends WaveStream {
       }
       if (proven.isIntact) {
         this.answeredAt = this.clock.now();
-        // Do not re-add an evicted block: later requests for state diffs would reveal that this answer passed its
-        // checksums.
+        // Caching the results must not re-add an evicted block. That would change which state diffs are fetched later,
+        // and so tell a server that this PIR answer passed its checksums.
         if (this.cache.has(filled.block.hash)) {
           this.waves.cacheResults(filled, proven);
         }

@@ -5,7 +5,10 @@ import { hasCode, PORTFOLIO, type Shape, shapeOf } from './shape.js';
 const MAX_SMALL_CALLS = 8;
 const MAX_SMALL_BYTES = 1024;
 
-/** The batch size (shape) and number of batches (waves) of PIR lookups that a group of calls would get on its own. */
+/**
+ * The PIR traffic to schedule for a group of RPC calls: the size (`shape`) and number (`waves`) of the batches of
+ * lookups.
+ */
 export interface Demand {
   readonly shape: Shape;
   /** The minimum number of waves (batches of PIR lookups) to send. */
@@ -29,15 +32,16 @@ export function demandOf(calls: readonly ScheduledCall[]): Demand {
 }
 
 /**
- * Returns whether bulk reads are waiting for enough values of public contracts to justify the largest batch of PIR
- * lookups.
+ * Returns whether to use the PIR batch size with 256 slots. It pays off when portfolios (RPC requests for many token
+ * balances or the like) still need many accounts or slots of well-known, preloaded contracts.
  */
 export function needPortfolioWave(calls: readonly ScheduledCall[]): boolean {
   return sum(calls, (call) => (call.isInPortfolio ? call.listedNeeds : 0)) > MAX_ORDINARY;
 }
 
 /**
- * Returns how many waves (batches of PIR lookups) to reserve when the calls join a burst with the batch size `running`.
+ * Returns how many waves (batches of PIR lookups) to reserve for RPC calls that join an ongoing series of batches of
+ * size `running`.
  */
 export function wavesIn(running: Shape, { shape, waves }: Demand): number {
   return hasCode(shape) ? running.minLength : waves;

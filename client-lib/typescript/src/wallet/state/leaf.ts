@@ -9,7 +9,7 @@ export function accountOf(leaf: Leaf): Hex {
   return leaf.slice(isCode(leaf) ? CODE_OF.length : 0).slice(0, ADDRESS_LENGTH) as Hex;
 }
 
-/** Returns the storage key if the leaf identifies a storage slot; undefined for an account or code. */
+/** Returns the storage key if `leaf` identifies a storage slot; undefined if it identifies an account or code. */
 export function slotOf(leaf: Leaf): Hex | undefined {
   return isCode(leaf) || leaf.length === ADDRESS_LENGTH ? undefined : (leaf.slice(ADDRESS_LENGTH) as Hex);
 }

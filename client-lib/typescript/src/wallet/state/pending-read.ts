@@ -6,9 +6,10 @@ import type { Proof, StateCache } from './state-cache.js';
 import type { Value } from './value.js';
 
 /**
- * Where a failure arose. The error code cannot tell, since an untrusted server chooses it.
+ * What a failure concerns. Tracked apart from the error code, which an untrusted server can choose.
  *
- * `leaf`: one value's proof failed although all row checksums were correct, so the failure depends on what was read.
+ * `leaf`: the proof of one account, slot or bytecode failed although the PIR answers passed their checksums. A visible
+ * reaction would reveal that the wallet reads that item.
  *
  * `wave`: a whole batch of PIR lookups was refused, corrupt or late, regardless of what it asked for.
  */
@@ -20,13 +21,14 @@ export interface Failure {
 }
 
 /**
- * The accounts, slots and code that one request is still waiting for, and the values found so far. Holds private data.
+ * The accounts, slots and code that one RPC request is still waiting for, and those already fetched. Holds private
+ * data.
  */
 export class PendingRead {
   readonly openedAt: number;
   /**
-   * The block whose state is read. After a reorg, `call.block` changes first and this field only when the request
-   * restarts, so values of two blocks never mix.
+   * The block whose state is read. After a reorg, `call.block` changes first and this field only when the RPC request
+   * restarts, so one execution never mixes the state of two blocks.
    */
   block: Block;
   needs: readonly Leaf[] = [];
@@ -47,14 +49,17 @@ export class PendingRead {
     return this.needs.length > 0 && this.failure === undefined;
   }
 
-  /** Records an error that the request throws as soon as it needs a PIR lookup. Only the first error is kept. */
+  /** Records an error that the RPC request throws as soon as it needs uncached state. Only the first error is kept. */
   fail(origin: Origin, error: Error | undefined): void {
     if (this.failure === undefined && error !== undefined) {
       this.failure = { origin, error };
     }
   }
 
-  /** Resolves as many needed values as possible from the cache. Any progress resets the request's timeout. */
+  /**
+   * Moves the accounts, slots and code that are now cached from `needs` to `found`. Any progress resets the RPC
+   * request's timeout.
+   */
   resolveFrom(cache: StateCache, now: number): void {
     const missing: Leaf[] = [];
     for (const leaf of this.needs) {
@@ -71,8 +76,8 @@ export class PendingRead {
   }
 
   /**
-   * Returns whether the request is waiting for the bytecode of a cached account. Only some batches of lookups can fetch
-   * code.
+   * Returns whether the RPC request is waiting for bytecode whose account, and thus code hash, is already cached. If
+   * so, it needs a PIR batch with room for bytecode, which not all batches have.
    */
   needsCode(cache: StateCache): boolean {
     return this.needs.some((leaf) => isCode(leaf) && cache.find(this.block, accountOf(leaf)) !== undefined);

@@ -1,11 +1,11 @@
 import type { Notes } from '../../read/corruption.js';
 
-/** Number of saves to skip after a failed write, since storage that is full usually stays full. */
+/** Number of saves to skip after a failed write, since browser storage that is full usually stays full. */
 const SKIPPED_SAVES = 20;
 
 /**
- * A JSON value persisted across page loads, in storage such as localStorage. Best effort: losing it only costs time.
- * Holds private data.
+ * A JSON value persisted across page loads, in storage such as localStorage. Storage errors are tolerated, since the
+ * wallet also works without the value. Holds private data.
  */
 export class PersistedJson<T> {
   private hasChanged = false;

@@ -7,11 +7,15 @@ import { leavesOf } from './state-cache.js';
 import type { Value } from './value.js';
 
 /**
- * Reads public contracts' state at one block without PIR, so the servers see the keys. It has no access to privately
- * read state, which therefore cannot influence its requests.
+ * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. It
+ * never uses the cache of PIR results: a skipped download would reveal what the user had read privately.
  */
 export class PlainReading {
-  /** @param values the public accounts and slots already cached at this block, which need no fetch */
+  /**
+   * Creates a reader that fetches state at one block without PIR.
+   *
+   * @param values accounts and slots from earlier non-PIR reads, valid at this block, which need no download
+   */
   constructor(
     private readonly reader: PlainReader,
     private readonly publicCodes: CodeStore,

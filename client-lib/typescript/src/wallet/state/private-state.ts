@@ -20,17 +20,22 @@ import { StateCache } from './state-cache.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import { Waves } from './waves.js';
 
-/** Storage settings for the wallet's code cache, read history and back-off. */
+/**
+ * Storage settings for the wallet's code cache, record of what the user read, and back-off after corrupt PIR answers.
+ */
 export interface StateNotes {
   readonly notes: Notes;
   readonly chainId: number;
-  /** Whether cached code and the read history persist across page loads. If false, previously stored data is erased. */
+  /**
+   * Whether cached bytecode and the record of what the user read persist across page loads. If false, stored copies are
+   * erased.
+   */
   readonly remembers: boolean;
 }
 
 /**
- * Timing of PIR lookups: the pause after each round trip in milliseconds, and the interval of cover traffic, if
- * enabled.
+ * Timing of PIR lookups: the pause after each round trip in milliseconds, and the interval of constant-rate cover
+ * traffic, if enabled.
  */
 export interface Pacing {
   readonly roundPause: number;
@@ -63,8 +68,8 @@ export class PrivateState {
   ) {
     const secret = <T>(key: string): PersistedJson<T> => (remembers ? new PersistedJson(notes, key) : PersistedJson.erase(notes, key));
     this.remembered = new ReadHistory(secret(`morphogen-reads-${chainId}`));
-    // Public contracts have a separate code cache: skipping a visible fetch would reveal that the code had been read
-    // privately.
+    // Bytecode that is downloaded without PIR is kept apart from code fetched by PIR: in a shared cache, a skipped
+    // download would tell the servers that the user had read that code.
     const cache = new StateCache(
       new CodeStore(secret('morphogen-code')),
       new CodeStore(secret('morphogen-public-code')),
@@ -82,8 +87,8 @@ export class PrivateState {
           })
         : new CoverStream(waves, head, stateDiffs, contracts, cache, 1000 * coverSeconds, clock, wrongAnswer);
     this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
-    // Persist the back-off: users reload a page that shows errors, which must not let a malicious server probe again
-    // sooner.
+    // Persist the back-off that follows a corrupt PIR answer. It limits how often a malicious server can probe what the
+    // wallet reads, so reloading the page must not reset it.
     this.backOffStore = new PersistedJson(notes, 'morphogen-pause');
     this.backOffStore.load(({ millis, until }) => {
       const stored = new BackOff(Number(millis) || 0, Number(until) || 0);
@@ -91,24 +96,24 @@ export class PrivateState {
     });
   }
 
-  /** Whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
+  /** Whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
   get isAsking(): boolean {
     return this.stream.isRunning;
   }
 
-  /** Opens a state reader for a request that reads these accounts, slots or code directly, such as eth_getBalance. */
+  /**
+   * Opens a state reader for an RPC request that reads these accounts, slots or code directly, such as eth_getBalance.
+   */
   open(leaves: readonly Leaf[], signal: AbortSignal | undefined): Reading {
     return new Reading(this.sources, profileOf(leaves, this.sources.contracts), signal);
   }
 
-  /** Opens a state reader for a request that executes in the EVM, such as eth_call. */
+  /** Opens a state reader for an RPC request that executes in the EVM, such as eth_call. */
   openCalls(method: string, parameters: readonly unknown[], signal: AbortSignal | undefined): Reading {
     return new Reading(this.sources, profileOfCalls(method, parameters, this.sources.contracts), signal);
   }
 
-  /**
-   * Brings the cached state, including that of the public contracts, up to the newest block, if the wallet is in use.
-   */
+  /** Brings the cached state, including preloaded contracts, up to the newest block, unless the user is inactive. */
   async follow(): Promise<void> {
     const { stream, head } = this;
     await (stream instanceof CoverStream
@@ -116,7 +121,10 @@ export class PrivateState {
       : stream.prepare(head.last));
   }
 
-  /** Fails requests that have timed out, and persists any changes. Call it periodically. */
+  /**
+   * Fails RPC requests that have timed out waiting for state, and saves unsaved data such as the read history. Call it
+   * periodically.
+   */
   tick(): void {
     this.stream.serveAll();
     this.sources.cache.codes.save();
@@ -135,7 +143,9 @@ export class PrivateState {
     this.tick();
   }
 
-  /** Sets the back-off for on-demand lookups. Does nothing under cover traffic, which never backs off. */
+  /**
+   * Sets the back-off caused by corrupt PIR answers. Ignored with constant-rate cover traffic, which never backs off.
+   */
   private setBackOff(backOff: BackOff): void {
     if (this.stream instanceof BurstStream) {
       this.stream.setBackOff(backOff);

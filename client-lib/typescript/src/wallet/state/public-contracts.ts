@@ -16,21 +16,28 @@ import type { WarmUpRunner } from './warm-up-runner.js';
 
 /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
 const BATCH_SIZE = 512;
-/** Maximum number of blocks to wait before reloading the public contracts, after failures or a missed state diff. */
+/**
+ * Maximum number of blocks to wait before preloading the well-known contracts again, after a failed attempt or a missed
+ * state diff.
+ */
 const MAX_RETRY_BLOCKS = 64;
 
-/** Progress of preloading the list of public contracts. Calls wait until all are loaded, or loading has failed. */
+/**
+ * Progress of preloading the well-known contracts without PIR. RPC calls wait until all are loaded, or loading has
+ * failed.
+ */
 export interface ListProgress {
   readonly read: number;
   readonly total: number;
   /**
-   * Why the public contracts could not be preloaded. Until a retry succeeds, calls fetch them by PIR, which is slow.
+   * Why the well-known contracts could not be preloaded. Until a retry succeeds, they are read by PIR, which is slow.
    */
   readonly failure?: string;
 }
 
 /**
- * The public contracts' addresses, the runner of the calls that find their state to preload, and a progress callback.
+ * The well-known contracts to preload without PIR, a runner that finds their state to preload by calling them, and a
+ * progress callback.
  */
 export interface ListSetup {
   readonly contracts: readonly Hex[];
@@ -41,14 +48,15 @@ export interface ListSetup {
 interface Attempt {
   readonly periodOfUse: number;
   readonly block: Block;
-  /** The number of consecutive failures; 0 if this attempt succeeded. */
+  /** The number of consecutive failures to preload the contracts; 0 if this attempt succeeded. */
   readonly failures: number;
 }
 
 /**
- * Preloads the code and shared state of the public contracts (a configured set, such as popular tokens) without PIR,
- * and keeps them current. The servers see these reads, so they depend only on that set, the chain, whether the wallet
- * is in use and the blocks of its bulk reads; never on a call's arguments or results.
+ * Preloads the "public contracts", a configured set of well-known ones such as popular tokens, without PIR. Keeps their
+ * code and user-independent state current. The servers see these reads, so they depend only on that set, the chain,
+ * whether the user is active and the blocks at which many slots are looked up at once; never on an RPC call's arguments
+ * or results.
  */
 export class PublicContracts {
   private readonly listed: ReadonlySet<Hex>;
@@ -67,7 +75,7 @@ export class PublicContracts {
   }
 
   /**
-   * Whether the last attempt to preload the public contracts succeeded. If not, calls treat them like any other
+   * Whether the last attempt to preload the well-known contracts succeeded. If not, they are read by PIR like any other
    * contract.
    */
   get isLoaded(): boolean {
@@ -79,8 +87,8 @@ export class PublicContracts {
   }
 
   /**
-   * Refreshes the public contracts at the latest block if needed, or waits for a refresh in progress. Calls do this
-   * first: if they raced the refresh, their PIR traffic would reveal whether it had reached their contracts.
+   * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls do
+   * this first: during a preload, their PIR traffic would reveal whether the contracts they call were loaded yet.
    */
   async update(): Promise<void> {
     if ((await this.catchUpAndFindDueBlock()) !== undefined) {
@@ -94,8 +102,8 @@ export class PublicContracts {
   }
 
   /**
-   * Loads the public contracts' missing storage roots at a block, so that their slots can be proven without PIR lookups
-   * of their accounts. Returns whether a fetch was needed.
+   * Downloads the well-known contracts' missing storage roots at a block, without PIR. Their storage proofs can then be
+   * verified with no PIR lookup of the account. Returns whether a download was needed.
    */
   async loadStorageRoots(block: Block): Promise<boolean> {
     return this.updating.run(async () => {
@@ -109,7 +117,8 @@ export class PublicContracts {
   }
 
   /**
-   * Applies state diffs up to the latest block, and returns that block if the public contracts need a refresh at it.
+   * Applies state diffs up to the latest block, and returns that block if it is time to preload the well-known
+   * contracts again.
    */
   private async catchUpAndFindDueBlock(): Promise<Block | undefined> {
     const latest = this.listed.size > 0 && this.usage.isInUse ? this.head.last : undefined;
@@ -127,8 +136,8 @@ export class PublicContracts {
     if (known !== undefined) {
       return known.outdated.length > 0 || !this.isLoaded;
     }
-    // Without state diffs to keep the public contracts current, reloading them at every block would cost more than it
-    // saves.
+    // If the contracts' preloaded state is missing at this block, download it again only rarely, and only once state
+    // diffs can keep it current. Downloading it at every block would cost more than it saves.
     return before === undefined || (blocks >= MAX_RETRY_BLOCKS && this.cache.isLinkedToParent(latest));
   }
 
@@ -149,8 +158,8 @@ export class PublicContracts {
   }
 
   /**
-   * Returns the public contracts' preloaded state at a block, re-running the warm-up calls whose results are missing or
-   * outdated.
+   * Returns the well-known contracts' preloaded state at a block. Where it is missing or outdated, runs sample calls
+   * such as `decimals()` to find and download it.
    */
   private async refresh(block: Block): Promise<PublicLeaves> {
     const known = this.cache.publicLeaves(block);

@@ -4,13 +4,16 @@ import { UNKNOWN_ROOT } from './block-writes.js';
 import type { Value } from './value.js';
 
 /**
- * The accounts and slots read by a public contract's warm-up (fixed calls that find the state which every user needs,
- * such as a proxy's implementation). Includes the contract's own account.
+ * The state preloaded for one well-known contract: its account, and the accounts and slots that sample calls to it (the
+ * warm-up) read, such as a proxy's implementation slot.
  */
 export interface WarmUp {
   readonly contract: Hex;
   readonly values: ReadonlyMap<Leaf, Value>;
-  /** Whether a preloaded slot or code hash has changed, so that the contract may now read other state. */
+  /**
+   * Whether a preloaded slot or code hash has changed, as in a proxy upgrade. The contract may now read other state, so
+   * it must be preloaded again.
+   */
   readonly isOutdated: boolean;
 }
 
@@ -21,7 +24,7 @@ type Change = (leaf: Leaf, before: Value) => Value;
  */
 const controlValueOf = (value: Value): Hex => (typeof value === 'string' ? value : value.codeHash);
 
-/** Applies `change` to each preloaded value of one contract. Returns the same instance if no value changes. */
+/** Applies `change` to each preloaded account and slot of one contract. Returns the same instance if none changes. */
 function changed(warmUp: WarmUp, change: Change): WarmUp {
   let values: Map<Leaf, Value> | undefined;
   let { isOutdated } = warmUp;
@@ -36,8 +39,8 @@ function changed(warmUp: WarmUp, change: Change): WarmUp {
 }
 
 /**
- * The preloaded accounts and slots of all public contracts at one block. Immutable; unchanged entries are shared
- * between blocks.
+ * The accounts and slots (trie leaves) preloaded without PIR for well-known contracts, at one block. Immutable;
+ * unchanged entries are shared between blocks.
  */
 export class PublicLeaves {
   constructor(
@@ -50,7 +53,10 @@ export class PublicLeaves {
     return this.warmUps.filter(({ isOutdated }) => isOutdated).map(({ contract }) => contract);
   }
 
-  /** The contracts whose storage root is unknown: a block access list changed their storage, and gives no new root. */
+  /**
+   * The contracts whose storage root is unknown, because their storage was updated from a block access list (EIP-7928),
+   * which has no roots.
+   */
   get withoutRoot(): Hex[] {
     return this.warmUps
       .filter(({ contract, values }) => (values.get(contract) as AccountLeaf).storageHash === UNKNOWN_ROOT)
@@ -62,7 +68,7 @@ export class PublicLeaves {
     return index === undefined ? undefined : this.warmUps[index];
   }
 
-  /** Returns the preloaded accounts and slots of all public contracts. */
+  /** Returns the accounts and slots of all preloaded contracts in one map. */
   all(): Map<Leaf, Value> {
     return new Map(this.warmUps.flatMap(({ values }) => [...values]));
   }

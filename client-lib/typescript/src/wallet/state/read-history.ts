@@ -14,7 +14,7 @@ interface StoredReads {
 }
 
 /**
- * The user's read history: which contracts and selectors were called, and which state recent requests read. Holds
+ * The user's read history: which contracts and selectors were called, and which state recent RPC requests read. Holds
  * private data.
  */
 export class ReadHistory {
@@ -32,14 +32,14 @@ export class ReadHistory {
     return targets.some((target) => !this.targets.get(target));
   }
 
-  /** Returns the accounts, slots and code that the same request read last time. */
+  /** Returns the accounts, slots and code that the same RPC request read last time. */
   of({ key }: CallProfile): readonly Leaf[] {
     return this.reads.get(key) ?? [];
   }
 
   /**
-   * Returns the accounts and slots that recent requests read, newest first. Omits code, which may belong to an account
-   * that was only preloaded for a public contract.
+   * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode:
+   * fetching it could add a PIR lookup of an account that was only ever preloaded without PIR.
    */
   newest(maxCount: number): Leaf[] {
     return [...this.reads]
@@ -49,7 +49,7 @@ export class ReadHistory {
       .slice(0, maxCount);
   }
 
-  /** Records a finished request and the state that it read. */
+  /** Records a finished RPC request and the state that it read. */
   add(profile: CallProfile, leaves: readonly Leaf[]): void {
     if (this.isNew(profile) || leaves.join() !== this.of(profile).join()) {
       this.store.markChanged();

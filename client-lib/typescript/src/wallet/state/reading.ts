@@ -13,7 +13,7 @@ import type { Value } from './value.js';
 import type { SuspectContracts } from './suspect-contracts.js';
 import type { WaveStream } from './wave-stream.js';
 
-/** The lookup sender, caches and read history that all requests share. */
+/** The components that all RPC requests share to read state: the sender of PIR lookups, caches and read history. */
 export interface Sources {
   readonly stream: WaveStream;
   readonly contracts: PublicContracts;
@@ -26,7 +26,7 @@ export interface Sources {
 export class Reading {
   private pending: PendingRead | undefined;
 
-  /** @param signal fires when the caller cancels the request */
+  /** @param signal fires when the caller cancels the RPC request */
   constructor(
     private readonly sources: Sources,
     private readonly profile: CallProfile,
@@ -36,27 +36,29 @@ export class Reading {
   private readonly abandon = (): void => {
     const read = this.pending!;
     this.sources.stream.abandon(read);
-    // Record a cancelled bulk read as seen. Client libraries retry after a timeout, and each retry would otherwise add
-    // all the padding lookups of a first-time call.
+    // Add a cancelled RPC request for many preloaded contracts to the read history. Client libraries retry after a
+    // timeout, and each retry would otherwise get all the dummy PIR lookups that pad a never-seen request.
     if (this.profile.isListed && read.call.size.listed > MAX_ORDINARY) {
       this.done(this.remembered);
     }
   };
 
   /**
-   * The accounts and code that the request's parameters mention, for prefetching. Omits public contracts' code, which
-   * the EVM already has.
+   * The accounts and code that the RPC request's parameters mention, for prefetching. Omits the code of preloaded
+   * contracts, which the EVM already has.
    */
   get named(): readonly Leaf[] {
     return this.profile.named.filter((leaf) => !isCode(leaf) || !this.warmUpOf(accountOf(leaf)));
   }
 
-  /** The maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
+  /**
+   * The maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a newer block.
+   */
   get maxAttempts(): number {
     return this.sources.stream.maxAttempts;
   }
 
-  /** The accounts, slots and code that the same request read last time. */
+  /** The accounts, slots and code that the same RPC request read last time. */
   get remembered(): readonly Leaf[] {
     return this.sources.remembered.of(this.profile);
   }
@@ -64,7 +66,7 @@ export class Reading {
   /**
    * Starts reading state at a block, or restarts at another.
    *
-   * @param followsLatest whether the request asked for "latest", and so moves along when the latest block changes
+   * @param followsLatest whether the RPC request asked for "latest", and so may be restarted at a newer block
    */
   async begin(block: Block, followsLatest: boolean): Promise<void> {
     const { stream, contracts, remembered } = this.sources;
@@ -84,16 +86,17 @@ export class Reading {
   }
 
   /**
-   * Returns the accounts and slots preloaded for a public contract. For privacy, only calls into that contract may use
-   * them.
+   * Returns the accounts and slots preloaded without PIR for a well-known contract. Only calls into that contract may
+   * use them. Otherwise it could have an address preloaded, and a skipped PIR lookup would reveal that the user reads
+   * that address.
    */
   warmUpOf(contract: Hex): ReadonlyMap<Leaf, Value> | undefined {
     return this.sources.cache.publicLeaves(this.pending!.block)?.warmUpOf(contract)?.values;
   }
 
   /**
-   * Waits for the values in `needs`, and returns them with those `guesses` that are cached by then. Until the next
-   * read, the guesses are prefetched with the spare capacity of PIR batches.
+   * Waits for the accounts, slots and code in `needs`, and returns their values. `guesses` is state that the RPC
+   * request may need later: it is prefetched where PIR batches have room, and returned too if cached by then.
    */
   read(needs: readonly Leaf[], guesses: readonly Leaf[] = []): Promise<Map<Leaf, Value>> {
     return this.await(needs, guesses, false) as Promise<Map<Leaf, Value>>;
@@ -105,8 +108,8 @@ export class Reading {
   }
 
   /**
-   * Records that the request has finished, successfully or not, and which state it read. A repeat is no longer padded
-   * as a first-time call.
+   * Records that the RPC request has finished, successfully or not, and which state it read. Repeats then skip the
+   * dummy PIR lookups that pad a never-seen request.
    */
   done(read: readonly Leaf[]): void {
     this.sources.suspects.note(this.profile, this.remembered, read);
@@ -130,8 +133,8 @@ export class Reading {
     if (failure === undefined) {
       return read.found;
     }
-    // This failure depends on what was read. Record the call as seen, so that a retry causes no traffic that would
-    // reveal the failure.
+    // A server can make one chosen account's or slot's proof fail. Record the RPC request as finished, so that a retry
+    // causes no PIR traffic, which would reveal that the wallet reads that item.
     if (failure.origin === 'leaf') {
       this.done(this.remembered);
     }

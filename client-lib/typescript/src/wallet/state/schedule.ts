@@ -5,38 +5,44 @@ import type { ScheduledCall } from './scheduled-call.js';
 import { isSmall } from './shape.js';
 import { type Step, Track, type TrackKind } from './track.js';
 
-/** Maximum number of small waves (batches of PIR lookups) that may go ahead of a bulk read's next wave. */
+/**
+ * Maximum number of small waves (batches of PIR lookups) that may go ahead of the next wave of a large RPC request,
+ * such as a scan of token balances.
+ */
 const MAX_WAVES_AHEAD = 8;
 
-/** Notified when bursts of PIR lookups start and end. Called synchronously from `Schedule.poll`. */
+/** Notified when bursts (series of PIR batches) start and end. Called synchronously from `Schedule.poll`. */
 export interface ScheduleListener {
-  /** Called when a burst of PIR lookups starts while no other is running. */
+  /** Called when a series of PIR batches starts while no other is in progress. */
   onBusy?(): void;
-  /** Called when the last running burst of PIR lookups has ended. */
+  /** Called when a series of PIR batches ends and no other is in progress. */
   onIdle?(): void;
   onBurstEnded?(burst: Burst): void;
 }
 
 /**
- * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. Its
- * only inputs about a call are the request and the kind of state that it is waiting for. The Java gateway has the same
- * scheduler; both are tested against burst-traces.json. Times are in milliseconds.
+ * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. To
+ * limit what that leaks, it knows an RPC call only by its parameters and the kind of state that it lacks. The Java
+ * gateway has the same scheduler; both are tested against burst-traces.json. Times are in milliseconds.
  */
 export class Schedule {
   backOff = BackOff.NONE;
   private readonly ordinary: Track;
   private readonly portfolios: Track;
   /**
-   * Whether a bulk read's burst of lookups has ended during an ordinary burst. The next bulk read waits until that one
-   * ends too.
+   * Whether the PIR batches for a portfolio (RPC request for many token balances or the like) ended while those for
+   * ordinary RPC calls were still being sent. The next portfolio then waits for those too, since "latest" only advances
+   * when both have ended.
    */
   private hasPortfolioEnded = false;
-  /** The small burst of PIR lookups to which a bulk read is currently yielding the connection. */
+  /** The burst (series of small PIR batches) for which large RPC requests are pausing, to leave it the bandwidth. */
   private yieldingTo: Burst | undefined;
 
   /**
-   * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches are spaced by multiples of
-   *   it
+   * Creates an empty schedule of PIR lookups.
+   *
+   * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches of lookups are spaced by
+   *   multiples of it
    */
   constructor(
     roundPause: number,
@@ -54,7 +60,7 @@ export class Schedule {
     return this.ordinary.size + this.portfolios.size;
   }
 
-  /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
+  /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
   update(call: ScheduledCall): void {
     this.trackOf(call).update(call);
     for (const one of this.ordinary.drainPortfolio()) {
@@ -64,15 +70,16 @@ export class Schedule {
   }
 
   /**
-   * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache hits.
+   * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for it,
+   * as dummies, so that the servers cannot tell that the cache answered it.
    */
   close(call: ScheduledCall): void {
     this.trackOf(call).close(call);
   }
 
   /**
-   * Moves queued calls for "latest" to the new latest block, so that the block they query does not reveal when they
-   * arrived.
+   * Moves queued RPC calls for "latest" to the new latest block. PIR lookups at the old block would tell the servers
+   * when the calls arrived.
    */
   moveLatest(latest: Block): void {
     this.ordinary.moveLatest(latest);
@@ -80,8 +87,8 @@ export class Schedule {
   }
 
   /**
-   * Advances a track (call queue), and returns whether to send lookups or wait. Must not be called while that track has
-   * lookups in flight.
+   * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. Must not be called while
+   * that track has lookups in flight.
    */
   poll(kind: TrackKind, now: number): Step {
     const track = this[kind];
@@ -100,8 +107,8 @@ export class Schedule {
   }
 
   /**
-   * Delays a bulk read's next wave of PIR lookups so that a small burst gets the bandwidth first. Yields to one burst
-   * per wave.
+   * Delays the next PIR batch of large RPC requests so that a burst (series) of small batches gets the bandwidth first.
+   * Each batch yields to one burst at most, so large requests do not starve.
    */
   private yieldToSmallBurst(step: Step): Step {
     if (typeof step === 'number') {
@@ -115,8 +122,9 @@ export class Schedule {
 
   private tryStart(kind: TrackKind, now: number): Step {
     const other = this.ordinary.burst ?? this.portfolios.burst;
-    // Let the other queue's burst of lookups end first. Endlessly overlapping bursts would pin "latest" forever, or let
-    // a malicious server keep corrupting answers without a back-off.
+    // Wait until the other queue of RPC calls ends its series of PIR batches. If the two queues could overlap forever,
+    // "latest" would never advance, and the back-off after a corrupt answer would not stop a malicious server from
+    // probing again.
     if ((kind === 'portfolios' && this.hasPortfolioEnded) || other?.hasWrongSeal) {
       return Infinity;
     }

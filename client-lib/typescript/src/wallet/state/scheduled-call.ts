@@ -2,23 +2,29 @@ import type { Block } from '../../read/account.js';
 import { type CallSize, MAX_ORDINARY } from './call-size.js';
 
 /**
- * The burst of PIR lookups that a call must still cause even if all its state is cached, so that traffic does not
- * reveal cache hits. A first-time call of public contracts alone needs one `without code`. Other first-time calls, and
- * calls that miss the code cache, need one `with code`.
+ * The burst (series of PIR batches) that must be sent for an RPC call even if all its state is cached, so that traffic
+ * does not reveal cache hits. The first call to a contract function needs one: `without code` if its bytecode is
+ * preloaded, or else `with code`. Any call that misses the code cache also needs one `with code`.
  */
 export type RequiredBurst = 'none' | 'without code' | 'with code';
 
-/** The scheduler's view of one RPC call. */
+/** What the scheduler of PIR lookups knows about one RPC call. */
 export class ScheduledCall {
-  /** Whether the call is a portfolio (bulk read), by its own size or together with the calls queued beside it. */
+  /**
+   * Whether this RPC call reads many contracts or slots, alone or together with other queued calls, as in a scan of
+   * token balances. Such "portfolios" are queued separately.
+   */
   isInPortfolio: boolean;
   isOpen = true;
   isWaiting = false;
   needsCode = false;
-  /** The number of values that the call is waiting for in contracts on the list of public contracts. */
+  /**
+   * How many accounts, slots and bytecodes the RPC call still needs from listed contracts (well-known ones, preloaded
+   * without PIR).
+   */
   listedNeeds = 0;
 
-  /** @param since the time at which the call began to need PIR lookups, in milliseconds */
+  /** @param since the time at which the RPC call began to need PIR lookups, in milliseconds */
   constructor(
     public block: Block,
     readonly followsLatest: boolean,
@@ -33,14 +39,14 @@ export class ScheduledCall {
     return this.isWaiting || this.requiredBurst !== 'none';
   }
 
-  /** Whether the call is executing in the EVM, and so may soon need more state. */
+  /** Whether the RPC call is executing in the EVM, and so may soon need more state. */
   get isExecuting(): boolean {
     return this.isOpen && !this.isWaiting;
   }
 
   /**
-   * Records whether the call is waiting for a PIR lookup, whether it needs bytecode, and how many values of public
-   * contracts it needs.
+   * Records whether the RPC call is waiting for a PIR lookup, whether it needs bytecode, and how many items of state it
+   * needs from listed contracts (well-known ones, preloaded without PIR).
    */
   setWaiting(forLookup: boolean, forCode: boolean, forListed: number, now: number): void {
     if (!this.wantsBurst) {

@@ -1,15 +1,19 @@
 import type { WaveShape } from '../../read/wave.js';
 
 /**
- * A fixed size and timing to which waves (batches of PIR lookups) are padded. The servers can see which one is used.
+ * A fixed size to which waves (batches of PIR lookups) are padded, with its timing. The servers can see which one is
+ * used.
  */
 export interface Shape {
   readonly capacity: WaveShape;
-  /** Minimum number of waves (batches of PIR lookups) sent for a first-time call. */
+  /** Minimum number of PIR batches sent for the first call to a contract function, to hide how many it really needs. */
   readonly minLength: number;
-  /** Interval between two waves of PIR lookups, in multiples of `roundPause`. Calls execute speculatively during it. */
+  /**
+   * Pause between two PIR batches, in which the EVM finds the state to fetch next. In multiples of `roundPause`, the
+   * PIR client's pause after each round trip.
+   */
   readonly gap: number;
-  /** The allowed numbers of waves (batches of PIR lookups) in a burst. A burst is padded up to one of them. */
+  /** The allowed lengths of a series of PIR batches. Dummy batches pad each series up to one of them. */
   readonly lengths: readonly number[];
 }
 
@@ -20,8 +24,8 @@ const SMALL_WITH_CODE: Shape = { capacity: { accounts: 4, slots: 4, codes: 1 }, 
 const LARGE: Shape = { capacity: { accounts: 16, slots: 32, codes: 0 }, minLength: 1, gap: 6, lengths };
 const LARGE_WITH_CODE: Shape = { capacity: { accounts: 16, slots: 32, codes: 8 }, minLength: 4, gap: 12, lengths };
 /**
- * Bulk reads are padded in finer steps: each wave of 256 slot lookups takes seconds on a home connection, so rounding 5
- * waves up to 8 would cost too much.
+ * For portfolios (RPC requests for many token balances or the like), the number of PIR batches is rounded up in finer
+ * steps. A batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would cost too much.
  */
 export const PORTFOLIO: Shape = {
   capacity: { accounts: 16, slots: 256, codes: 0 },
@@ -40,7 +44,9 @@ export function shapeOf(isLarge: boolean, withCode: boolean): Shape {
 export const hasCode = (shape: Shape): boolean => shape.capacity.codes > 0;
 export const isSmall = (shape: Shape): boolean => shape === SMALL || shape === SMALL_WITH_CODE;
 
-/** Returns whether calls that need the batch size `other` may join a running burst of lookups with this batch size. */
+/**
+ * Returns whether RPC calls that need PIR batches of size `other` may join an ongoing series of batches of this size.
+ */
 export function covers(shape: Shape, other: Shape): boolean {
   if (shape === PORTFOLIO || other === PORTFOLIO) {
     return shape === other;

@@ -8,19 +8,19 @@ import type { Value } from './value.js';
 import type { WaveFiller } from './wave-filler.js';
 
 /**
- * Audits change lists (the PIR servers' unproven state diffs) by fetching Merkle proofs of cached values in place of
- * dummy lookups. The results are compared but not cached: otherwise later traffic would reveal how many lookups were
- * spare. Holds private data.
+ * Audits the PIR servers' unproven state diffs by fetching Merkle proofs of cached accounts and slots in place of dummy
+ * lookups. The results are compared but not cached: otherwise later cache hits would reveal how much of a batch was
+ * padding. Holds private data.
  */
 export class SpotChecks {
-  /** The accounts and slots already audited in this round-robin pass. Cleared once all have been. */
+  /** The cached accounts and slots already picked for an audit by Merkle proof. Cleared once all have had a turn. */
   private checked = new Set<Leaf>();
 
   constructor(private readonly cache: StateCache) {}
 
   /**
-   * Fills the spare capacity of a wave of PIR lookups with the cached values that are next to be audited, and returns
-   * those added.
+   * Fills the spare capacity of a PIR batch with cached accounts and slots, to audit them against fresh Merkle proofs.
+   * Returns those added.
    */
   fill(filler: WaveFiller, block: Block, leaves: readonly Leaf[]): Set<Leaf> {
     const { cache } = this;
@@ -41,8 +41,8 @@ export class SpotChecks {
   }
 
   /**
-   * Returns whether a fetched Merkle proof contradicts a cached value that relies on a change list (the PIR servers'
-   * state diff).
+   * Returns whether a fetched Merkle proof contradicts a cached account or slot that was kept current with change lists
+   * (unproven state diffs from the PIR servers).
    */
   contradictsCache(asked: Wave, wave: ProvenWave): boolean {
     const { cache } = this;

@@ -26,11 +26,11 @@ interface CachedBlock {
   readonly values: Recent<Leaf, Value>;
   /** A block's parent, and the state diff from the parent to the block. */
   link?: { readonly parent: CachedBlock; readonly writes: BlockWrites } | undefined;
-  /** Whether values at this block may derive from a change list (a state diff that no header commits to). */
+  /** Whether cached state at this block may derive from a change list (an unproven state diff from the PIR servers). */
   dependsOnChangeList?: boolean;
   /**
-   * The public contracts' preloaded state. Stored apart from `values`, so that private reads neither evict nor add to
-   * it.
+   * The accounts and slots preloaded without PIR for well-known contracts. The servers see those downloads, so they are
+   * stored apart from PIR results, which must not influence them.
    */
   publicLeaves?: PublicLeaves | undefined;
 }
@@ -55,8 +55,8 @@ export function leavesOf(address: Hex, account: Account): Proven[] {
 }
 
 /**
- * Returns the accounts and slots that a wave of PIR lookups has proven. Omits accounts that were passed in from the
- * cache.
+ * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. Omits cached accounts
+ * that only supplied a storage root.
  */
 export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven[] {
   const given = new Set<Leaf>(known.map(({ address }) => address));
@@ -68,22 +68,24 @@ export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven
 const cacheKeyOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
 
 /**
- * Caches state by block: values proven at one block, and the state diffs from which their values at later blocks
- * follow. Holds private data.
+ * Caches state by block: accounts and slots proven at one block, and the state diffs from which their values at later
+ * blocks follow. Holds private data.
  */
 export class StateCache {
   private readonly blocks = new Map<Hex, CachedBlock>();
   private readonly proofs = new Recent<string, Proof>(MAX_PROOFS);
   /**
    * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious server that the wallet
-   * reads the value it corrupted.
+   * reads the account or slot whose proof it corrupted.
    */
   private readonly failures = new Recent<string, MorphogenError>(MAX_PROOFS);
 
   /**
-   * @param countsValues whether cached values count towards the size limit that evicts blocks. False under cover
-   *   traffic, whose fixed rate already bounds them: a server could detect evictions, and thus activity, by rolling its
-   *   head back and watching which state diffs are fetched again
+   * Creates an empty state cache.
+   *
+   * @param countsValues whether cached accounts and slots count towards the size limit that evicts blocks. False with
+   *   constant-rate cover traffic, which already bounds their number and must hide user activity: a server could detect
+   *   evictions by announcing an older head and watching which state diffs are fetched again
    */
   constructor(
     readonly codes: CodeStore,
@@ -128,19 +130,21 @@ export class StateCache {
     known.publicLeaves ??= parent?.publicLeaves?.with(writes.after);
   }
 
-  /** Returns whether a state diff links the block to a cached parent, whose values it thus inherits. */
+  /** Returns whether the block's parent and state diff are both cached, so that its state can be derived from them. */
   isLinkedToParent(block: Block): boolean {
     return this.known(block)?.link !== undefined;
   }
 
-  /** Returns the public contracts' preloaded accounts and slots at a block, if they are cached. */
+  /**
+   * Returns the accounts and slots preloaded without PIR for well-known contracts, if they are cached at this block.
+   */
   publicLeaves(block: Block): PublicLeaves | undefined {
     return this.known(block)?.publicLeaves;
   }
 
   /**
-   * Caches the public contracts' preloaded state at a block, and propagates it to descendant blocks added in the
-   * meantime.
+   * Caches the state preloaded without PIR for well-known contracts at a block. Also derives it, through state diffs,
+   * for descendant blocks that arrived during the download.
    */
   setPublicLeaves(block: Block, leaves: PublicLeaves): void {
     const known = this.addBlock(block);
@@ -153,20 +157,21 @@ export class StateCache {
   }
 
   /**
-   * Returns whether cached values at a block may derive from a change list (a state diff that no header commits to).
+   * Returns whether cached state at a block may derive from a change list (an unproven state diff from the PIR
+   * servers).
    */
   dependsOnChangeList({ hash }: Block): boolean {
     return this.blocks.get(hash)?.dependsOnChangeList === true;
   }
 
-  /** Drops all cached blocks and their values. Cached Merkle proofs remain. */
+  /** Drops all cached blocks and their accounts and slots. Cached Merkle proofs remain. */
   clear(): void {
     this.blocks.clear();
   }
 
   /**
-   * Caches the values, proofs and failures from a wave of PIR lookups, except those fetched only as spot checks
-   * (audits).
+   * Caches the state, proofs and proof failures from a wave (batch of PIR lookups). Skips `spotChecked`, the accounts
+   * and slots that were fetched only to audit the cache.
    */
   add(asked: Wave, proven: ProvenWave, spotChecked: ReadonlySet<Leaf>): void {
     const { block, codes, failures } = proven;
@@ -201,8 +206,9 @@ export class StateCache {
   find(block: Block, leaf: Leaf): Value | undefined {
     if (isCode(leaf)) {
       const account = this.find(block, accountOf(leaf)) as AccountLeaf | undefined;
-      // Use preloaded code only for the public contracts themselves. Otherwise a malicious one could have a guessed
-      // address's code preloaded, and a skipped lookup would confirm the guess.
+      // Uses preloaded bytecode only for listed (configured, well-known) contracts. Otherwise a malicious one could
+      // have any address's code preloaded by calling it, and a skipped PIR lookup would reveal that the user reads that
+      // address.
       const listed = account && this.listed.has(accountOf(leaf)) ? this.publicCodes.find(account.codeHash) : undefined;
       return listed ?? (account && this.codes.find(account.codeHash));
     }
@@ -211,8 +217,8 @@ export class StateCache {
   }
 
   /**
-   * Returns the preloaded account if `leaf` is a public contract's own account. Other preloaded state is not returned,
-   * since only calls into that contract may use it.
+   * Returns the account that `leaf` names, if it is a listed contract (a well-known one, preloaded without PIR). Other
+   * preloaded state is not returned: for privacy, only calls into the contract that it was preloaded for may use it.
    */
   listedAccount(block: Block, leaf: Leaf): AccountLeaf | undefined {
     return this.publicLeaves(block)
@@ -231,7 +237,7 @@ export class StateCache {
     return own ?? (before && link!.writes.after(leaf, before));
   }
 
-  /** Moves an evicted block's cached values to its child blocks, applying each child's state diff. */
+  /** Moves an evicted block's cached accounts and slots to its child blocks, applying each child's state diff. */
   private evict(old: CachedBlock): void {
     this.blocks.delete(old.block.hash);
     for (const child of this.blocks.values()) {

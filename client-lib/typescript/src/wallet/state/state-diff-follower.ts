@@ -13,13 +13,13 @@ import type { StateCache } from './state-cache.js';
 const MAX_BLOCKS = 64;
 /** Number of state diffs to fetch in parallel. Catching up sequentially would take hundreds of round trips. */
 const MAX_PARALLEL_FETCHES = 8;
-/** Minimum number of blocks between two warnings with the same cause. */
+/** Minimum number of blocks between two warnings about state diffs that were missed for the same reason. */
 const QUIET_BLOCKS = 64;
 
 /**
- * Keeps cached state current by downloading every block's whole state diff while the wallet is in use: the block access
- * list (EIP-7928), or else the PIR servers' change list. The downloads depend on when the user was active, never on a
- * diff's contents.
+ * Keeps cached state current by downloading every block's whole state diff while the user is active: the block access
+ * list (EIP-7928), or else a diff computed by the PIR servers. The downloads never depend on a diff's contents, so they
+ * reveal only when the user was active.
  */
 export class StateDiffFollower {
   private readonly fetching = new Turns(1);
@@ -36,7 +36,7 @@ export class StateDiffFollower {
     private readonly report: (problem: MorphogenError) => void,
   ) {}
 
-  /** Brings the cached state up to a new block by applying state diffs, if the wallet is in use. */
+  /** Brings the cached state up to a new block by applying state diffs. Does nothing while the user is inactive. */
   async follow(block: Block | undefined): Promise<void> {
     if (block !== undefined && this.usage.isInUse && !this.cache.has(block.hash)) {
       await this.fetching.run(() => this.catchUpTo(block));
@@ -44,8 +44,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Clears the cache and stops using change lists (the PIR servers' state diffs), after a Merkle proof has contradicted
-   * one.
+   * Clears the cache and stops using the state diffs that the PIR servers compute, after a Merkle proof has
+   * contradicted one.
    */
   distrust(): void {
     this.takesChangeLists = false;
@@ -95,8 +95,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Reports a missed state diff, with a rate limit. Stays silent if neither server offers diffs, as is normal for older
-   * releases.
+   * Warns the user of a missed state diff, with a rate limit. Stays silent if neither PIR server offers one, as is
+   * normal for servers on older releases.
    */
   private reportMiss(outcome: StateDiffOutcome, number: number): void {
     const isUsual = outcome === 'unstated';
@@ -121,8 +121,8 @@ export class StateDiffFollower {
 
   /**
    * Returns whether a block has an access list (EIP-7928) that can be taken as its complete state diff. A hard fork may
-   * change state outside it, which a wallet cannot detect. So this is false for the first block with new header fields,
-   * and for any block with unknown ones.
+   * change state without recording it there. So this is false where the header suggests a fork: its field count differs
+   * from its parent's, or it has unknown fields.
    */
   private hasCompleteAccessList({ fields, fieldCount, parentHash }: BlockHeader): boolean {
     return (

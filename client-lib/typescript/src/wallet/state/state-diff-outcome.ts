@@ -10,8 +10,7 @@ const CAUSES = {
 } as const;
 
 /**
- * Why a block's state diff could not be applied. It depends only on the servers and the chain, so it is safe to
- * display.
+ * Why a block's state diff could not be applied. It does not depend on what the user reads, so it is safe to display.
  */
 export type StateDiffOutcome = keyof typeof CAUSES;
 

@@ -4,40 +4,44 @@ import type { Leaf } from '../evm/leaves.js';
 import type { CallProfile } from './call-profile.js';
 import { accountOf } from './leaf.js';
 
-/** A contract that could leak data to a PIR server by triggering lookups, and the warning to show the user. */
+/**
+ * A warning about a contract that may be signalling to a PIR server by causing cache misses, whose timing the server
+ * sees.
+ */
 export interface SuspectContract {
   readonly contract: Hex;
   readonly message: string;
 }
 
 /**
- * The score at which a contract is reported as a possible covert channel. It scores two whenever a repeated call reads
- * new state of it, as happens once after an upgrade. The outermost contract scores at least one, since a token could
- * spread such reads over its neighbours in a multicall.
+ * The score at which the user is warned that a contract may be signalling to a PIR server through cache misses. A
+ * contract scores two whenever a repeated eth_call reads state of it that was not read before, so one upgrade stays
+ * below the limit. The call's `to` contract scores at least one, since a token in a multicall could spread such reads
+ * over the other tokens.
  */
 const MAX_POINTS = 6;
 const MAX_CONTRACTS = 256;
 const MAX_LEAVES = 4096;
 
 /**
- * Detects contracts that keep reading new state when the same call is repeated. Each cache miss causes visible PIR
+ * Detects contracts that keep reading new state when the same eth_call is repeated. Each cache miss causes visible PIR
  * traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never affects
  * traffic. Holds private data.
  */
 export class SuspectContracts {
   private readonly points = new Recent<Hex, number>(MAX_CONTRACTS);
   /**
-   * State that repeated calls have stopped reading. It is still cached, so reading it again causes no traffic and is
-   * not suspicious.
+   * State that a repeated eth_call once read but no longer does. It is still cached, so reading it again causes no PIR
+   * traffic and cannot signal anything to a server.
    */
   private readonly dropped = new Recent<Leaf, true>(MAX_LEAVES);
 
-  /** @param report called once for each contract that becomes suspect */
+  /** @param report called once for each contract suspected of signalling to a PIR server through cache misses */
   constructor(private readonly report: (suspect: SuspectContract) => void) {}
 
   /**
-   * Raises the suspicion score of contracts if a repeated request has read new state. `before` is what it read last
-   * time; empty on its first run.
+   * Raises the suspicion score of contracts if a repeated RPC request has read new state, since cache misses can signal
+   * to a PIR server. `before` is what the request read last time; empty if it is no repeat.
    */
   note(profile: CallProfile, before: readonly Leaf[], now: readonly Leaf[]): void {
     if (before.length === 0 || profile.called.length === 0) {
@@ -48,8 +52,8 @@ export class SuspectContracts {
     const [outermost] = profile.called;
     const readers = now
       .filter((leaf) => !unread.has(leaf) && !this.dropped.get(leaf))
-      // Blame the outermost contract for accounts not called directly, or it could evade detection by reading a
-      // different one each time.
+      // Attribute reads of accounts that the RPC request does not call to its `to` contract. That contract could
+      // otherwise keep every suspicion score low by reading a different account each time.
       .map((leaf) => (called.has(accountOf(leaf)) ? accountOf(leaf) : outermost));
     new Set(readers).forEach((contract) => this.addPoints(contract, 2));
     if (readers.length > 0 && !readers.includes(outermost)) {

@@ -5,15 +5,16 @@ import { MAX_ORDINARY } from './call-size.js';
 import { type Demand, demandOf } from './demand.js';
 import type { ScheduledCall } from './scheduled-call.js';
 
-/** Delay before the first PIR lookups, in milliseconds, so that calls which arrive close together are batched. */
+/** Delay before the first PIR lookups, in milliseconds, so that RPC calls which arrive close together are batched. */
 const BATCH_WINDOW_MILLIS = 20;
 
 /**
- * Limits of the two call queues. Portfolios (bulk reads) have their own, so that they never block ordinary calls. Their
- * bursts have fewer waves of lookups, since each wave is slow and "latest" is pinned until the burst ends.
+ * Limits of the two queues of RPC calls. Portfolios (requests for many token balances or the like) have their own, so
+ * that they never block ordinary calls. It sends fewer PIR batches in a row (`maxLength`), since each is slow and
+ * "latest" cannot advance until the series ends.
  *
- * While calls execute speculatively, a burst's start is postponed by `headStartGap` times `roundPause`, up to
- * `maxHeadStartGaps` times.
+ * While the EVM is still finding the slots to fetch, the first batch is postponed in up to `maxHeadStartGaps` steps.
+ * Each lasts `headStartGap` times the PIR client's pause after a round trip.
  */
 const KINDS = {
   ordinary: { maxLength: 64, headStartGap: 2, maxHeadStartGaps: 16 },
@@ -25,25 +26,25 @@ export type TrackKind = keyof typeof KINDS;
 export const TRACKS: readonly TrackKind[] = ['ordinary', 'portfolios'];
 
 /**
- * The scheduler's instruction: a burst whose next wave of PIR lookups to send now, or the time until which to wait
- * unless a call or the other queue changes.
+ * The scheduler's instruction: either a burst (series of PIR batches) whose next batch to send now, or the time until
+ * which to wait unless the schedule changes.
  */
 export type Step = Burst | number;
 
 /**
- * Whether to delay the first PIR lookups for this call. With its code cached, its first speculative execution finds all
- * its slots; a batch sent earlier would hold only dummies.
+ * Whether to delay the first PIR batch until this RPC call has run once in the EVM. With its bytecode cached, that run
+ * finds the slots to fetch; a batch sent earlier would hold only dummy lookups.
  */
 const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio }: ScheduledCall): boolean =>
   isExecuting && (requiredBurst === 'without code' || (isInPortfolio && requiredBurst === 'none'));
 
 /**
- * A queue of RPC calls, served by one burst (sequence of padded batches of PIR lookups) at a time. Times are in
+ * A queue of RPC calls, served by one burst (series of padded batches of PIR lookups) at a time. Times are in
  * milliseconds.
  */
 export class Track {
   burst: Burst | undefined;
-  /** Calls not assigned to the running burst of PIR lookups, oldest first. */
+  /** RPC calls not assigned to the current burst (series of PIR batches), oldest first. */
   private queue = new Set<ScheduledCall>();
   private headStartGaps = 0;
   private headStartUntil = -Infinity;
@@ -57,7 +58,7 @@ export class Track {
     return this.queue.size + (this.burst?.calls.size ?? 0);
   }
 
-  /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
+  /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
   update(call: ScheduledCall): void {
     if (this.burst?.calls.has(call)) {
       if (this.burst.canServe(call)) {
@@ -65,8 +66,8 @@ export class Track {
       }
       this.burst.calls.delete(call);
     }
-    // Pad a repeated call that misses the code cache like a first-time call. Otherwise the number of lookups would
-    // reveal how deep in the execution the code was needed.
+    // An RPC call that misses the code cache gets as many padded PIR batches as a never-seen call. Otherwise their
+    // number would reveal how deep in the execution the bytecode was needed.
     if (call.needsCode) {
       call.requiredBurst = 'with code';
     }
@@ -74,7 +75,8 @@ export class Track {
   }
 
   /**
-   * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache hits.
+   * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for it,
+   * as dummies, so that the servers cannot tell that the cache answered it.
    */
   close(call: ScheduledCall): void {
     call.setWaiting(false, false, 0, call.since);
@@ -90,8 +92,8 @@ export class Track {
   }
 
   /**
-   * Removes and returns the queued calls if there are enough to form a portfolio (bulk read). Nonce and balance reads
-   * stay queued.
+   * Removes and returns the queued RPC calls if there are enough to treat as one portfolio (a large read, such as a
+   * scan of token balances, which is queued separately). Reads of nonces and ether balances stay.
    */
   drainPortfolio(): ScheduledCall[] {
     const open =
@@ -102,7 +104,8 @@ export class Track {
   }
 
   /**
-   * Advances the running burst of PIR lookups, and returns whether to send or wait; undefined if the burst has ended.
+   * Advances the current burst (series of PIR batches), and returns whether to send or wait; undefined if the burst has
+   * ended.
    */
   advance(now: number): Step | undefined {
     const burst = this.burst!;
@@ -125,7 +128,9 @@ export class Track {
     }
   }
 
-  /** Starts a burst of PIR lookups for the queued calls if one is due; otherwise returns until when to wait. */
+  /**
+   * Starts a burst (series of PIR batches) for the queued RPC calls if one is due; otherwise returns when to try again.
+   */
   tryStart(now: number, notBefore: number): Step {
     const [first] = this.pending().sort((one, other) => one.since - other.since);
     if (first === undefined) {
@@ -150,7 +155,10 @@ export class Track {
     return this.burst;
   }
 
-  /** Ends the running burst of lookups and returns it. Its unfinished calls go back to the front of the queue. */
+  /**
+   * Ends the current burst (series of PIR batches) and returns it. Its unfinished RPC calls go back to the front of the
+   * queue.
+   */
   finish(): Burst {
     const ended = this.burst!;
     this.burst = undefined;
@@ -160,8 +168,8 @@ export class Track {
   }
 
   /**
-   * Moves the queued calls into the running burst of lookups if all fit its block and size. Otherwise all wait for the
-   * next burst, so that none overtakes another.
+   * Moves the queued RPC calls into the current burst (series of PIR batches) if all fit its block and batch size.
+   * Otherwise all wait for the next burst, so that none overtakes another.
    */
   private admitQueued(burst: Burst): void {
     const [calls, pending] = [this.queuedAt(burst.block), this.pending()];

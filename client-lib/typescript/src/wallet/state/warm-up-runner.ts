@@ -4,12 +4,13 @@ import type { Leaf } from '../evm/leaves.js';
 import type { Value } from './value.js';
 
 /**
- * Runs warm-ups: fixed calls that find the state which a public contract reads for every user, such as a proxy's
- * implementation. The servers see these reads, so they must depend only on the contracts and the block.
+ * Runs warm-ups: sample calls to a well-known contract that find the state to preload for it, such as a proxy's
+ * implementation. These reads bypass PIR, so they must depend only on the contracts and the block, never on the user.
  */
 export interface WarmUpRunner {
   /**
-   * Runs fixed calls against each contract, and returns the accounts, slots and code that they read.
+   * Runs sample calls, such as `decimals()`, against each contract, and returns the accounts, slots and code that they
+   * read.
    *
    * @param read fetches the values of the given state, without PIR
    */

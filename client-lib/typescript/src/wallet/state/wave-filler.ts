@@ -28,11 +28,12 @@ export class WaveFiller {
     return this.slots.size - this.known.size < this.shape.accounts;
   }
 
-  /** Adds lookups for those accounts, slots and code that are not cached, as far as the batch has room. */
+  /** Adds PIR lookups for those of the given accounts, slots and code that are not cached, while the batch has room. */
   offer(leaves: readonly Leaf[], withProofs = false): void {
     const { shape, block, cache } = this;
     for (const wanted of leaves) {
-      // If this batch cannot fetch code, fetch the account instead: its code hash shows whether the code is cached.
+      // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the code is
+      // cached.
       const leaf = isCode(wanted) && shape.codes === 0 ? accountOf(wanted) : wanted;
       const [account, slot] = [accountOf(leaf), slotOf(leaf)];
       const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasRoomForAccount);
@@ -48,7 +49,7 @@ export class WaveFiller {
     }
   }
 
-  /** Returns the accounts and slots added to this batch of lookups so far. */
+  /** Returns the accounts and slots added to this batch of PIR lookups so far. */
   leaves(): Leaf[] {
     return [...this.slots].flatMap(([account, slots]) => [
       ...(this.known.has(account) ? [] : [account]),
@@ -71,8 +72,8 @@ export class WaveFiller {
   }
 
   /**
-   * Reserves a lookup for the account, if the batch has room. A slot or code needs no such lookup if its account's
-   * storage root at this block is cached.
+   * Reserves room in the PIR batch for an account lookup, if any is left. Slots and code are verified against their
+   * account, so they need that lookup too, unless the account and its storage root are cached at this block.
    */
   private tryReserveAccount(account: Hex, isWantedItself: boolean): Set<Hex> | undefined {
     if (!this.slots.has(account) || (isWantedItself && this.known.has(account))) {
@@ -90,8 +91,8 @@ export class WaveFiller {
   }
 
   /**
-   * Returns the cached account if its storage root at this block is known. A public contract's account may come without
-   * a Merkle proof, which slot lookups do not need: they use only its block and root.
+   * Returns the cached account if its storage root at this block is known. A preloaded contract's account is returned
+   * with an empty Merkle proof, since verifying its slots takes only the root.
    */
   private cachedAccountWithRoot(address: Hex): Account | undefined {
     const { block, cache } = this;

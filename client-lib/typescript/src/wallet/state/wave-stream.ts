@@ -8,14 +8,14 @@ import { type Failure, PendingRead } from './pending-read.js';
 import { type RequiredBurst, ScheduledCall } from './scheduled-call.js';
 import type { StateCache } from './state-cache.js';
 
-/** Maximum number of open requests: enough for a few JSON-RPC batches of 1,000. */
+/** Maximum number of open RPC requests: enough for a few JSON-RPC batches of 1,000. */
 export const MAX_CALLS = 4096;
 export const MAX_SILENCE = 60_000;
 export const MAX_WAIT = 600_000;
 export const TIMEOUT_MESSAGE = 'The parties have not answered in time.';
 
 /**
- * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. Requests for
+ * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. RPC requests for
  * "latest" are then retried.
  */
 export function isBlockUnavailable(error: unknown): boolean {
@@ -31,13 +31,15 @@ function closed(): Error {
 }
 
 /**
- * Holds the requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send waves
- * (batches of PIR lookups). Holds private data.
+ * Holds the RPC requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send
+ * waves (batches of PIR lookups). Holds private data.
  */
 export abstract class WaveStream {
-  /** The maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
+  /**
+   * The maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a newer block.
+   */
   abstract readonly maxAttempts: number;
-  /** The open requests, oldest first. */
+  /** The open RPC requests, oldest first. */
   protected readonly reads = new Map<ScheduledCall, PendingRead>();
   protected isClosed = false;
   protected cancelTimer = (): void => {};
@@ -47,24 +49,24 @@ export abstract class WaveStream {
     protected readonly clock: Clock,
   ) {}
 
-  /** Whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
+  /** Whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
   abstract get isRunning(): boolean;
 
-  /** Fetches the public data, such as state diffs, that must be cached before a request starts at a block. */
+  /** Fetches the public data, such as state diffs, that must be cached before an RPC request starts at a block. */
   abstract prepare(block: Block): Promise<void>;
 
-  /** Returns the error with which a waiting request must now fail, such as a timeout, if there is one. */
+  /** Returns the error, such as a timeout, with which an RPC request must now stop waiting for state, if any. */
   protected abstract failureOf(read: PendingRead, now: number): Error | undefined;
 
-  /** Tells the scheduler whether a request is still waiting for a PIR lookup. */
+  /** Tells the scheduler whether an RPC request is still waiting for a PIR lookup. */
   protected abstract update(read: PendingRead, now: number): void;
 
-  /** Called before a call is registered. May throw to reject it. */
+  /** Called before an RPC call is registered for PIR lookups. May throw to reject the call. */
   protected onAdded(_call: ScheduledCall): void {}
 
   protected onRemoved(_call: ScheduledCall): void {}
 
-  /** Called when a request is opened or starts waiting for state. */
+  /** Called when an RPC request is opened or starts waiting for state. */
   protected onChanged(): void {}
 
   open(block: Block, followsLatest: boolean, requiredBurst: RequiredBurst, size: CallSize): PendingRead {
@@ -81,7 +83,7 @@ export abstract class WaveStream {
     return read;
   }
 
-  /** Restarts a request at another block, clearing its failure and its speculative reads. */
+  /** Restarts an RPC request at another block, clearing its failure and its list of state to prefetch. */
   restart(read: PendingRead, block: Block): void {
     read.block = block;
     read.call.block = block;
@@ -95,8 +97,8 @@ export abstract class WaveStream {
   }
 
   /**
-   * Cancels a request whose client has disconnected. Lookups already scheduled are still sent as padding, so the
-   * servers do not see the cancellation.
+   * Cancels an RPC request whose client has disconnected. PIR batches already scheduled are still sent, with dummy
+   * lookups, so the servers do not see the cancellation.
    */
   abandon(read: PendingRead): void {
     read.isAbandoned = true;
@@ -105,8 +107,8 @@ export abstract class WaveStream {
   }
 
   /**
-   * Waits until `read.found` holds all values in `needs`, plus those `guesses` (speculative reads) that are cached by
-   * then. Returns the failure, if any.
+   * Waits until `read.found` holds all accounts, slots and code in `needs`. Also adds those `guesses` (state to
+   * prefetch) that are cached by then. Returns the failure, if any.
    */
   async await(
     read: PendingRead,
@@ -143,12 +145,12 @@ export abstract class WaveStream {
     this.serveAll();
   }
 
-  /** Gives all waiting requests the cached values that they need, and fails those that have timed out. */
+  /** Gives every RPC request the cached state that it is waiting for, and fails those that have timed out. */
   serveAll(): void {
     [...this.reads.values()].filter(({ call }) => call.isWaiting).forEach((read) => this.serve(read));
   }
 
-  /** Gives a request the cached values that it needs, and wakes it if it is complete or has failed. */
+  /** Gives an RPC request the cached state that it is waiting for, and wakes it if it has everything or has failed. */
   private serve(read: PendingRead): void {
     const now = this.clock.now();
     read.resolveFrom(this.cache, now);

@@ -16,7 +16,7 @@ const MAX_PREFETCHED = 512;
 export interface FilledWave {
   readonly block: Block;
   readonly wave: Wave;
-  /** All accounts and slots that this batch looks up, including spot checks (audits of cached values). */
+  /** All accounts and slots that this PIR batch looks up, including those fetched only to audit the cache. */
   readonly leaves: readonly Leaf[];
   readonly spotChecked: ReadonlySet<Leaf>;
 }
@@ -34,16 +34,16 @@ export class Waves {
     this.spotChecks = new SpotChecks(cache);
   }
 
-  /** Returns a builder for a new wave of PIR lookups, which skips the state in `excluded`. */
+  /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in `excluded`. */
   filler(shape: WaveShape, block: Block, excluded: ReadonlySet<Leaf> = new Set()): WaveFiller {
     return new WaveFiller(shape, block, this.cache, excluded);
   }
 
   /**
-   * Fills a wave of PIR lookups by priority: values that requests wait for (smallest request first), speculative reads,
-   * prefetches, then audits of cached values.
+   * Fills a wave (batch of PIR lookups) by priority. First comes state that RPC requests are waiting for (smallest
+   * request first), then state they may need later, then recently read state, then cached state to audit.
    *
-   * @param prefetches whether to use spare capacity for the state that recent requests read
+   * @param prefetches whether to include the recently read state
    */
   fill(filler: WaveFiller, reads: readonly PendingRead[], prefetches: boolean, replica: number): FilledWave {
     const served = reads.filter(({ failure }) => !failure).sort((one, other) => one.needs.length - other.needs.length);
@@ -57,10 +57,11 @@ export class Waves {
     return { block: filler.block, wave: filler.wave(replica), leaves: filler.leaves(), spotChecked };
   }
 
-  /** Sends a wave of PIR lookups to both servers. Throws if an answer is missing. */
+  /** Sends a wave (batch of PIR lookups) to both servers. Throws if an answer is missing. */
   async send(block: Block, wave: Wave): Promise<ProvenWave> {
     const proven = await this.parties.wave(block, wave);
-    // The block is requested by hash, so the servers could answer under a state root other than the verified one.
+    // The proofs were checked against the state root that the servers claim for this block hash. Make sure that it is
+    // the root which the wallet already knows.
     if (!isSame(proven.block, block)) {
       throw contradicted(block.number);
     }
@@ -68,8 +69,8 @@ export class Waves {
   }
 
   /**
-   * Audits the cache against the results of a wave of PIR lookups, then caches them. The wave's seals (row checksums)
-   * must be correct.
+   * Audits the cache against the Merkle proofs from a wave (batch of PIR lookups), then caches the results. The PIR
+   * answers must have passed their checksums.
    */
   cacheResults({ wave, spotChecked }: FilledWave, proven: ProvenWave): void {
     if (this.spotChecks.contradictsCache(wave, proven)) {

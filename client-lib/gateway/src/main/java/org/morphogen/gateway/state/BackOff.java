@@ -1,8 +1,8 @@
 package org.morphogen.gateway.state;
 
 /**
- * Exponential back-off after a PIR answer with a wrong seal (row checksum). No burst of lookups starts during it, which
- * limits how often a malicious server can corrupt a row to test whether the wallet reads it. Times are in milliseconds.
+ * Exponential back-off after a PIR answer fails its checksum. Pausing PIR lookups limits how often a malicious server
+ * can corrupt a database row to test whether the wallet reads it. Times are in milliseconds.
  *
  * @param millis duration of the most recent back-off; 0 if there was none
  */
@@ -14,7 +14,8 @@ record BackOff(long millis, long until) {
     private static final long RESET_AFTER_MILLIS = 86_400_000;
 
     /**
-     * Returns the back-off after another corrupt answer: twice as long, up to an hour, or 1 s after a day without one.
+     * Returns the back-off after another corrupt PIR answer: twice as long, up to an hour, or 1 s after a day without
+     * one.
      */
     BackOff next(long now) {
         boolean isFirst = millis == 0 || now - until > RESET_AFTER_MILLIS;
@@ -23,8 +24,8 @@ record BackOff(long millis, long until) {
     }
 
     /**
-     * Converts the deadline to another clock (monotonic or wall time), given the current time on both. Setting a clock
-     * back cannot make the remaining time exceed the back-off's duration.
+     * Converts the back-off's end time between the monotonic clock and the wall clock, given the current time on both.
+     * The remaining time is capped at the back-off's duration, in case a clock was set back.
      */
     BackOff toClock(long ownNow, long otherNow) {
         if (millis <= 0) {

@@ -15,17 +15,21 @@ import org.morphogen.trie.ChangeList;
 import org.morphogen.trie.TrieKind;
 
 /**
- * A block's state diff, decoded from its access list (EIP-7928) or from the PIR servers' change list. It only updates
- * values that are already cached, and never replaces the first lookup of an account or slot.
+ * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. It only updates accounts and
+ * slots that are already cached. If it added others, a server could send dust to an address and see whether the wallet
+ * skips a PIR lookup.
  */
 sealed interface BlockWrites {
-    /** Placeholder for a storage root that a block has changed. Block access lists do not contain the new root. */
+    /**
+     * Placeholder for an account's storage root after a block wrote to its storage. Block access lists (EIP-7928) give
+     * the new slot values, but not the new root.
+     */
     Bytes32 UNKNOWN_ROOT = Keccak256.of(new byte[1]);
 
     /** Returns the value of an account or storage slot after the block, given its value before. */
     Value after(Leaf leaf, Value before);
 
-    /** Returns the approximate memory use of this state diff, in cache entries. */
+    /** Returns the approximate memory use of this state diff, in units of one cached account or slot. */
     int weight();
 
     /** Decodes a block access list (EIP-7928). Throws RlpException if it is malformed. */
@@ -46,7 +50,8 @@ sealed interface BlockWrites {
     }
 
     /**
-     * Decodes a change list (the PIR servers' state diff). Throws RlpException if it is malformed or for another block.
+     * Decodes a change list (a state diff computed by the PIR servers). Throws RlpException if it is malformed or for
+     * another block.
      */
     static BlockWrites ofChangeList(byte[] rlp, BlockInfo block, Keys keys) {
         ChangeList list = ChangeList.decode(rlp);
@@ -99,8 +104,8 @@ sealed interface BlockWrites {
     }
 
     /**
-     * A state diff from a change list. No header commits to it: it is trusted because both PIR servers report its
-     * digest.
+     * A change list: a state diff computed by the PIR servers. No block header commits to it, so it is trusted only
+     * because both servers announce the same hash for it.
      */
     record OfChangeList(ChangeList list, Keys keys, int weight) implements BlockWrites {
         @Override

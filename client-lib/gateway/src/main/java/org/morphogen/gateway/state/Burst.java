@@ -11,8 +11,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A sequence of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves can grow
- * but never shrinks, so the servers cannot tell when the calls were answered. Not thread-safe.
+ * A burst is a series of equally sized waves (padded batches of PIR lookups) at one block. The planned number of waves
+ * can grow but never shrinks, so the servers cannot tell when the user's RPC calls were answered. Not thread-safe.
  */
 final class Burst {
     private static final int MAX_REFUSALS = 3;
@@ -26,8 +26,8 @@ final class Burst {
     private final long gap;
     private final SequencedSet<ScheduledCall> calls = new LinkedHashSet<>();
     /**
-     * The failures so far. After any failure the burst gets no extra waves of lookups: they would tell a malicious
-     * server that a call is still waiting.
+     * The ways in which PIR batches have failed so far. After any failure, only the batches already planned are sent:
+     * extra ones would tell a malicious server that an RPC call still lacks state.
      */
     private final Set<Outcome> faults = EnumSet.noneOf(Outcome.class);
 
@@ -43,22 +43,24 @@ final class Burst {
     private int headStartGaps;
     private Phase phase = Phase.SENDING;
 
-    /** The stage of a burst of PIR lookups in its life cycle. */
+    /** The life-cycle stage of a burst (series of PIR batches). */
     enum Phase {
-        /** The next wave of PIR lookups is postponed while calls execute in the EVM to find the slots they need. */
+        /**
+         * The next batch of PIR lookups is postponed while RPC calls execute in the EVM to find the slots they need.
+         */
         HEAD_START,
-        /** Waves of PIR lookups are sent at a fixed interval. */
+        /** Batches of PIR lookups are being sent, with a fixed pause between them. */
         SENDING,
-        /** All planned PIR lookups are sent, but a call that is still executing may need more. */
+        /** All planned PIR lookups are sent, but an RPC call that is still executing in the EVM may need more. */
         LINGERING,
-        /** The burst sends no more PIR lookups. */
+        /** This series of PIR batches is over; further lookups need a new one. */
         ENDED
     }
 
     /** The result of sending one wave (batch of PIR lookups). */
     enum Outcome {
         ANSWERED,
-        /** A Merkle proof was invalid although all seals (row checksums) were correct. */
+        /** A Merkle proof was invalid although the PIR answers passed their checksums. */
         UNPROVEN,
         WRONG_SEAL,
         REFUSED;
@@ -93,12 +95,12 @@ final class Burst {
         return shape;
     }
 
-    /** Returns the unfinished RPC calls that this burst of lookups serves, oldest first. */
+    /** Returns the unfinished RPC calls whose state this series of PIR batches fetches, oldest first. */
     SequencedSet<ScheduledCall> calls() {
         return calls;
     }
 
-    /** Returns the time at which the next wave of PIR lookups is due, in milliseconds. */
+    /** Returns the time at which the next batch of PIR lookups is due, in milliseconds. */
     long due() {
         return due;
     }
@@ -108,8 +110,8 @@ final class Burst {
     }
 
     /**
-     * Whether a wave of PIR lookups has used up its retries, which fails the burst's calls. The remaining waves are
-     * still sent, without retries.
+     * Whether a batch of PIR lookups has used up its retries, which fails the RPC calls waiting for it. The remaining
+     * planned batches are still sent, once each, as padding.
      */
     boolean hasExhaustedRetries() {
         return faults.contains(Outcome.REFUSED);
@@ -120,9 +122,9 @@ final class Burst {
     }
 
     /**
-     * Returns whether a call can stay in this burst: it needs no lookup, or needs one at this block that the burst can
-     * make. Portfolio bursts (bulk slot reads) fetch no code, but keep a call that needs code in order to fetch its
-     * slots.
+     * Returns whether an RPC call can stay in this burst (series of PIR batches). It must leave if it waits for state
+     * at another block, or for bytecode that these batches cannot fetch. The exception is {@code PORTFOLIO}, the batch
+     * size for hundreds of slots: there a call that lacks bytecode stays to get its slots first.
      */
     boolean canServe(ScheduledCall call) {
         return !call.isWaiting
@@ -135,8 +137,8 @@ final class Burst {
     }
 
     /**
-     * Adds calls to the burst, and reserves as many more waves of lookups as they would get on their own. The burst's
-     * length therefore does not reveal how soon earlier calls were answered.
+     * Adds RPC calls to this burst (series of PIR batches), and reserves as many more batches as they would get on
+     * their own. The total, which the servers see, thus does not reveal how soon earlier calls were answered.
      */
     void add(List<ScheduledCall> more, Demand demand) {
         calls.addAll(more);
@@ -149,8 +151,8 @@ final class Burst {
     }
 
     /**
-     * Decides whether the burst sends another wave of lookups, lingers or ends, and sets the phase accordingly. If all
-     * planned waves are sent and calls still wait, the burst first grows to the next allowed length.
+     * Sets {@code phase}: send another batch of PIR lookups, wait for EVM execution, or end. If all planned batches are
+     * sent and RPC calls still lack state, first raises the planned count ({@code length}) to the next allowed one.
      */
     void advance() {
         if (sent == length && canGrow() && hasMatchingDemand()) {
@@ -164,7 +166,9 @@ final class Burst {
         }
     }
 
-    /** Returns whether calls are waiting for lookups that suit this burst's batch size, and so justify extending it. */
+    /**
+     * Returns whether RPC calls still need PIR lookups that suit the current batch size, which justifies more batches.
+     */
     private boolean hasMatchingDemand() {
         boolean needPortfolioWave = Demand.needPortfolioWave(calls);
         if (shape == Shape.PORTFOLIO) {
@@ -174,18 +178,18 @@ final class Burst {
     }
 
     /**
-     * Returns whether the public contracts' storage roots at this block must be loaded before the next wave of PIR
-     * lookups.
+     * Returns whether the storage roots of the well-known contracts (preloaded without PIR) must be loaded before the
+     * next PIR batch, whose storage proofs are verified against them.
      */
     boolean needsStorageRoots() {
         return needsStorageRoots;
     }
 
     /**
-     * Records that the public contracts' storage roots were loaded.
+     * Records that the storage roots of the well-known contracts (preloaded without PIR) are loaded.
      *
-     * @param wasFetched whether that took a fetch. If so, the next wave of lookups is delayed while calls re-execute
-     *     with the new data
+     * @param wasFetched whether they had to be downloaded. If so, the next PIR batch is delayed while RPC calls
+     *     re-execute with the downloaded state
      */
     void recordStorageRoots(boolean wasFetched, long now) {
         needsStorageRoots = false;
@@ -197,8 +201,8 @@ final class Burst {
     }
 
     /**
-     * In the head start phase, postpones the next wave of lookups by one interval if a call is still executing in the
-     * EVM. Ends that phase once none is, or at the time limit.
+     * Extends the head start, a delay of the next PIR batch that lets RPC calls execute in the EVM and find the slots
+     * they need. The delay ends once no call is executing, or at a time limit.
      */
     void advanceHeadStart() {
         if (phase != Phase.HEAD_START) {
@@ -213,8 +217,8 @@ final class Burst {
     }
 
     /**
-     * After the last wave of lookups, waits one more interval if an executing call may need more state; else ends the
-     * burst.
+     * After the last planned PIR batch, waits another {@code gap} milliseconds if an RPC call is still executing in the
+     * EVM and may need more state. Otherwise ends this series of batches.
      */
     private void lingerOrEnd() {
         due += gap;
@@ -231,8 +235,8 @@ final class Burst {
     }
 
     /**
-     * Records the result of a wave of PIR lookups and schedules the next. A refused wave is retried even if it held
-     * only dummy lookups, so retries reveal nothing.
+     * Records the result of a batch of PIR lookups and schedules the next. A batch that a server refused is retried
+     * even if it held only dummy lookups, so that a retry does not reveal which batches are real.
      */
     void recordOutcome(Outcome outcome, long now) {
         idleGaps = 0;
@@ -256,8 +260,8 @@ final class Burst {
     }
 
     /**
-     * Restarts the burst at another block, with the same planned length, because the PIR servers no longer serve its
-     * block.
+     * Restarts this series of PIR batches at block {@code other}, because the servers no longer serve the original
+     * block. The planned number of batches stays the same.
      */
     void moveTo(BlockInfo other, long now) {
         moves++;

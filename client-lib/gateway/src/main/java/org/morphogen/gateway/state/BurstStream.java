@@ -21,12 +21,15 @@ import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Sends PIR lookups on demand, in bursts of padded batches (waves) whose timing and size {@code Schedule} decides.
- * Holds private data. Thread-safe.
+ * Sends PIR lookups when RPC calls need state, in bursts (series of padded batches). {@code Schedule} decides their
+ * timing and size. Holds private data. Thread-safe.
  */
 public final class BurstStream extends WaveStream {
     private static final int MAX_ATTEMPTS = 3;
-    /** Longest remaining back-off that calls wait out, in milliseconds. During a longer one they fail immediately. */
+    /**
+     * How long an RPC call may wait for the back-off after a corrupt PIR answer, in milliseconds. If more of the
+     * back-off remains, the call fails immediately.
+     */
     private static final long MAX_AWAITED_BACK_OFF = 8_000;
 
     private final Waves waves;
@@ -38,7 +41,9 @@ public final class BurstStream extends WaveStream {
     private final Condition changed = lock.newCondition();
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
-    /** The tracks (call queues) whose sender threads must poll the schedule again because it has changed. */
+    /**
+     * The tracks (queues of RPC calls) whose sender threads must poll the PIR schedule again because it has changed.
+     */
     private final Set<Track.Kind> tracksToPoll = EnumSet.noneOf(Track.Kind.class);
 
     BurstStream(
@@ -67,11 +72,13 @@ public final class BurstStream extends WaveStream {
 
             @Override
             public void onBurstEnded(Burst burst) {
-                // Wake the other call queue's sender thread, which may be waiting for this burst to end.
+                // The empty change wakes both threads that send PIR batches: one may be waiting for the other to
+                // finish.
                 change(() -> {});
                 if (burst.hasWrongSeal()) {
-                    // Switch replicas only after the burst. Switching earlier would tell a malicious server, batch by
-                    // batch, whether the wallet had read a row that it corrupted.
+                    // Switch server replicas only now that the whole series of PIR batches is over. Switching right
+                    // after a checksum failure would tell a malicious server which batch had read the row that it
+                    // corrupted.
                     replica++;
                     serveAll();
                 }
@@ -98,7 +105,8 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void onAdded(ScheduledCall call) {
-        // The schedule needs its own limit: it also holds closed calls whose padding lookups have yet to be sent.
+        // Limiting open RPC calls is not enough: the schedule also keeps finished ones until the dummy PIR lookups that
+        // hide their cache hits are scheduled.
         if (schedule.size() >= MAX_CALLS) {
             throw tooManyReads();
         }
@@ -129,8 +137,9 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Counts the values of public contracts that a request is waiting for. If it wants Merkle proofs, only slots count:
-     * even the largest batch of lookups has room for few accounts.
+     * Counts the accounts, slots and code that an RPC request still needs from listed contracts (well-known ones,
+     * preloaded without PIR). A high count selects PIR batches with room for many slots but few accounts. So if the
+     * request needs Merkle proofs, which take a PIR lookup per account, only slots count.
      */
     private int listedNeeds(PendingRead read) {
         return (int) read.needs.stream()
@@ -139,7 +148,7 @@ public final class BurstStream extends WaveStream {
                 .count();
     }
 
-    /** Returns the error for calls to fail with, if the remaining back-off is too long to wait out. */
+    /** Returns the error for RPC calls if the back-off after a corrupt PIR answer has too long left to wait out. */
     private Optional<RuntimeException> backOffError() {
         long left = schedule.backOff().until() - clock.getAsLong();
         return left > MAX_AWAITED_BACK_OFF
@@ -148,24 +157,24 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends a wave of PIR lookups for ordinary calls if one is due, or else blocks until one may be. One thread calls
-     * this in a loop.
+     * Sends the next wave (batch of PIR lookups) if it is due, or else blocks until it may be. Serves all RPC calls
+     * except those of {@link #sendNextPortfolioWave}. One thread calls this in a loop.
      */
     public void sendNextWave() throws InterruptedException {
         sendNextWave(Track.Kind.ORDINARY);
     }
 
     /**
-     * Like {@link #sendNextWave()}, but for portfolios (bulk reads, such as many token balances). Runs on its own
-     * thread.
+     * Like {@link #sendNextWave()}, but sends the PIR lookups of portfolios (RPC requests for many token balances or
+     * the like). Runs on its own thread.
      */
     public void sendNextPortfolioWave() throws InterruptedException {
         sendNextWave(Track.Kind.PORTFOLIOS);
     }
 
     /**
-     * Sends the waves of PIR lookups that are due. Returns when to call again, in milliseconds since startup; empty if
-     * nothing is scheduled.
+     * Sends the waves (batches of PIR lookups) that are due. Returns when to call again, in milliseconds since startup;
+     * empty if nothing is scheduled.
      */
     public OptionalLong sendDueWaves() throws InterruptedException {
         OptionalLong ordinary = sendDueWave(Track.Kind.ORDINARY);
@@ -191,8 +200,8 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends a call queue's next wave of PIR lookups if it is due. Returns when to poll again; empty if nothing is
-     * scheduled.
+     * Sends the next batch of PIR lookups for a track (queue of RPC calls) if it is due. Returns when to poll again;
+     * empty if nothing is scheduled.
      */
     private OptionalLong sendDueWave(Track.Kind track) throws InterruptedException {
         Schedule.Step step = locked(() -> {
@@ -223,8 +232,8 @@ public final class BurstStream extends WaveStream {
         return waves.fill(
                 waves.filler(burst.shape().capacity, burst.block(), Set.of()),
                 readsOf(burst).filter(read -> read.block.equals(burst.block())),
-                // No prefetching in bursts that fetch code: the amount prefetched would reveal how much state a
-                // first-time call has read.
+                // Do not prefetch in PIR batches that can fetch bytecode, which serve the first call to a contract.
+                // Prefetches use the capacity that the call leaves, so later cache hits would reveal how much it read.
                 !burst.shape().hasCode(),
                 replica);
     }
@@ -265,8 +274,8 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Restarts a burst of lookups at the latest block, after its own was reorged out or became too old. Returns false
-     * if the headers do not confirm that, or the restart limit is reached.
+     * Restarts a burst (series of PIR batches) at the latest block, after a server reported the burst's block as
+     * reorged out or too old. Returns false if the block headers do not confirm that, or the restart limit is reached.
      */
     private boolean tryMoveToLatest(Burst burst, MorphogenException why) throws InterruptedException {
         Optional<Head> target = head.replacementOf(burst.block()).filter(next -> burst.mayMoveTo(next.latest()));
@@ -274,8 +283,8 @@ public final class BurstStream extends WaveStream {
             return false;
         }
         BlockInfo latest = target.get().latest();
-        // Fetch the state diffs before the burst resumes. Otherwise a server could delay one, and learn from the
-        // burst's growth whether a call was still open.
+        // Fetch the new block's state diffs before PIR lookups resume. Otherwise a server could delay a diff to cause
+        // cache misses, and learn from the extra lookups that an RPC call was still open.
         stateDiffs.follow(latest);
         change(() -> {
             head.hold(target.get());
@@ -291,13 +300,16 @@ public final class BurstStream extends WaveStream {
     private void onRefused(Burst burst, MorphogenException why) {
         burst.recordOutcome(Burst.Outcome.REFUSED, clock.getAsLong());
         if (burst.hasExhaustedRetries()) {
-            // Report a non-retryable error: an automatic retry would show the server that a call was still waiting.
+            // Make a "block unavailable" error non-retryable: an automatic retry would show the PIR server that an RPC
+            // call still lacked state.
             boolean isRetried = PrivateState.isBlockUnavailable(why);
             fail(burst, isRetried ? FailureReason.UNAVAILABLE.because(String.valueOf(why.getMessage())) : why);
         }
     }
 
-    /** Marks all calls of a burst with the same error, which each throws as soon as it needs a PIR lookup. */
+    /**
+     * Records an error on all RPC calls that a burst (series of PIR batches) serves. Each throws it on a cache miss.
+     */
     private void fail(Burst burst, MorphogenException why) {
         readsOf(burst).forEach(read -> read.fail(PendingRead.Origin.WAVE, why));
     }

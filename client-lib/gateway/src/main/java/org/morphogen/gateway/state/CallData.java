@@ -24,8 +24,8 @@ final class CallData {
 
     private static final Pattern SMALL_NUMBER = Pattern.compile("0{58}[0-9a-f]{6}");
     /**
-     * ABI layout by Multicall3 selector: the index of the argument with the array of calls, and of the calldata field
-     * in each call.
+     * For each Multicall3 function selector: which argument holds the array of subcalls, and which field of a subcall
+     * holds its calldata.
      */
     private static final Map<String, Layout> MULTICALLS = Map.of(
             "252dba42", new Layout(0, 1),
@@ -47,7 +47,7 @@ final class CallData {
 
     private record Layout(int argument, int field) {}
 
-    /** @param digits the calldata in lower-case hex without 0x; it need not be valid */
+    /** Wraps calldata given as lower-case hex without 0x. It need not be valid ABI encoding. */
     CallData(String digits) {
         this.digits = digits;
     }
@@ -56,7 +56,9 @@ final class CallData {
         return digits.substring(0, Math.min(SELECTOR_DIGITS, digits.length()));
     }
 
-    /** Returns the calls inside a Multicall3. One that is malformed is skipped. */
+    /**
+     * Returns the contract and selector of each subcall, if the calldata is for Multicall3. Skips malformed subcalls.
+     */
     List<Target> innerCalls() {
         Layout layout = MULTICALLS.get(selector());
         if (layout == null) {
@@ -89,7 +91,7 @@ final class CallData {
     /**
      * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more
      * zero bytes. Scans every byte offset, since arguments may follow creation code. An address that starts with a zero
-     * byte is found only if it is on the list of public contracts.
+     * byte is found only if it is listed, meaning that it is one of the configured well-known contracts.
      */
     SequencedSet<String> addresses(Predicate<String> listed) {
         SequencedSet<String> found = new LinkedHashSet<>();
@@ -106,8 +108,9 @@ final class CallData {
     }
 
     /**
-     * Returns the likely address that starts at hex digit {@code at}, or a public contract's address that starts up to
-     * {@code maxBefore} digits earlier (because it has leading zeros).
+     * Returns the likely address that starts at hex digit {@code at} of the calldata. The address of a listed
+     * (configured, well-known) contract may start up to {@code maxBefore} digits earlier, since it may have leading
+     * zeros.
      */
     private Optional<String> addressAround(int at, int maxBefore, Predicate<String> listed) {
         for (int begin = at - maxBefore; begin <= at && begin + Hex.ADDRESS_DIGITS <= digits.length(); begin += 2) {

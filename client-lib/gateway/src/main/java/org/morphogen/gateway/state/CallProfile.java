@@ -22,18 +22,20 @@ import org.morphogen.hash.Keccak256;
  * The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data.
  *
  * @param key a hash that is equal for requests that probably read the same state
- * @param targets the (contract, selector) pairs called. The request is a first-time call unless all were called before
+ * @param targets hashes of the (contract, selector) pairs called. A pair never called before forces PIR traffic, to
+ *     hide cache hits
  * @param called the addresses of the called contracts, outermost first
  * @param named the accounts and code that the parameters mention, to prefetch before the EVM has run the call
- * @param isListed whether every called contract is on the list of public contracts, or has its code in the request
+ * @param isListed whether every called contract is a well-known one, preloaded without PIR, or has its code in the
+ *     request
  */
 record CallProfile(
         Bytes32 key, List<Bytes32> targets, List<Address> called, List<Leaf> named, CallSize size, boolean isListed) {
     private static final Pattern ADDRESS = Pattern.compile("[0-9a-f]{40}");
 
     /**
-     * Describes a direct state read, such as eth_getBalance, for scheduling. A code read counts as a first-time call
-     * once per address.
+     * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode
+     * of each address is padded with dummy lookups, like the first call to a contract.
      */
     static CallProfile of(List<Leaf> leaves, Predicate<Address> listed) {
         List<Leaf> codes =
@@ -51,8 +53,8 @@ record CallProfile(
     }
 
     /**
-     * Describes an EVM request, such as eth_call, for scheduling. Tolerates malformed parameters, which the EVM rejects
-     * later.
+     * Describes an RPC request that runs in the EVM, such as eth_call, for the PIR scheduler. Tolerates malformed
+     * parameters, which the EVM rejects later.
      */
     static CallProfile ofCalls(String method, JsonNode parameters, Predicate<Address> listed) {
         Calls calls = new Calls(digits -> address(digits).anyMatch(listed));
@@ -68,7 +70,9 @@ record CallProfile(
         return calls.profile();
     }
 
-    /** Collects the senders, targets and calldata of one request's calls. Addresses are hex without 0x. */
+    /**
+     * Collects the senders, recipients and calldata of the EVM calls in one RPC request. Addresses are hex without 0x.
+     */
     private static final class Calls {
         private final Predicate<String> listed;
         private final Set<String> withOwnCode = new HashSet<>(Set.of(""));

@@ -4,13 +4,13 @@ package org.morphogen.gateway.state;
  * The size of an RPC request, estimated from its parameters without executing it.
  *
  * @param targets the number of calls (a Multicall3 counts as its subcalls) or of addresses in the calldata, whichever
- *     is greater; for a direct state read, the number of slots and codes
- * @param listed like {@code targets}, but counting only those on the list of public contracts
+ *     is greater; for a request that needs no EVM, the number of slots and bytecodes read
+ * @param listed like {@code targets}, but counting only well-known contracts (preloaded without PIR)
  */
 record CallSize(int dataBytes, int targets, int listed) {
     /**
-     * Maximum number of calls, addresses or slots in an ordinary request. A larger one is scheduled as a portfolio
-     * (bulk read).
+     * Maximum number of subcalls, addresses or slots in an ordinary RPC request. A larger one, such as a scan of token
+     * balances, is called a portfolio and is queued separately.
      */
     static final int MAX_ORDINARY = 64;
 

@@ -22,19 +22,19 @@ final class CodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(CodeStore.class);
 
     private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
-    /** Memory limit without a disk cache. It must fit the bytecode of the longest allowed list of public contracts. */
+    /** Memory limit if there is no disk cache. It must fit the bytecode of up to 5,000 preloaded contracts. */
     private static final int MAX_BYTES_WITHOUT_FOLDER = 64 << 20;
 
     private final Optional<Path> folder;
     /**
-     * Evicted in FIFO order, not LRU: otherwise the user's private calls would influence which code is visibly fetched
-     * again.
+     * Bytecode by hash, evicted in FIFO order. The servers see which preloaded code is downloaded again, so LRU
+     * eviction would reveal which contracts the user calls.
      */
     private final SequencedMap<Bytes32, byte[]> inMemory = new LinkedHashMap<>();
 
     private int bytesInMemory;
 
-    /** Without a folder, code is kept in memory alone. */
+    /** Creates a bytecode cache that persists in {@code folder}, or only in memory if no folder is given. */
     CodeStore(Optional<Path> folder) {
         this.folder = folder;
         try {
@@ -107,7 +107,7 @@ final class CodeStore {
         return folder.resolve(hash.hex() + ".code");
     }
 
-    /** Returns whether a file is named like this cache's files. The folder may also hold the user's own files. */
+    /** Returns whether a file's name marks it as cached bytecode. The cache folder may also hold unrelated files. */
     static boolean isCodeFile(Path file) {
         return String.valueOf(file.getFileName()).matches("([0-9a-f]{64}|new[0-9]+)\\.code");
     }

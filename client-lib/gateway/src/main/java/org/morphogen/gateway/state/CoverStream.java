@@ -24,24 +24,24 @@ import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per clock tick, whether or not the
- * wallet needs anything. A wave's time, block and replica depend only on the clock and on what the servers announce,
- * never on requests or answers. A malicious server thus learns nothing by corrupting an answer, and no back-off is
- * needed. Times are in milliseconds. Holds private data. Thread-safe.
+ * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per fixed interval (tick), whether or
+ * not the wallet needs anything. A wave's time, block and server replica depend only on the clock and on what the
+ * servers announce, never on RPC requests or PIR answers. A malicious server thus learns nothing by corrupting an
+ * answer, and no back-off is needed. Times are in milliseconds. Holds private data. Thread-safe.
  */
 public final class CoverStream extends WaveStream {
     private static final WaveShape SHAPE = new WaveShape(8, 16, 2);
     /**
-     * Milliseconds between assembling a wave of PIR lookups and sending it. Hides that assembly takes longer in a busy
-     * wallet.
+     * How long before its send time a batch of PIR lookups is assembled. Assembly takes longer in a busy wallet, which
+     * must not show in the send time.
      */
     private static final long FILL_LEAD_MILLIS = 200;
-    /** Maximum number of waves of PIR lookups in flight. More would only congest a slow connection. */
+    /** Maximum number of batches of PIR lookups in flight. More would only congest a slow connection. */
     private static final int MAX_IN_FLIGHT = 4;
 
     private static final int MAX_SILENT_TICKS = 16;
     private static final int MAX_TICKS_OF_A_CALL = 128;
-    /** How long a failure stays visible to the user, in ticks (intervals of cover traffic). */
+    /** How long a failed PIR batch is shown to the user, in ticks (the fixed interval between two batches). */
     private static final int SHOWN_TICKS = 16;
 
     private static final long FIRST_BLOCK_POLL = 50;
@@ -52,13 +52,13 @@ public final class CoverStream extends WaveStream {
     private final PublicContracts contracts;
     private final long tick;
     private final Semaphore flights = new Semaphore(MAX_IN_FLIGHT);
-    /** The newest chain head up to which state diffs and blocks have been requested. */
+    /** The newest chain head for which state diff downloads have finished. PIR lookups never use a newer block. */
     private volatile Optional<Head> followed = Optional.empty();
 
     private volatile Optional<Fault> fault = Optional.empty();
     /**
-     * The block at which the public contracts' storage roots were last loaded. Confined to the thread of
-     * {@link #readPublicContracts}.
+     * The block at which storage roots were last loaded for the well-known contracts (preloaded without PIR). Confined
+     * to the thread of {@link #readPublicContracts}.
      */
     private Optional<BlockInfo> rootsReadAt = Optional.empty();
 
@@ -92,8 +92,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Applies state diffs to the cache up to a new head, and only then lets lookups use that head. Cover traffic thus
-     * never waits for a download.
+     * Applies state diffs to the cache up to a new chain head, and only then lets PIR lookups use that head. A slow
+     * download thus cannot delay the lookups, which must leave at a constant rate.
      */
     public void follow(Head newest) throws InterruptedException {
         stateDiffs.follow(newest.latest());
@@ -101,14 +101,14 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Refreshes the public contracts (read without PIR), and loads their storage roots once for each block that cover
-     * traffic queries. Called by one thread only.
+     * Updates the cached state of the public contracts (well-known ones, preloaded without PIR). Also loads their
+     * storage roots whenever PIR lookups move to a new block. Called by one thread only.
      */
     public void readPublicContracts() throws InterruptedException {
         contracts.update();
         Optional<BlockInfo> latest = head.last();
-        // Skip blocks at which the public contracts' state is not cached: loading the roots would fetch all of it
-        // again.
+        // Load the preloaded contracts' storage roots only if their other state is cached at this block. Otherwise
+        // `loadStorageRoots` would download all of that state again.
         if (latest.flatMap(cache::publicLeaves).isPresent() && !latest.equals(rootsReadAt) && contracts.isLoaded()) {
             rootsReadAt = latest;
             var _ = contracts.loadStorageRoots(latest.get());
@@ -116,7 +116,7 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Assembles the next wave of PIR lookups, or hands it to {@code sender}, whichever is due. Returns the delay until
+     * Assembles the next batch of PIR lookups, or hands it to {@code sender}, whichever is due. Returns the delay until
      * the next step. Called by one thread only.
      */
     public Duration step(Executor sender) {
@@ -129,7 +129,7 @@ public final class CoverStream extends WaveStream {
             long late = now - nextTick;
             dispatch(next.get(), System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(late), sender);
             next = Optional.empty();
-            // Skip the ticks that were missed while the process was suspended.
+            // Skip the send times that were missed while the process was suspended.
             nextTick += tick * (1 + late / tick);
         }
         return Duration.ofMillis(Math.max(0, nextTick - (next.isEmpty() ? FILL_LEAD_MILLIS : 0) - clock.getAsLong()));
@@ -143,12 +143,14 @@ public final class CoverStream extends WaveStream {
                 .flatMap(wave -> wave.leaves().stream()
                         .filter(leaf -> !wave.spotChecked().contains(leaf)))
                 .collect(Collectors.toSet());
-        // Include calls for "latest" that are about to restart at this block: they will mostly need the same state.
+        // Include RPC requests for "latest" that began at an older block: they are about to restart at this one, and
+        // will mostly need the same state.
         FilledWave filled = waves.fill(
                 waves.filler(SHAPE, block, asked),
                 reads().filter(read -> read.call.followsLatest || read.block.equals(block)),
                 true,
-                // Round-robin, so that the wallet moves off a faulty replica without visibly reacting to its answers.
+                // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a
+                // malicious server that the wallet had read the corrupted row.
                 replica++);
         unanswered.add(filled);
         serveAll();
@@ -167,8 +169,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Sends a wave of PIR lookups, or drops it if too many are in flight. Takes no lock, since contention would let the
-     * send time reveal that the wallet is busy.
+     * Sends a batch of PIR lookups, or drops it if too many are in flight. Takes no lock, since contention would let
+     * the send time reveal that the wallet is busy.
      */
     private void dispatch(FilledWave filled, long begin, Executor sender) {
         if (flights.tryAcquire()) {
@@ -191,8 +193,8 @@ public final class CoverStream extends WaveStream {
             if (proven.intact()) {
                 change(() -> {
                     answeredAt = clock.getAsLong();
-                    // Do not re-add an evicted block: later requests for state diffs would reveal that this answer
-                    // passed its checksums.
+                    // Caching the results must not re-add an evicted block. That would change which state diffs are
+                    // fetched later, and so tell a server that this PIR answer passed its checksums.
                     if (cache.has(filled.block().hash())) {
                         waves.cacheResults(filled, proven);
                     }
@@ -218,7 +220,7 @@ public final class CoverStream extends WaveStream {
         }
     }
 
-    /** Marks a wave of PIR lookups as finished, so that later waves can retry whatever it failed to fetch. */
+    /** Marks a wave (batch of PIR lookups) as finished, so that later ones can retry whatever it failed to fetch. */
     private void finish(FilledWave filled) {
         change(() -> unanswered.remove(filled));
         serveAll();
@@ -228,11 +230,14 @@ public final class CoverStream extends WaveStream {
         fault = Optional.of(new Fault(text, clock.getAsLong()));
     }
 
-    /** Does nothing: under cover traffic, a request must never trigger a fetch. */
+    /**
+     * Does nothing: with constant-rate cover traffic, a download triggered by an RPC request would reveal user
+     * activity.
+     */
     @Override
     void prepare(BlockInfo block) {}
 
-    /** Unlimited: under cover traffic, a call is retried at each new block until it times out. */
+    /** No limit: with constant-rate cover traffic, an RPC call restarts whenever "latest" moves, until it times out. */
     @Override
     int maxAttempts() {
         return Integer.MAX_VALUE;

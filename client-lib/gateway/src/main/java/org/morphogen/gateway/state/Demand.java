@@ -5,7 +5,8 @@ import java.util.function.ToIntFunction;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 
 /**
- * The batch size (shape) and number of batches (waves) of PIR lookups that a group of calls would get on its own.
+ * The PIR traffic to schedule for a group of RPC calls: the size ({@code shape}) and number ({@code waves}) of the
+ * batches of lookups.
  *
  * @param waves the minimum number of waves
  */
@@ -29,8 +30,8 @@ record Demand(Shape shape, int waves) {
     }
 
     /**
-     * Returns whether bulk reads are waiting for enough values of public contracts to justify the largest batch of PIR
-     * lookups.
+     * Returns whether to use the PIR batch size with 256 slots. It pays off when portfolios (RPC requests for many
+     * token balances or the like) still need many accounts or slots of well-known, preloaded contracts.
      */
     static boolean needPortfolioWave(Collection<ScheduledCall> calls) {
         return sum(calls, call -> call.isInPortfolio ? call.listedNeeds : 0) > CallSize.MAX_ORDINARY;
@@ -41,8 +42,8 @@ record Demand(Shape shape, int waves) {
     }
 
     /**
-     * Returns how many waves (batches of PIR lookups) to reserve when the calls join a burst with the batch size
-     * {@code running}.
+     * Returns how many waves (batches of PIR lookups) to reserve for RPC calls that join an ongoing series of batches
+     * of size {@code running}.
      */
     int wavesIn(Shape running) {
         return shape.hasCode() ? running.minLength : waves;

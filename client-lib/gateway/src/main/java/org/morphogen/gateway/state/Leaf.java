@@ -14,7 +14,7 @@ import org.morphogen.hash.Bytes32;
 public record Leaf(Kind kind, Address account, Bytes32 slot) {
     private static final Pattern NAME = Pattern.compile("(code )?(0x[0-9a-f]{40})(0x[0-9a-f]{64})?");
 
-    /** Which part of an account's state is meant. */
+    /** Whether an item of state is the account itself, one of its storage slots, or its bytecode. */
     public enum Kind {
         ACCOUNT,
         SLOT,

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.Condition;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The accounts, slots and code that one request is still waiting for, and the values found so far. Holds private data.
- * Guarded by the lock of the {@link WaveStream}.
+ * The accounts, slots and code that one RPC request is still waiting for, and those already fetched. Holds private
+ * data. Guarded by the lock of the {@link WaveStream}.
  */
 final class PendingRead {
     final ScheduledCall call;
@@ -18,8 +18,8 @@ final class PendingRead {
     final long openedAt;
 
     /**
-     * The block whose state is read. After a reorg, {@code call.block} changes first and this field only when the
-     * request restarts, so values of two blocks never mix.
+     * The block whose state is read. After a reorg, {@code call.block} changes first and this field only when the RPC
+     * request restarts, so one execution never mixes the state of two blocks.
      */
     volatile BlockInfo block;
 
@@ -32,15 +32,16 @@ final class PendingRead {
     boolean isAbandoned;
 
     /**
-     * Whether a failure concerns one value or a whole batch of lookups. The error code cannot tell, since an untrusted
-     * server chooses it.
+     * Whether a failure concerns one account, slot or bytecode, or a whole batch of PIR lookups. Tracked apart from the
+     * error code, which an untrusted server can choose.
      */
     enum Origin {
         /**
-         * One value's proof failed although all row checksums were correct, so the failure depends on what was read.
+         * The proof of one account, slot or bytecode failed although the PIR answers passed their checksums. A visible
+         * reaction would reveal that the wallet reads that item.
          */
         LEAF,
-        /** A whole wave of PIR lookups was refused, corrupt or late, regardless of what it asked for. */
+        /** A whole batch of PIR lookups was refused, corrupt or late, regardless of what it asked for. */
         WAVE
     }
 
@@ -53,14 +54,19 @@ final class PendingRead {
         this.openedAt = call.since;
     }
 
-    /** Records an error that the request throws as soon as it needs a PIR lookup. Only the first error is kept. */
+    /**
+     * Records an error that the RPC request throws as soon as it needs uncached state. Only the first error is kept.
+     */
     void fail(Origin origin, RuntimeException error) {
         if (failure.isEmpty()) {
             failure = Optional.of(new Failure(origin, error));
         }
     }
 
-    /** Resolves as many needed values as possible from the cache. Any progress resets the request's timeout. */
+    /**
+     * Moves the accounts, slots and code that are now cached from {@code needs} to {@code found}. Any progress resets
+     * the RPC request's timeout.
+     */
     void resolveFrom(StateCache cache, long now) {
         List<Leaf> missing = new ArrayList<>();
         for (Leaf leaf : needs) {
@@ -81,8 +87,8 @@ final class PendingRead {
     }
 
     /**
-     * Returns whether the request is waiting for the bytecode of a cached account. Only some batches of lookups can
-     * fetch code.
+     * Returns whether the RPC request is waiting for bytecode whose account, and thus code hash, is already cached. If
+     * so, it needs a PIR batch with room for bytecode, which not all batches have.
      */
     boolean needsCode(StateCache cache) {
         return needs.stream()

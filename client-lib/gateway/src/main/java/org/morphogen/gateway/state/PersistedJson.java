@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A JSON value persisted in a file across restarts. Best effort: losing it only costs time. Holds private data.
- * Thread-safe.
+ * A JSON value persisted in a file across restarts. Storage errors are tolerated, since the wallet also works without
+ * the value. Holds private data. Thread-safe.
  */
 final class PersistedJson {
     private static final Logger LOG = LoggerFactory.getLogger(PersistedJson.class);
@@ -26,7 +26,7 @@ final class PersistedJson {
     private final AtomicBoolean hasChanged = new AtomicBoolean();
     private boolean hasFailed;
 
-    /** @param file where to store the value; empty to disable persistence */
+    /** Creates a store for one JSON value in {@code file}. Without a file, nothing is persisted. */
     PersistedJson(Optional<Path> file) {
         this.file = file;
     }

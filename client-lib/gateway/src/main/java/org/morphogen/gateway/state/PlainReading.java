@@ -15,8 +15,9 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads public contracts' state at one block without PIR, so the servers see the keys. It has no access to privately
- * read state, which therefore cannot influence its requests. Not thread-safe.
+ * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. It
+ * never uses the cache of PIR results: a skipped download would reveal what the user had read privately. Not
+ * thread-safe.
  */
 final class PlainReading {
     private final PlainReader reader;
@@ -24,7 +25,11 @@ final class PlainReading {
     private final CodeStore publicCodes;
     private final Map<Leaf, Value> values;
 
-    /** @param carried the public accounts and slots already cached at this block, which need no fetch */
+    /**
+     * Creates a reader that fetches state at one block without PIR.
+     *
+     * @param carried accounts and slots from earlier non-PIR reads, valid at this block, which need no download
+     */
     PlainReading(PlainReader reader, BlockInfo block, CodeStore publicCodes, Map<Leaf, Value> carried) {
         this.reader = reader;
         this.block = block;
@@ -75,7 +80,8 @@ final class PlainReading {
     }
 
     private void put(Address address, ProvenAccount account) {
-        // The block is requested by hash, so the servers could answer under a state root other than the verified one.
+        // The proofs were checked against the state root that the servers claim for this block hash. Make sure that it
+        // is the root which the wallet already knows.
         if (!account.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     "Both parties state another state root for block " + block.number() + " than before.");

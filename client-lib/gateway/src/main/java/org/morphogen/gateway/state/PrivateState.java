@@ -38,8 +38,10 @@ public final class PrivateState implements AutoCloseable {
     private BackOff savedBackOff;
 
     /**
-     * @param roundPause the PIR client's pause after each round trip, which is the scheduler's unit of time
-     * @param cover the interval of constant-rate cover traffic; empty to send lookups on demand, in bursts
+     * Wires up the state cache and the sender of PIR lookups.
+     *
+     * @param roundPause the PIR client's pause after each round trip; batches of lookups are spaced by multiples of it
+     * @param cover the interval of constant-rate cover traffic; empty to send lookups only when RPC calls need them
      */
     public PrivateState(
             Parties parties,
@@ -70,8 +72,8 @@ public final class PrivateState implements AutoCloseable {
                 ? new CoverStream(waves, head, stateDiffs, contracts, cache, cover.get(), clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
-        // Persist the back-off: users restart a program that shows errors, which must not let a malicious server probe
-        // again sooner.
+        // Persist the back-off that follows a corrupt PIR answer. It limits how often a malicious server can probe what
+        // the wallet reads, so restarting the program must not reset it.
         this.backOffStore = files.backOff();
         backOffStore.load(this::loadBackOff);
         this.savedBackOff = backOff();
@@ -83,7 +85,10 @@ public final class PrivateState implements AutoCloseable {
         setBackOff(stored.toClock(wallClock.millis(), clock.getAsLong()));
     }
 
-    /** Returns the current back-off. Cover traffic never backs off, and leaves a persisted back-off untouched. */
+    /**
+     * Returns the back-off caused by corrupt PIR answers. Constant-rate cover traffic never backs off, and leaves a
+     * persisted back-off untouched.
+     */
     private BackOff backOff() {
         return bursts().map(BurstStream::backOff).orElse(BackOff.NONE);
     }
@@ -93,19 +98,22 @@ public final class PrivateState implements AutoCloseable {
     }
 
     /**
-     * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. Requests for
+     * Returns whether an error means that the PIR servers no longer serve the block, as after a reorg. RPC requests for
      * "latest" are then retried.
      */
     public static boolean isBlockUnavailable(MorphogenException failure) {
         return LEFT_BLOCK.contains(failure.reason());
     }
 
-    /** Opens a state reader for a request that reads these accounts, slots or code directly, such as eth_getBalance. */
+    /**
+     * Opens a state reader for an RPC request that reads these accounts, slots or code directly, such as
+     * eth_getBalance.
+     */
     public Reading open(List<Leaf> leaves, Cancellation cancellation) {
         return new Reading(sources, CallProfile.of(leaves, contracts::has), cancellation);
     }
 
-    /** Opens a state reader for a request that executes in the EVM, such as eth_call. */
+    /** Opens a state reader for an RPC request that executes in the EVM, such as eth_call. */
     public Reading openCalls(String method, Parameters parameters) {
         return new Reading(
                 sources, CallProfile.ofCalls(method, parameters.values(), contracts::has), parameters.cancellation());
@@ -119,7 +127,9 @@ public final class PrivateState implements AutoCloseable {
         return stateDiffs;
     }
 
-    /** Returns the on-demand sender of PIR lookups; empty if cover traffic is enabled. */
+    /**
+     * Returns the sender that makes PIR lookups only when RPC calls need them; empty with constant-rate cover traffic.
+     */
     public Optional<BurstStream> bursts() {
         return stream instanceof BurstStream bursts ? Optional.of(bursts) : Optional.empty();
     }
@@ -129,7 +139,10 @@ public final class PrivateState implements AutoCloseable {
         return stream instanceof CoverStream cover ? Optional.of(cover) : Optional.empty();
     }
 
-    /** Fails requests that have timed out, and persists any changes. Call it periodically. */
+    /**
+     * Fails RPC requests that have timed out waiting for state, and saves unsaved data such as the read history. Call
+     * it periodically.
+     */
     public void tick() {
         stream.serveAll();
         remembered.save();
@@ -148,12 +161,12 @@ public final class PrivateState implements AutoCloseable {
                 .put("until", Math.max(0, stored.until())));
     }
 
-    /** Returns whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
+    /** Returns whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
     public boolean isAsking() {
         return stream.isRunning();
     }
 
-    /** Returns whether any request is waiting for a PIR lookup. */
+    /** Returns whether any RPC request is waiting for a PIR lookup. */
     public boolean hasWaitingCalls() {
         return stream.hasWaitingCalls();
     }
@@ -164,14 +177,14 @@ public final class PrivateState implements AutoCloseable {
     }
 
     /**
-     * Returns a warning for each contract that could leak data to a PIR server by triggering lookups. Never log these:
-     * they name contracts that the user calls.
+     * Returns a warning for each contract that may be signalling to a PIR server by causing cache misses, whose timing
+     * the server sees. Never log the warnings: they name contracts that the user calls.
      */
     public List<String> suspectContracts() {
         return cover().isPresent() ? List.of() : sources.suspects().warnings();
     }
 
-    /** Returns whether PIR lookups are suspended because an answer had a wrong seal (row checksum). */
+    /** Returns whether PIR lookups are suspended because a server's answer failed its checksum. */
     public boolean isBackingOff() {
         return clock.getAsLong() < backOff().until();
     }
@@ -181,7 +194,7 @@ public final class PrivateState implements AutoCloseable {
         setBackOff(BackOff.NONE);
     }
 
-    /** Fails all waiting requests and persists any changes. */
+    /** Fails all RPC requests that are waiting for state, and saves unsaved data such as the read history. */
     @Override
     public void close() {
         stream.close();

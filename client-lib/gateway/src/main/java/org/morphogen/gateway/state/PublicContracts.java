@@ -20,16 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Preloads the code and shared state of the public contracts (a configured set, such as popular tokens) without PIR,
- * and keeps them current. The servers see these reads, so they depend only on that set, the chain, whether the wallet
- * is in use and the blocks of its bulk reads; never on a call's arguments or results. Thread-safe.
+ * Preloads the "public contracts", a configured set of well-known ones such as popular tokens, without PIR. Keeps their
+ * code and user-independent state current. The servers see these reads, so they depend only on that set, the chain,
+ * whether the user is active and the blocks at which many slots are looked up at once; never on an RPC call's arguments
+ * or results. Thread-safe.
  */
 public final class PublicContracts {
     private static final Logger LOG = LoggerFactory.getLogger(PublicContracts.class);
     /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
     private static final int BATCH_SIZE = 512;
     /**
-     * Maximum number of blocks to wait before reloading the public contracts, after failures or a missed state diff.
+     * Maximum number of blocks to wait before preloading the well-known contracts again, after a failed attempt or a
+     * missed state diff.
      */
     private static final int MAX_RETRY_BLOCKS = 64;
 
@@ -46,12 +48,12 @@ public final class PublicContracts {
     private volatile String status = "is read when a wallet first asks for something.";
 
     /**
-     * The public contracts' addresses, and the runner of their warm-ups (fixed calls that find the state to preload).
+     * The well-known contracts to preload without PIR, and a runner that finds their state to preload by calling them.
      */
     public record Setup(List<Address> contracts, WarmUpRunner runner) {}
 
     /**
-     * An attempt to load the public contracts.
+     * An attempt to preload the well-known contracts without PIR.
      *
      * @param failures the number of consecutive failures; 0 if this attempt succeeded
      */
@@ -77,22 +79,22 @@ public final class PublicContracts {
     }
 
     /**
-     * Returns whether the last attempt to preload the public contracts succeeded. If not, calls treat them like any
-     * other contract.
+     * Returns whether the last attempt to preload the well-known contracts succeeded. If not, they are read by PIR like
+     * any other contract.
      */
     boolean isLoaded() {
         return last.filter(attempt -> attempt.failures() == 0).isPresent();
     }
 
-    /** Returns a status message on the loading of the public contracts; empty if none are configured. */
+    /** Returns a progress message on preloading the well-known contracts; empty if none are configured. */
     public Optional<String> status() {
         return Optional.of("The list of public contracts (" + listed.size() + ") " + status)
                 .filter(_ -> !listed.isEmpty());
     }
 
     /**
-     * Refreshes the public contracts at the latest block if needed, or waits for a refresh in progress. Calls do this
-     * first: if they raced the refresh, their PIR traffic would reveal whether it had reached their contracts.
+     * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls do
+     * this first: during a preload, their PIR traffic would reveal whether the contracts they call were loaded yet.
      */
     public void update() throws InterruptedException {
         if (catchUpAndFindDueBlock().isEmpty()) {
@@ -110,7 +112,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Applies state diffs up to the latest block, and returns that block if the public contracts need a refresh at it.
+     * Applies state diffs up to the latest block, and returns that block if it is time to preload the well-known
+     * contracts again.
      */
     private Optional<BlockInfo> catchUpAndFindDueBlock() throws InterruptedException {
         Optional<BlockInfo> latest = head.last().filter(_ -> !listed.isEmpty() && usage.isInUse());
@@ -128,16 +131,16 @@ public final class PublicContracts {
             long wait = Math.min(MAX_RETRY_BLOCKS, (1L << Math.min(before.get().failures() - 1, Integer.SIZE)) - 1);
             return !latest.equals(before.get().block()) && blocks >= wait;
         }
-        // Without state diffs to keep the public contracts current, reloading them at every block would cost more than
-        // it saves.
+        // If the contracts' preloaded state is missing at this block, download it again only rarely, and only once
+        // state diffs can keep it current. Downloading it at every block would cost more than it saves.
         return cache.publicLeaves(latest)
                 .map(leaves -> !leaves.outdated().isEmpty() || !isLoaded())
                 .orElseGet(() -> before.isEmpty() || (blocks >= MAX_RETRY_BLOCKS && cache.isLinkedToParent(latest)));
     }
 
     /**
-     * Loads the public contracts' missing storage roots at a block, so that their slots can be proven without PIR
-     * lookups of their accounts. Returns whether a fetch was needed.
+     * Downloads the well-known contracts' missing storage roots at a block, without PIR. Their storage proofs can then
+     * be verified with no PIR lookup of the account. Returns whether a download was needed.
      */
     boolean loadStorageRoots(BlockInfo block) throws InterruptedException {
         updating.lockInterruptibly();
@@ -177,8 +180,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Returns the public contracts' preloaded state at a block, re-running the warm-up calls whose results are missing
-     * or outdated.
+     * Returns the well-known contracts' preloaded state at a block. Where it is missing or outdated, runs sample calls
+     * such as {@code decimals()} to find and download it.
      */
     private PublicLeaves refresh(BlockInfo block) throws InterruptedException {
         Optional<PublicLeaves> known = cache.publicLeaves(block);
@@ -198,7 +201,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Updates the status message. Only the first load is logged: later entries would record when the wallet is used.
+     * Updates the progress message on preloading contracts. Only the first preload is logged: later log entries would
+     * reveal when the user was active.
      */
     private void tell(String progress) {
         status = progress;

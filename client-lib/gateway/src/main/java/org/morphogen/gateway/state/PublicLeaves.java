@@ -13,16 +13,16 @@ import java.util.stream.IntStream;
 import org.morphogen.client.lookup.Address;
 
 /**
- * The preloaded accounts and slots of all public contracts at one block. Immutable; unchanged entries are shared
- * between blocks.
+ * The accounts and slots (trie leaves) preloaded without PIR for well-known contracts, at one block. Immutable;
+ * unchanged entries are shared between blocks.
  */
 final class PublicLeaves {
     private final Map<Address, Integer> indexes;
     private final List<WarmUp> warmUps;
 
     /**
-     * The accounts and slots read by a public contract's warm-up (fixed calls that find the state which every user
-     * needs, such as a proxy's implementation). Includes the contract's own account.
+     * The state preloaded for one well-known contract: its account, and the accounts and slots that sample calls to it
+     * (the warm-up) read, such as a proxy's implementation slot.
      *
      * @param isOutdated whether one of these slots or code hashes has changed, so that the calls may now read other
      *     state
@@ -33,7 +33,7 @@ final class PublicLeaves {
         }
 
         /**
-         * Applies {@code change} to each preloaded value of one contract. Returns the same instance if no value
+         * Applies {@code change} to each preloaded account and slot of one contract. Returns the same instance if none
          * changes.
          */
         private WarmUp with(BiFunction<Leaf, Value, Value> change) {
@@ -73,7 +73,7 @@ final class PublicLeaves {
         return Optional.ofNullable(indexes.get(contract)).map(warmUps::get);
     }
 
-    /** Returns the preloaded accounts and slots of all public contracts. */
+    /** Returns the accounts and slots of all preloaded contracts in one map. */
     Map<Leaf, Value> all() {
         Map<Leaf, Value> all = new LinkedHashMap<>();
         warmUps.forEach(one -> all.putAll(one.values()));
@@ -86,8 +86,8 @@ final class PublicLeaves {
     }
 
     /**
-     * Returns the contracts whose storage root is unknown: a block access list changed their storage, and gives no new
-     * root.
+     * Returns the contracts whose storage root is unknown, because their storage was updated from a block access list
+     * (EIP-7928), which has no roots.
      */
     List<Address> withoutRoot() {
         return contracts(one -> !one.account().hasRoot());

@@ -13,7 +13,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.hash.Bytes32;
 
 /**
- * The user's read history: which contracts and selectors were called, and which state recent requests read. Holds
+ * The user's read history: which contracts and selectors were called, and which state recent RPC requests read. Holds
  * private data. Thread-safe.
  */
 final class ReadHistory {
@@ -45,14 +45,14 @@ final class ReadHistory {
                 .anyMatch(target -> targets.find(target).isEmpty());
     }
 
-    /** Returns the accounts, slots and code that the same request read last time. */
+    /** Returns the accounts, slots and code that the same RPC request read last time. */
     synchronized List<Leaf> of(CallProfile profile) {
         return reads.getOrDefault(profile.key(), List.of());
     }
 
     /**
-     * Returns the accounts and slots that recent requests read, newest first. Omits code, which may belong to an
-     * account that was only preloaded for a public contract.
+     * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode:
+     * fetching it could add a PIR lookup of an account that was only ever preloaded without PIR.
      */
     synchronized List<Leaf> newest(int maxCount) {
         return reads.sequencedValues().reversed().stream()
@@ -62,7 +62,7 @@ final class ReadHistory {
                 .toList();
     }
 
-    /** Records a finished request and the state that it read. */
+    /** Records a finished RPC request and the state that it read. */
     synchronized void add(CallProfile profile, List<Leaf> leaves) {
         if (isNew(profile) || !leaves.equals(of(profile))) {
             store.markChanged();

@@ -19,7 +19,7 @@ public final class Reading implements AutoCloseable {
     private final Runnable abandon = this::abandon;
     private volatile Optional<PendingRead> pending = Optional.empty();
 
-    /** The lookup sender, caches and read history that all requests share. */
+    /** The components that all RPC requests share to read state: the sender of PIR lookups, caches and read history. */
     record Sources(
             WaveStream stream,
             PublicContracts contracts,
@@ -36,7 +36,7 @@ public final class Reading implements AutoCloseable {
     /**
      * Starts reading state at a block, or restarts at another.
      *
-     * @param followsLatest whether the request asked for "latest", and so moves along when the latest block changes
+     * @param followsLatest whether the RPC request asked for "latest", and so may be restarted at a newer block
      */
     public void begin(BlockInfo block, boolean followsLatest) throws InterruptedException {
         sources.stream().prepare(block);
@@ -58,15 +58,18 @@ public final class Reading implements AutoCloseable {
 
     private void abandon() {
         PendingRead read = pending.orElseThrow();
-        // Record a cancelled bulk read as seen. Client libraries retry after a timeout, and each retry would otherwise
-        // add all the padding lookups of a first-time call.
+        // Add a cancelled RPC request for many preloaded contracts to the read history. Client libraries retry after a
+        // timeout, and each retry would otherwise get all the dummy PIR lookups that pad a never-seen request.
         if (profile.isListed() && read.call.size.listed() > CallSize.MAX_ORDINARY) {
             done(remembered());
         }
         sources.stream().abandon(read);
     }
 
-    /** Returns the maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
+    /**
+     * Returns the maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a
+     * newer block.
+     */
     public int maxAttempts() {
         return sources.stream().maxAttempts();
     }
@@ -76,8 +79,8 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Returns the accounts and code that the request's parameters mention, for prefetching. Omits public contracts'
-     * code, which the EVM already has.
+     * Returns the accounts and code that the RPC request's parameters mention, for prefetching. Omits the code of
+     * preloaded contracts, which the EVM already has.
      */
     public List<Leaf> named() {
         return profile.named().stream()
@@ -86,14 +89,15 @@ public final class Reading implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the accounts, slots and code that the same request read last time. */
+    /** Returns the accounts, slots and code that the same RPC request read last time. */
     public List<Leaf> remembered() {
         return sources.remembered().of(profile);
     }
 
     /**
-     * Returns the accounts and slots preloaded for a public contract. For privacy, only calls into that contract may
-     * use them.
+     * Returns the accounts and slots preloaded without PIR for a well-known contract. Only calls into that contract may
+     * use them. Otherwise it could have an address preloaded, and a skipped PIR lookup would reveal that the user reads
+     * that address.
      */
     public Optional<Map<Leaf, Value>> warmUpOf(Address contract) {
         return sources.cache()
@@ -103,8 +107,8 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Waits for the values in {@code needs}, and returns them with those {@code guesses} that are cached by then. Until
-     * the next read, the guesses are prefetched with the spare capacity of PIR batches.
+     * Waits for the accounts, slots and code in {@code needs}, and returns their values. {@code guesses} is state that
+     * the RPC request may need later: it is prefetched where PIR batches have room, and returned too if cached by then.
      */
     public Map<Leaf, Value> read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
         return await(needs, guesses, false);
@@ -122,8 +126,8 @@ public final class Reading implements AutoCloseable {
         if (failure.isEmpty()) {
             return read.found;
         }
-        // This failure depends on what was read. Record the call as seen, so that a retry causes no traffic that would
-        // reveal the failure.
+        // A server can make one chosen account's or slot's proof fail. Record the RPC request as finished, so that a
+        // retry causes no PIR traffic, which would reveal that the wallet reads that item.
         if (failure.get().origin() == PendingRead.Origin.LEAF) {
             done(remembered());
         }
@@ -131,8 +135,8 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Records that the request has finished, successfully or not, and which state it read. A repeat is no longer padded
-     * as a first-time call.
+     * Records that the RPC request has finished, successfully or not, and which state it read. Repeats then skip the
+     * dummy PIR lookups that pad a never-seen request.
      */
     public void done(List<Leaf> read) {
         sources.suspects().note(profile, remembered(), read);

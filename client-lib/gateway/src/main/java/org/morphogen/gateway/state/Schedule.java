@@ -4,12 +4,16 @@ import java.util.Optional;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. Its
- * only inputs about a call are the request and the kind of state that it is waiting for. The TypeScript provider has
- * the same scheduler; both are tested against burst-traces.json. Times are in milliseconds. Not thread-safe.
+ * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. To
+ * limit what that leaks, it knows an RPC call only by its parameters and the kind of state that it lacks. The
+ * TypeScript provider has the same scheduler; both are tested against burst-traces.json. Times are in milliseconds. Not
+ * thread-safe.
  */
 final class Schedule {
-    /** Maximum number of small waves (batches of PIR lookups) that may go ahead of a bulk read's next wave. */
+    /**
+     * Maximum number of small waves (batches of PIR lookups) that may go ahead of the next wave of a large RPC request,
+     * such as a scan of token balances.
+     */
     private static final int MAX_WAVES_AHEAD = 8;
 
     private final Listener listener;
@@ -17,38 +21,43 @@ final class Schedule {
     private final Track portfolios;
     private BackOff backOff = BackOff.NONE;
     /**
-     * Whether a bulk read's burst of lookups has ended during an ordinary burst. The next bulk read waits until that
-     * one ends too.
+     * Whether the PIR batches for a portfolio (RPC request for many token balances or the like) ended while those for
+     * ordinary RPC calls were still being sent. The next portfolio then waits for those too, since "latest" only
+     * advances when both have ended.
      */
     private boolean hasPortfolioEnded;
-    /** The small burst of PIR lookups to which a bulk read is currently yielding the connection. */
+    /** The burst (series of small PIR batches) for which large RPC requests are pausing, to leave it the bandwidth. */
     private Optional<Burst> yieldingTo = Optional.empty();
 
-    /** The scheduler's instruction to the sender: wait, or send a wave of PIR lookups. */
+    /** The scheduler's instruction to the sender: wait, or send a batch of PIR lookups. */
     sealed interface Step {
-        /** Send nothing until this time, or until a call or the other call queue changes. */
+        /** Send no PIR lookups until this time, or until the schedule changes, as when an RPC call arrives. */
         record Wait(long until) implements Step {
             static final Wait UNTIL_CHANGE = new Wait(Long.MAX_VALUE);
         }
 
-        /** Send this burst's next wave of PIR lookups, then report the result to {@link Burst#recordOutcome}. */
+        /**
+         * Send the next batch of PIR lookups in {@code burst}, then report the result to {@link Burst#recordOutcome}.
+         */
         record Send(Burst burst) implements Step {}
     }
 
-    /** Notified when bursts of PIR lookups start and end. Called synchronously from {@code Schedule.poll}. */
+    /** Notified when bursts (series of PIR batches) start and end. Called synchronously from {@code Schedule.poll}. */
     interface Listener {
-        /** Called when a burst of PIR lookups starts while no other is running. */
+        /** Called when a series of PIR batches starts while no other is in progress. */
         default void onBusy() {}
 
-        /** Called when the last running burst of PIR lookups has ended. */
+        /** Called when a series of PIR batches ends and no other is in progress. */
         default void onIdle() {}
 
         default void onBurstEnded(Burst burst) {}
     }
 
     /**
-     * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches are spaced by multiples
-     *     of it
+     * Creates an empty schedule of PIR lookups.
+     *
+     * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches of lookups are spaced by
+     *     multiples of it
      */
     Schedule(long roundPause, Listener listener) {
         this.listener = listener;
@@ -60,7 +69,7 @@ final class Schedule {
         return call.isInPortfolio ? portfolios : ordinary;
     }
 
-    /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
+    /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
     void update(ScheduledCall call) {
         trackOf(call).update(call);
         for (ScheduledCall one : ordinary.drainPortfolio()) {
@@ -70,16 +79,16 @@ final class Schedule {
     }
 
     /**
-     * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache
-     * hits.
+     * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for
+     * it, as dummies, so that the servers cannot tell that the cache answered it.
      */
     void close(ScheduledCall call) {
         trackOf(call).close(call);
     }
 
     /**
-     * Moves queued calls for "latest" to the new latest block, so that the block they query does not reveal when they
-     * arrived.
+     * Moves queued RPC calls for "latest" to the new latest block. PIR lookups at the old block would tell the servers
+     * when the calls arrived.
      */
     void moveLatest(BlockInfo latest) {
         ordinary.moveLatest(latest);
@@ -95,8 +104,8 @@ final class Schedule {
     }
 
     /**
-     * Advances a track (call queue), and returns whether to send lookups or wait. Must not be called while that track
-     * has lookups in flight.
+     * Advances a track (queue of RPC calls), and returns whether to send PIR lookups or wait. Must not be called while
+     * that track has lookups in flight.
      */
     Step poll(Track.Kind kind, long now) {
         Track track = kind == Track.Kind.ORDINARY ? ordinary : portfolios;
@@ -111,8 +120,8 @@ final class Schedule {
     }
 
     /**
-     * Delays a bulk read's next wave of PIR lookups so that a small burst gets the bandwidth first. Yields to one burst
-     * per wave.
+     * Delays the next PIR batch of large RPC requests so that a burst (series) of small batches gets the bandwidth
+     * first. Each batch yields to one burst at most, so large requests do not starve.
      */
     private Step yieldToSmallBurst(Step step) {
         if (step instanceof Step.Send) {
@@ -125,8 +134,9 @@ final class Schedule {
 
     private Step tryStart(Track.Kind kind, Track track, long now) {
         Optional<Burst> other = ordinary.burst().or(portfolios::burst);
-        // Let the other queue's burst of lookups end first. Endlessly overlapping bursts would pin "latest" forever, or
-        // let a malicious server keep corrupting answers without a back-off.
+        // Wait until the other queue of RPC calls ends its series of PIR batches. If the two queues could overlap
+        // forever, "latest" would never advance, and the back-off after a corrupt answer would not stop a malicious
+        // server from probing again.
         if ((kind == Track.Kind.PORTFOLIOS && hasPortfolioEnded)
                 || other.filter(Burst::hasWrongSeal).isPresent()) {
             return Step.Wait.UNTIL_CHANGE;

@@ -2,32 +2,41 @@ package org.morphogen.gateway.state;
 
 import org.morphogen.snapshot.BlockInfo;
 
-/** The scheduler's view of one RPC call. Guarded by the lock of the {@link WaveStream}. */
+/** What the scheduler of PIR lookups knows about one RPC call. Guarded by the lock of the {@link WaveStream}. */
 final class ScheduledCall {
     final boolean followsLatest;
     final CallSize size;
     BlockInfo block;
     RequiredBurst requiredBurst;
-    /** Whether the call is a portfolio (bulk read), by its own size or together with the calls queued beside it. */
+    /**
+     * Whether this RPC call reads many contracts or slots, alone or together with other queued calls, as in a scan of
+     * token balances. Such "portfolios" are queued separately.
+     */
     boolean isInPortfolio;
 
     boolean isOpen = true;
     boolean isWaiting;
     boolean needsCode;
-    /** The number of values that the call is waiting for in contracts on the list of public contracts. */
+    /**
+     * How many accounts, slots and bytecodes the RPC call still needs from listed contracts (well-known ones, preloaded
+     * without PIR).
+     */
     int listedNeeds;
-    /** The time at which the call began to need PIR lookups, in milliseconds. */
+    /** The time at which the RPC call began to need PIR lookups, in milliseconds. */
     long since;
 
     /**
-     * The burst of PIR lookups that a call must still cause even if all its state is cached, so that traffic does not
-     * reveal cache hits.
+     * The burst (series of PIR batches) that must be sent for an RPC call even if all its state is cached, so that
+     * traffic does not reveal cache hits.
      */
     enum RequiredBurst {
         NONE,
-        /** For a first-time call whose contracts are all public, so that their code needs no PIR lookup. */
+        /** PIR batches without bytecode lookups: for the first call to a function whose bytecode is preloaded. */
         WITHOUT_CODE,
-        /** For a first-time call that may need PIR lookups of bytecode, or any call that has missed the code cache. */
+        /**
+         * PIR batches with bytecode lookups: for the first call to a function whose bytecode is not preloaded, and for
+         * any call that misses the code cache.
+         */
         WITH_CODE
     }
 
@@ -41,8 +50,8 @@ final class ScheduledCall {
     }
 
     /**
-     * Records whether the call is waiting for a PIR lookup, whether it needs bytecode, and how many values of public
-     * contracts it needs.
+     * Records whether the RPC call is waiting for a PIR lookup, whether it needs bytecode, and how many items of state
+     * it needs from listed contracts (well-known ones, preloaded without PIR).
      */
     void setWaiting(boolean forLookup, boolean forCode, int forListed, long now) {
         if (!wantsBurst()) {
@@ -57,7 +66,7 @@ final class ScheduledCall {
         return isWaiting || requiredBurst != RequiredBurst.NONE;
     }
 
-    /** Returns whether the call is executing in the EVM, and so may soon need more state. */
+    /** Returns whether the RPC call is executing in the EVM, and so may soon need more state. */
     boolean isExecuting() {
         return isOpen && !isWaiting;
     }

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import org.morphogen.client.proof.WaveShape;
 
 /**
- * The fixed sizes and timings to which waves (batches of PIR lookups) are padded. The servers can see which one is
- * used.
+ * The fixed sizes to which waves (batches of PIR lookups) are padded, each with its timing. The servers can see which
+ * one is used.
  */
 enum Shape {
     SMALL(new WaveShape(8, 8, 0), 4, 2),
@@ -17,19 +17,22 @@ enum Shape {
     private static final ImmutableSortedSet<Integer> LENGTHS =
             ImmutableSortedSet.of(1, 2, 4, 8, 12, 16, 24, 32, 48, 64);
     /**
-     * Bulk reads are padded in finer steps: each wave of 256 slot lookups takes seconds on a home connection, so
-     * rounding 5 waves up to 8 would cost too much.
+     * For portfolios (RPC requests for many token balances or the like), the number of PIR batches is rounded up in
+     * finer steps. A batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would cost too
+     * much.
      */
     private static final ImmutableSortedSet<Integer> PORTFOLIO_LENGTHS = ImmutableSortedSet.of(1, 2, 4, 5, 6, 8);
 
     @SuppressWarnings("ImmutableEnumChecker") // WaveShape is an immutable record.
     final WaveShape capacity;
 
-    /** Minimum number of waves (batches of PIR lookups) sent for a first-time call. */
+    /**
+     * Minimum number of PIR batches sent for the first call to a contract function, to hide how many it really needs.
+     */
     final int minLength;
     /**
-     * Interval between two waves of PIR lookups, in multiples of {@code roundPause}. Calls execute speculatively during
-     * it.
+     * Pause between two PIR batches, in which the EVM finds the state to fetch next. In multiples of
+     * {@code roundPause}, the PIR client's pause after each round trip.
      */
     final int gap;
 
@@ -51,16 +54,14 @@ enum Shape {
         return this == SMALL || this == SMALL_WITH_CODE;
     }
 
-    /**
-     * Returns the allowed numbers of waves (batches of PIR lookups) in a burst. A burst is padded up to one of them.
-     */
+    /** Returns the allowed lengths of a series of PIR batches. Dummy batches pad each series up to one of them. */
     ImmutableSortedSet<Integer> lengths() {
         return this == PORTFOLIO ? PORTFOLIO_LENGTHS : LENGTHS;
     }
 
     /**
-     * Returns whether calls that need the batch size {@code other} may join a running burst of lookups with this batch
-     * size.
+     * Returns whether RPC calls that need PIR batches of size {@code other} may join an ongoing series of batches of
+     * this size.
      */
     boolean covers(Shape other) {
         if (this == PORTFOLIO || other == PORTFOLIO) {

@@ -9,13 +9,13 @@ import org.morphogen.client.proof.Wave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Audits change lists (the PIR servers' unproven state diffs) by fetching Merkle proofs of cached values in place of
- * dummy lookups. The results are compared but not cached: otherwise later traffic would reveal how many lookups were
- * spare. Holds private data. Guarded by the lock of the {@link WaveStream}.
+ * Audits the PIR servers' unproven state diffs by fetching Merkle proofs of cached accounts and slots in place of dummy
+ * lookups. The results are compared but not cached: otherwise later cache hits would reveal how much of a batch was
+ * padding. Holds private data. Guarded by the lock of the {@link WaveStream}.
  */
 final class SpotChecks {
     private final StateCache cache;
-    /** The accounts and slots already audited in this round-robin pass. Cleared once all have been. */
+    /** The cached accounts and slots already picked for an audit by Merkle proof. Cleared once all have had a turn. */
     private final Set<Leaf> checked = new HashSet<>();
 
     SpotChecks(StateCache cache) {
@@ -23,8 +23,8 @@ final class SpotChecks {
     }
 
     /**
-     * Fills the spare capacity of a wave of PIR lookups with the cached values that are next to be audited, and returns
-     * those added.
+     * Fills the spare capacity of a PIR batch with cached accounts and slots, to audit them against fresh Merkle
+     * proofs. Returns those added.
      */
     Set<Leaf> fill(WaveFiller filler, BlockInfo block, List<Leaf> leaves) {
         if (!cache.dependsOnChangeList(block)) {
@@ -47,8 +47,8 @@ final class SpotChecks {
     }
 
     /**
-     * Returns whether a fetched Merkle proof contradicts a cached value that relies on a change list (the PIR servers'
-     * state diff).
+     * Returns whether a fetched Merkle proof contradicts a cached account or slot that was kept current with change
+     * lists (unproven state diffs from the PIR servers).
      */
     boolean contradictsCache(Wave asked, ProvenWave wave) {
         BlockInfo block = wave.asOf().block();

@@ -17,8 +17,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Caches state by block: values proven at one block, and the state diffs from which their values at later blocks
- * follow. Holds private data. Thread-safe.
+ * Caches state by block: accounts and slots proven at one block, and the state diffs from which their values at later
+ * blocks follow. Holds private data. Thread-safe.
  */
 final class StateCache {
     /** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */
@@ -35,7 +35,7 @@ final class StateCache {
     private final Recent<CacheKey, Value> proofs = new Recent<>(MAX_PROOFS);
     /**
      * Failed proofs, cached to prevent retries at the same block. A retry would tell a malicious server that the wallet
-     * reads the value it corrupted.
+     * reads the account or slot whose proof it corrupted.
      */
     private final Recent<CacheKey, MorphogenException> failures = new Recent<>(MAX_PROOFS);
 
@@ -49,11 +49,14 @@ final class StateCache {
         final Recent<Leaf, Value> values = new Recent<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Link> link = Optional.empty();
         /**
-         * The public contracts' preloaded state. Stored apart from {@code values}, so that private reads neither evict
-         * nor add to it.
+         * The accounts and slots preloaded without PIR for well-known contracts. The servers see those downloads, so
+         * they are stored apart from PIR results, which must not influence them.
          */
         Optional<PublicLeaves> publicLeaves = Optional.empty();
-        /** Whether values at this block may derive from a change list (a state diff that no header commits to). */
+        /**
+         * Whether cached state at this block may derive from a change list (an unproven state diff from the PIR
+         * servers).
+         */
         boolean dependsOnChangeList;
 
         Block(BlockInfo info) {
@@ -62,9 +65,11 @@ final class StateCache {
     }
 
     /**
-     * @param countsValues whether cached values count towards the size limit that evicts blocks. False under cover
-     *     traffic, whose fixed rate already bounds them: a server could detect evictions, and thus activity, by rolling
-     *     its head back and watching which state diffs are fetched again
+     * Creates an empty state cache.
+     *
+     * @param countsValues whether cached accounts and slots count towards the size limit that evicts blocks. False with
+     *     constant-rate cover traffic, which already bounds their number and must hide user activity: a server could
+     *     detect evictions by announcing an older head and watching which state diffs are fetched again
      */
     StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed, boolean countsValues) {
         this.countsValues = countsValues;
@@ -92,19 +97,23 @@ final class StateCache {
         carryPublicLeaves(block);
     }
 
-    /** Returns whether a state diff links the block to a cached parent, whose values it thus inherits. */
+    /**
+     * Returns whether the block's parent and state diff are both cached, so that its state can be derived from them.
+     */
     synchronized boolean isLinkedToParent(BlockInfo info) {
         return known(info).flatMap(block -> block.link).isPresent();
     }
 
-    /** Returns the public contracts' preloaded accounts and slots at a block, if they are cached. */
+    /**
+     * Returns the accounts and slots preloaded without PIR for well-known contracts, if they are cached at this block.
+     */
     synchronized Optional<PublicLeaves> publicLeaves(BlockInfo info) {
         return known(info).flatMap(block -> block.publicLeaves);
     }
 
     /**
-     * Caches the public contracts' preloaded state at a block, and propagates it to descendant blocks added in the
-     * meantime.
+     * Caches the state preloaded without PIR for well-known contracts at a block. Also derives it, through state diffs,
+     * for descendant blocks that arrived during the download.
      */
     synchronized void setPublicLeaves(BlockInfo info, PublicLeaves leaves) {
         Block block = block(info);
@@ -134,13 +143,14 @@ final class StateCache {
     }
 
     /**
-     * Returns whether cached values at a block may derive from a change list (a state diff that no header commits to).
+     * Returns whether cached state at a block may derive from a change list (an unproven state diff from the PIR
+     * servers).
      */
     synchronized boolean dependsOnChangeList(BlockInfo info) {
         return known(info).filter(block -> block.dependsOnChangeList).isPresent();
     }
 
-    /** Drops all cached blocks and their values. Cached Merkle proofs remain. */
+    /** Drops all cached blocks and their accounts and slots. Cached Merkle proofs remain. */
     synchronized void clear() {
         blocks.clear();
     }
@@ -169,7 +179,7 @@ final class StateCache {
                 .sum();
     }
 
-    /** Moves an evicted block's cached values to its child blocks, applying each child's state diff. */
+    /** Moves an evicted block's cached accounts and slots to its child blocks, applying each child's state diff. */
     private void evict(Block old) {
         for (Block child : blocks.values()) {
             child.link.filter(link -> link.parent().equals(old)).ifPresent(link -> {
@@ -185,8 +195,8 @@ final class StateCache {
     }
 
     /**
-     * Caches the values, proofs and failures from a wave of PIR lookups, except those fetched only as spot checks
-     * (audits).
+     * Caches the state, proofs and proof failures from a wave (batch of PIR lookups). Skips {@code spotChecked}, the
+     * accounts and slots that were fetched only to audit the cache.
      */
     synchronized void add(Wave asked, ProvenWave wave, Set<Leaf> spotChecked) {
         BlockInfo info = wave.asOf().block();
@@ -236,8 +246,9 @@ final class StateCache {
     }
 
     /**
-     * Returns the preloaded account if {@code leaf} is a public contract's own account. Other preloaded state is not
-     * returned, since only calls into that contract may use it.
+     * Returns the account that {@code leaf} names, if it is a listed contract (a well-known one, preloaded without
+     * PIR). Other preloaded state is not returned: for privacy, only calls into the contract that it was preloaded for
+     * may use it.
      */
     synchronized Optional<Value> listedAccount(BlockInfo info, Leaf leaf) {
         return publicLeaves(info)
@@ -254,8 +265,9 @@ final class StateCache {
     }
 
     /**
-     * Use preloaded code only for the public contracts themselves. Otherwise a malicious one could have a guessed
-     * address's code preloaded, and a skipped lookup would confirm the guess.
+     * Uses preloaded bytecode only for listed (configured, well-known) contracts. Otherwise a malicious one could have
+     * any address's code preloaded by calling it, and a skipped PIR lookup would reveal that the user reads that
+     * address.
      */
     private Optional<byte[]> code(Address account, Bytes32 hash) {
         return (listed.contains(account) ? publicCodes.find(hash) : Optional.<byte[]>empty())

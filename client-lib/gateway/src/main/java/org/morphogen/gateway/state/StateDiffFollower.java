@@ -17,9 +17,9 @@ import org.morphogen.server.ethereum.HeaderFields;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Keeps cached state current by downloading every block's whole state diff while the wallet is in use: the block access
- * list (EIP-7928), or else the PIR servers' change list. The downloads depend on when the user was active, never on a
- * diff's contents. Thread-safe.
+ * Keeps cached state current by downloading every block's whole state diff while the user is active: the block access
+ * list (EIP-7928), or else a diff computed by the PIR servers. The downloads never depend on a diff's contents, so they
+ * reveal only when the user was active. Thread-safe.
  */
 public final class StateDiffFollower {
     /** Maximum number of blocks to catch up on through state diffs. Beyond that, fresh PIR lookups are cheaper. */
@@ -66,7 +66,7 @@ public final class StateDiffFollower {
         this.trustsChangeLists = trustsChangeLists;
     }
 
-    /** Brings the cached state up to a new block by applying state diffs, if the wallet is in use. */
+    /** Brings the cached state up to a new block by applying state diffs. Does nothing while the user is inactive. */
     public void follow(BlockInfo block) throws InterruptedException {
         if (!usage.isInUse() || cache.has(block.hash())) {
             return;
@@ -123,7 +123,7 @@ public final class StateDiffFollower {
     }
 
     /**
-     * Clears the cache and stops using change lists (the PIR servers' state diffs), after a Merkle proof has
+     * Clears the cache and stops using the state diffs that the PIR servers compute, after a Merkle proof has
      * contradicted one.
      */
     void distrust() {
@@ -143,9 +143,7 @@ public final class StateDiffFollower {
         return lastMiss.map(miss -> miss.outcome().sentence(miss.block()));
     }
 
-    /**
-     * Returns a warning for the user if a Merkle proof has contradicted a change list (the PIR servers' state diff).
-     */
+    /** Returns a warning for the user if a Merkle proof has contradicted a state diff that the PIR servers computed. */
     Optional<String> problem() {
         return Optional.of(
                         "A proof contradicts a change list that both parties have stated, so earlier answers may have been"
@@ -171,8 +169,8 @@ public final class StateDiffFollower {
 
     /**
      * Returns whether a block has an access list (EIP-7928) that can be taken as its complete state diff. A hard fork
-     * may change state outside it, which a wallet cannot detect. So this is false for the first block with new header
-     * fields, and for any block with unknown ones.
+     * may change state without recording it there. So this is false where the header suggests a fork: its field count
+     * differs from its parent's, or it has unknown fields.
      */
     private boolean hasCompleteAccessList(BlockHeader header) {
         int fields = header.fields().size();

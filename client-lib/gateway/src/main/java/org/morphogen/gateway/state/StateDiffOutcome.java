@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.morphogen.hash.Bytes32;
 
 /**
- * The result of fetching a block's state diff. It depends only on the servers and the chain, so status pages and
- * metrics may show it.
+ * The result of fetching a block's state diff. It does not depend on what the user reads, so status pages and metrics
+ * may show it.
  */
 public enum StateDiffOutcome {
     FOLLOWED(""),

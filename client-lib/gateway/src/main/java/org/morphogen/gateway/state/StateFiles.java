@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locations on disk of the code caches, the read history and the back-off.
+ * The locations on disk of the code caches, the record of what the user read, and the back-off after corrupt PIR
+ * answers.
  *
  * @param remembers whether cached code and the read history persist across restarts
  */
@@ -21,8 +22,8 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
     }
 
     /**
-     * Returns the folder for public contracts' code. It is a separate cache: skipping a visible fetch would reveal that
-     * the code had been read privately.
+     * Returns the folder for bytecode that is downloaded without PIR. It is kept apart from code fetched by PIR: in a
+     * shared cache, a skipped download would tell the servers that the user had read that code.
      */
     Optional<Path> publicCode() {
         return Optional.of(publicCodeFolder()).filter(_ -> remembers);
@@ -33,8 +34,8 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
     }
 
     /**
-     * Returns the store for the back-off. It is persisted even with --no-remember, since it does not reveal what was
-     * read.
+     * Returns the store for the back-off after corrupt PIR answers. It is written even with --no-remember (keep no read
+     * history on disk), since it does not reveal what was read.
      */
     PersistedJson backOff() {
         return new PersistedJson(Optional.of(folder.resolve("private/back-off-" + chainId + ".json")));
@@ -52,7 +53,7 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
         return folder.resolve("private/reads-" + chainId + ".json");
     }
 
-    /** Deletes the read history and cached code that earlier runs have stored. */
+    /** Deletes the cached bytecode and the record of what the user read from disk. */
     void forget() {
         try {
             Files.deleteIfExists(readsFile());

@@ -8,15 +8,16 @@ import org.morphogen.gateway.cache.Recent;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * Detects contracts that keep reading new state when the same call is repeated. Each cache miss causes visible PIR
+ * Detects contracts that keep reading new state when the same eth_call is repeated. Each cache miss causes visible PIR
  * traffic, which gives the contract a covert channel to a server. Detection only warns the user, and never affects
  * traffic. Holds private data. Thread-safe.
  */
 final class SuspectContracts {
     /**
-     * The score at which a contract is reported as a possible covert channel. It scores two whenever a repeated call
-     * reads new state of it, as happens once after an upgrade. The outermost contract scores at least one, since a
-     * token could spread such reads over its neighbours in a multicall.
+     * The score at which the user is warned that a contract may be signalling to a PIR server through cache misses. A
+     * contract scores two whenever a repeated eth_call reads state of it that was not read before, so one upgrade stays
+     * below the limit. The call's {@code to} contract scores at least one, since a token in a multicall could spread
+     * such reads over the other tokens.
      */
     private static final int MAX_POINTS = 6;
 
@@ -25,14 +26,14 @@ final class SuspectContracts {
 
     private final Recent<Address, Integer> points = new Recent<>(MAX_CONTRACTS);
     /**
-     * State that repeated calls have stopped reading. It is still cached, so reading it again causes no traffic and is
-     * not suspicious.
+     * State that a repeated eth_call once read but no longer does. It is still cached, so reading it again causes no
+     * PIR traffic and cannot signal anything to a server.
      */
     private final Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
 
     /**
-     * Raises the suspicion score of contracts if a repeated request has read new state. {@code before} is what it read
-     * last time; empty on its first run.
+     * Raises the suspicion score of contracts if a repeated RPC request has read new state, since cache misses can
+     * signal to a PIR server. {@code before} is what the request read last time; empty if it is no repeat.
      */
     synchronized void note(CallProfile profile, List<Leaf> before, List<Leaf> now) {
         if (before.isEmpty() || profile.called().isEmpty()) {
@@ -43,8 +44,8 @@ final class SuspectContracts {
         Address outermost = profile.called().getFirst();
         List<Address> readers = now.stream()
                 .filter(leaf -> !unread.contains(leaf) && dropped.find(leaf).isEmpty())
-                // Blame the outermost contract for accounts not called directly, or it could evade detection by reading
-                // a different one each time.
+                // Attribute reads of accounts that the RPC request does not call to its `to` contract. That contract
+                // could otherwise keep every suspicion score low by reading a different account each time.
                 .map(leaf -> called.contains(leaf.account()) ? leaf.account() : outermost)
                 .distinct()
                 .toList();
@@ -61,8 +62,8 @@ final class SuspectContracts {
     }
 
     /**
-     * Returns a warning for each contract that could leak data to a PIR server by triggering lookups. Never log these:
-     * they name contracts that the user calls.
+     * Returns a warning for each contract that may be signalling to a PIR server by causing cache misses, whose timing
+     * the server sees. Never log the warnings: they name contracts that the user calls.
      */
     List<String> warnings() {
         return points.entries().entrySet().stream()

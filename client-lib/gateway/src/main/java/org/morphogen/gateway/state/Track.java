@@ -10,35 +10,40 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A queue of RPC calls, served by one burst (sequence of padded batches of PIR lookups) at a time. Times are in
+ * A queue of RPC calls, served by one burst (series of padded batches of PIR lookups) at a time. Times are in
  * milliseconds. Not thread-safe.
  */
 final class Track {
-    /** Delay before the first PIR lookups, in milliseconds, so that calls which arrive close together are batched. */
+    /**
+     * Delay before the first PIR lookups, in milliseconds, so that RPC calls which arrive close together are batched.
+     */
     private static final long BATCH_WINDOW_MILLIS = 20;
 
     private final Kind kind;
     private final long roundPause;
-    /** Calls not assigned to the running burst of PIR lookups, oldest first. */
+    /** RPC calls not assigned to the current burst (series of PIR batches), oldest first. */
     private final SequencedSet<ScheduledCall> queue = new LinkedHashSet<>();
 
     private Optional<Burst> burst = Optional.empty();
     private int headStartGaps;
     private long headStartUntil = Long.MIN_VALUE;
 
-    /** The two call queues. Portfolios (bulk reads) have their own, so that they never block ordinary calls. */
+    /**
+     * The two queues of RPC calls. Portfolios (requests for many token balances or the like) have their own, so that
+     * they never block ordinary calls.
+     */
     enum Kind {
         ORDINARY(64, 2, 16),
         /**
-         * Bulk reads. Their bursts have fewer waves of lookups, since each wave is slow and "latest" is pinned until
-         * the burst ends.
+         * The queue for large RPC requests, such as scans of token balances. It sends fewer PIR batches in a row, since
+         * each is slow and "latest" cannot advance until the series ends.
          */
         PORTFOLIOS(32, 6, 80);
 
         private final int maxLength;
         /**
-         * The step by which the first lookups are postponed while calls execute speculatively, in multiples of
-         * {@code roundPause}.
+         * The step by which the first PIR batch is postponed while the EVM is still finding the slots to fetch. In
+         * multiples of {@code roundPause}, the PIR client's pause after each round trip.
          */
         private final int headStartGap;
 
@@ -64,7 +69,7 @@ final class Track {
         return queue.size() + burst.map(running -> running.calls().size()).orElse(0);
     }
 
-    /** Enqueues a call, or reschedules one that has changed its block or started waiting for a lookup. */
+    /** Enqueues an RPC call, or reschedules one that has moved to another block or started waiting for a PIR lookup. */
     void update(ScheduledCall call) {
         if (burst.isPresent() && burst.get().calls().contains(call)) {
             if (burst.get().canServe(call)) {
@@ -72,8 +77,8 @@ final class Track {
             }
             burst.get().remove(call);
         }
-        // Pad a repeated call that misses the code cache like a first-time call. Otherwise the number of lookups would
-        // reveal how deep in the execution the code was needed.
+        // An RPC call that misses the code cache gets as many padded PIR batches as a never-seen call. Otherwise their
+        // number would reveal how deep in the execution the bytecode was needed.
         if (call.needsCode) {
             call.requiredBurst = RequiredBurst.WITH_CODE;
         }
@@ -81,8 +86,8 @@ final class Track {
     }
 
     /**
-     * Closes a call. A first-time call still causes its burst of PIR lookups, so that traffic does not reveal cache
-     * hits.
+     * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for
+     * it, as dummies, so that the servers cannot tell that the cache answered it.
      */
     void close(ScheduledCall call) {
         call.setWaiting(false, false, 0, call.since);
@@ -98,8 +103,8 @@ final class Track {
     }
 
     /**
-     * Removes and returns the queued calls if there are enough to form a portfolio (bulk read). Nonce and balance reads
-     * stay queued.
+     * Removes and returns the queued RPC calls if there are enough to treat as one portfolio (a large read, such as a
+     * scan of token balances, which is queued separately). Reads of nonces and ether balances stay.
      */
     List<ScheduledCall> drainPortfolio() {
         List<ScheduledCall> open = queue.size() > CallSize.MAX_ORDINARY
@@ -112,7 +117,10 @@ final class Track {
         return calls;
     }
 
-    /** Advances the running burst of PIR lookups, and returns whether to send or wait; empty if the burst has ended. */
+    /**
+     * Advances the current burst (series of PIR batches), and returns whether to send or wait; empty if the burst has
+     * ended.
+     */
     Optional<Step> advance(long now) {
         Burst running = burst.orElseThrow();
         if (now < running.due()) {
@@ -130,7 +138,10 @@ final class Track {
         };
     }
 
-    /** Starts a burst of PIR lookups for the queued calls if one is due; otherwise returns until when to wait. */
+    /**
+     * Starts a burst (series of PIR batches) for the queued RPC calls if one is due; otherwise returns when to try
+     * again.
+     */
     Step tryStart(long now, long notBefore) {
         Optional<ScheduledCall> first =
                 queue.stream().filter(ScheduledCall::wantsBurst).min(Comparator.comparingLong(call -> call.since));
@@ -157,8 +168,8 @@ final class Track {
     }
 
     /**
-     * Whether to delay the first PIR lookups for this call. With its code cached, its first speculative execution finds
-     * all its slots; a batch sent earlier would hold only dummies.
+     * Whether to delay the first PIR batch until this RPC call has run once in the EVM. With its bytecode cached, that
+     * run finds the slots to fetch; a batch sent earlier would hold only dummy lookups.
      */
     private static boolean needsHeadStart(ScheduledCall call) {
         return call.isExecuting()
@@ -167,8 +178,8 @@ final class Track {
     }
 
     /**
-     * Moves the queued calls into the running burst of lookups if all fit its block and size. Otherwise all wait for
-     * the next burst, so that none overtakes another.
+     * Moves the queued RPC calls into the current burst (series of PIR batches) if all fit its block and batch size.
+     * Otherwise all wait for the next burst, so that none overtakes another.
      */
     private void admitQueued(Burst running) {
         List<ScheduledCall> calls = queuedAt(running.block());
@@ -194,7 +205,10 @@ final class Track {
         return queue.stream().filter(call -> call.block.equals(block)).toList();
     }
 
-    /** Ends the running burst of lookups and returns it. Its unfinished calls go back to the front of the queue. */
+    /**
+     * Ends the current burst (series of PIR batches) and returns it. Its unfinished RPC calls go back to the front of
+     * the queue.
+     */
     Burst finish() {
         Burst ended = burst.orElseThrow();
         burst = Optional.empty();

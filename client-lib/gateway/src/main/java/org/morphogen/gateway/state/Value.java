@@ -12,27 +12,24 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * The value of an account, storage slot or code. Not a record, so that toString cannot leak it. An accessor for the
- * wrong kind throws.
+ * The value of an account, storage slot or bytecode. Not a Java record, whose toString could leak it into logs.
+ * Accessors throw on a mismatch, such as {@code code()} on an account.
  */
 public final class Value {
-    /** Stands for an account that does not exist. */
+    /** The empty account, which represents an address that is absent from the state trie. */
     public static final AccountLeaf NO_ACCOUNT =
             new AccountLeaf(0, BigInteger.ZERO, AccountLeaf.EMPTY_ROOT, AccountLeaf.NO_CODE);
 
     private final Object content;
 
-    /**
-     * @param content an AccountLeaf, a slot's Bytes32 or bytecode; or, with a Merkle proof, a ProvenAccount or
-     *     ProvenSlot
-     */
+    /** Wraps an AccountLeaf, a slot's Bytes32 or bytecode; or, with a Merkle proof, a ProvenAccount or ProvenSlot. */
     Value(Object content) {
         this.content = content;
     }
 
     /**
-     * Returns the accounts and slots that a wave of PIR lookups has proven. Omits accounts that were passed in from the
-     * cache.
+     * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. Omits cached
+     * accounts that only supplied a storage root.
      */
     static Map<Leaf, Value> provenBy(Wave asked, ProvenWave wave) {
         Map<Leaf, Value> proven = new LinkedHashMap<>();
@@ -54,8 +51,8 @@ public final class Value {
     }
 
     /**
-     * Returns whether a Merkle proof contradicts this cached account or slot value. An unknown storage root is not
-     * compared.
+     * Returns whether a Merkle proof contradicts this cached account or slot value. Ignores the storage root if the
+     * cached account has only a placeholder for it.
      */
     boolean isRefutedBy(Value proof) {
         if (content instanceof Bytes32 carried) {
@@ -74,8 +71,8 @@ public final class Value {
     }
 
     /**
-     * Returns whether this account's storage root is known. It is only a placeholder once a block access list has
-     * changed the storage.
+     * Returns whether this account's storage root is known. It is unknown after a storage update from a block access
+     * list (EIP-7928), which has no roots.
      */
     boolean hasRoot() {
         return !account().storageRoot().equals(BlockWrites.UNKNOWN_ROOT);

@@ -7,18 +7,19 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Runs warm-ups: fixed calls that find the state which a public contract reads for every user, such as a proxy's
- * implementation. The servers see these reads, so they must depend only on the contracts and the block.
+ * Runs warm-ups: sample calls to a well-known contract that find the state to preload for it, such as a proxy's
+ * implementation. These reads bypass PIR, so they must depend only on the contracts and the block, never on the user.
  */
 public interface WarmUpRunner {
-    /** Preloads only each contract's account and code, since nothing else is of use without an EVM. */
+    /** Preloads only each contract's account and code: without a local EVM, no call could use preloaded storage. */
     WarmUpRunner WITHOUT_EVM = (contracts, _, read) -> {
         var _ = read.apply(contracts.stream().map(Leaf::code).toList());
         return Map.of();
     };
 
     /**
-     * Runs fixed calls against each contract, and returns the accounts, slots and code that they read.
+     * Runs sample calls, such as {@code decimals()}, against each contract, and returns the accounts, slots and code
+     * that they read.
      *
      * @param read fetches the values of the given state, without PIR
      */

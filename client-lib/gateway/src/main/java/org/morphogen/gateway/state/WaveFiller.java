@@ -45,11 +45,13 @@ final class WaveFiller {
         return block;
     }
 
-    /** Adds lookups for those accounts, slots and code that are not cached, as far as the batch has room. */
+    /**
+     * Adds PIR lookups for those of the given accounts, slots and code that are not cached, while the batch has room.
+     */
     void offer(List<Leaf> leaves, boolean withProofs) {
         for (Leaf wanted : leaves) {
-            // If this batch cannot fetch code, fetch the account instead: its code hash shows whether the code is
-            // cached.
+            // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the
+            // code is cached.
             Leaf leaf = wanted.kind() == Leaf.Kind.CODE && shape.codes() == 0 ? Leaf.account(wanted.account()) : wanted;
             boolean fits = switch (leaf.kind()) {
                 case ACCOUNT -> slots.size() - known.size() < shape.accounts();
@@ -68,8 +70,8 @@ final class WaveFiller {
     }
 
     /**
-     * Reserves a lookup for the account, if the batch has room. A slot or code needs no such lookup if its account's
-     * storage root at this block is cached.
+     * Reserves room in the PIR batch for an account lookup, if any is left. Slots and code are verified against their
+     * account, so they need that lookup too, unless the account and its storage root are cached at this block.
      */
     private boolean tryReserveAccount(Leaf leaf) {
         Address account = leaf.account();
@@ -87,8 +89,8 @@ final class WaveFiller {
     }
 
     /**
-     * Returns the cached account if its storage root at this block is known. A public contract's account may come
-     * without a Merkle proof, which slot lookups do not need: they use only its block and root.
+     * Returns the cached account if its storage root at this block is known. A preloaded contract's account is returned
+     * with an empty Merkle proof, since verifying its slots takes only the root.
      */
     private Optional<ProvenAccount> cachedAccountWithRoot(Address account) {
         Leaf leaf = Leaf.account(account);
@@ -113,7 +115,7 @@ final class WaveFiller {
         }
     }
 
-    /** Returns the accounts and slots added to this batch of lookups so far. */
+    /** Returns the accounts and slots added to this batch of PIR lookups so far. */
     Set<Leaf> leaves() {
         Set<Leaf> leaves = new HashSet<>();
         slots.forEach((account, wanted) -> {

@@ -15,18 +15,18 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Holds the requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send waves
- * (batches of PIR lookups). Holds private data. Thread-safe.
+ * Holds the RPC requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send
+ * waves (batches of PIR lookups). Holds private data. Thread-safe.
  */
 abstract class WaveStream implements AutoCloseable {
     static final long MAX_SILENCE = 60_000;
     static final long MAX_WAIT = 600_000;
     static final String TIMEOUT_MESSAGE = "The parties have not answered in time.";
-    /** Maximum number of open requests: enough for a few JSON-RPC batches of 1,000. */
+    /** Maximum number of open RPC requests: enough for a few JSON-RPC batches of 1,000. */
     static final int MAX_CALLS = 4096;
 
     final StateCache cache;
-    /** Monotonic, in milliseconds. */
+    /** A monotonic clock, in milliseconds. */
     final LongSupplier clock;
 
     final ReentrantLock lock = new ReentrantLock();
@@ -38,30 +38,35 @@ abstract class WaveStream implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Fetches the public data, such as state diffs, that must be cached before a request starts at a block. */
+    /** Fetches the public data, such as state diffs, that must be cached before an RPC request starts at a block. */
     abstract void prepare(BlockInfo block) throws InterruptedException;
 
-    /** Returns the maximum number of attempts for a request for "latest", which restarts when its block is replaced. */
+    /**
+     * Returns the maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a
+     * newer block.
+     */
     abstract int maxAttempts();
 
-    /** Returns the error with which a waiting request must now fail, such as a timeout, if there is one. */
+    /** Returns the error, such as a timeout, with which an RPC request must now stop waiting for state, if any. */
     abstract Optional<RuntimeException> failureOf(PendingRead read, long now);
 
-    /** Tells the scheduler whether a request is still waiting for a PIR lookup. */
+    /** Tells the scheduler whether an RPC request is still waiting for a PIR lookup. */
     abstract void update(PendingRead read, long now);
 
-    /** Returns whether PIR lookups are in progress: a burst is running, or a batch of cover traffic is in flight. */
+    /** Returns whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
     abstract boolean isRunning();
 
     /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
     abstract Optional<String> problem();
 
-    /** Called before a call is registered. May throw to reject it. */
+    /** Called before an RPC call is registered for PIR lookups. May throw to reject the call. */
     void onAdded(ScheduledCall call) {}
 
     void onRemoved(ScheduledCall call) {}
 
-    /** Called under the lock after each {@link #change}, so that a subclass can wake its sender threads. */
+    /**
+     * Called under the lock after each {@link #change}, so that a subclass can wake the threads that send PIR lookups.
+     */
     void onChanged() {}
 
     final <T> T locked(Supplier<T> action) {
@@ -73,7 +78,7 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Runs an action under the lock, then notifies the sender threads. */
+    /** Runs an action under the lock, then wakes the threads that send PIR lookups. */
     final void change(Runnable action) {
         lock.lock();
         try {
@@ -100,7 +105,7 @@ abstract class WaveStream implements AutoCloseable {
         return read;
     }
 
-    /** Restarts a request at another block, clearing its failure and its speculative reads. */
+    /** Restarts an RPC request at another block, clearing its failure and its list of state to prefetch. */
     void restart(PendingRead read, BlockInfo block) {
         change(() -> {
             read.block = block;
@@ -118,8 +123,8 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     /**
-     * Cancels a request whose client has disconnected. Lookups already scheduled are still sent as padding, so the
-     * servers do not see the cancellation.
+     * Cancels an RPC request whose client has disconnected. PIR batches already scheduled are still sent, with dummy
+     * lookups, so the servers do not see the cancellation.
      */
     void abandon(PendingRead read) {
         change(() -> {
@@ -130,8 +135,8 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     /**
-     * Waits until {@code read.found} holds all values in {@code needs}, plus those {@code guesses} (speculative reads)
-     * that are cached by then. Returns the failure, if any.
+     * Waits until {@code read.found} holds all accounts, slots and code in {@code needs}. Also adds those
+     * {@code guesses} (state to prefetch) that are cached by then. Returns the failure, if any.
      */
     Optional<PendingRead.Failure> await(PendingRead read, List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
@@ -163,7 +168,9 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Gives a request the cached values that it needs, and wakes it if it is complete or has failed. */
+    /**
+     * Gives an RPC request the cached state that it is waiting for, and wakes it if it has everything or has failed.
+     */
     private void serve(PendingRead read) {
         long now = clock.getAsLong();
         read.resolveFrom(cache, now);
@@ -178,7 +185,7 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /** Gives all waiting requests the cached values that they need, and fails those that have timed out. */
+    /** Gives every RPC request the cached state that it is waiting for, and fails those that have timed out. */
     void serveAll() {
         change(() -> reads.values().stream()
                 .filter(read -> read.call.isWaiting)
@@ -186,7 +193,7 @@ abstract class WaveStream implements AutoCloseable {
                 .forEach(this::serve));
     }
 
-    /** Returns the open requests, oldest first. The caller must hold the lock. */
+    /** Returns the open RPC requests, oldest first. The caller must hold the lock. */
     final Stream<PendingRead> reads() {
         return reads.values().stream();
     }

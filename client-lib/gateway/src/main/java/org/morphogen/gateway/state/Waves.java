@@ -29,9 +29,9 @@ final class Waves {
     private final SpotChecks spotChecks;
 
     /**
-     * A wave of PIR lookups that is ready to send.
+     * A wave (batch of PIR lookups) that is ready to send.
      *
-     * @param leaves all accounts and slots that it looks up, including spot checks (audits of cached values)
+     * @param leaves all accounts and slots that it looks up, including those fetched only to audit the cache
      */
     record FilledWave(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked) {}
 
@@ -43,16 +43,16 @@ final class Waves {
         this.spotChecks = new SpotChecks(cache);
     }
 
-    /** Returns a builder for a new wave of PIR lookups, which skips the state in {@code excluded}. */
+    /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in {@code excluded}. */
     WaveFiller filler(WaveShape shape, BlockInfo block, Set<Leaf> excluded) {
         return new WaveFiller(shape, block, cache, excluded);
     }
 
     /**
-     * Fills a wave of PIR lookups by priority: values that requests wait for (smallest request first), speculative
-     * reads, prefetches, then audits of cached values.
+     * Fills a wave (batch of PIR lookups) by priority. First comes state that RPC requests are waiting for (smallest
+     * request first), then state they may need later, then recently read state, then cached state to audit.
      *
-     * @param prefetches whether to use spare capacity for the state that recent requests read
+     * @param prefetches whether to include the recently read state
      */
     FilledWave fill(WaveFiller filler, Stream<PendingRead> reads, boolean prefetches, int replica) {
         List<PendingRead> served = reads.filter(read -> read.failure.isEmpty())
@@ -68,10 +68,11 @@ final class Waves {
         return new FilledWave(filler.block(), filler.wave(replica), filler.leaves(), spotChecked);
     }
 
-    /** Sends a wave of PIR lookups to both servers. Throws MorphogenException if an answer is missing. */
+    /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
     ProvenWave send(BlockInfo block, Wave wave) {
         ProvenWave proven = parties.wave(block, wave);
-        // The block is requested by hash, so the servers could answer under a state root other than the verified one.
+        // The proofs were checked against the state root that the servers claim for this block hash. Make sure that it
+        // is the root which the wallet already knows.
         if (!proven.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     "Both parties state another state root for block " + block.number() + " than before.");
@@ -80,8 +81,8 @@ final class Waves {
     }
 
     /**
-     * Audits the cache against the results of a wave of PIR lookups, then caches them. The wave's seals (row checksums)
-     * must be correct.
+     * Audits the cache against the Merkle proofs from a wave (batch of PIR lookups), then caches the results. The PIR
+     * answers must have passed their checksums.
      */
     void cacheResults(FilledWave filled, ProvenWave proven) {
         if (spotChecks.contradictsCache(filled.wave(), proven)) {

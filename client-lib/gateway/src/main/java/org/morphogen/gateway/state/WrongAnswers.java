@@ -13,9 +13,9 @@ final class WrongAnswers {
     private final Map<Burst.Outcome, Long> shownUntil = new EnumMap<>(Burst.Outcome.class);
 
     /**
-     * Returns the error message for a PIR answer with a wrong seal (row checksum).
+     * Returns the error message for a PIR answer that failed its checksum (seal).
      *
-     * @param leftMillis the remaining back-off; 0 to leave it out of the message
+     * @param leftMillis the time until PIR lookups resume; 0 to leave it out of the message
      */
     static String wrongSeal(long leftMillis) {
         String backOff = " Lookups go on in " + Math.ceilDiv(leftMillis, 1000)
