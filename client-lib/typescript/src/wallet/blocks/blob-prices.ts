@@ -13,8 +13,8 @@ import { isQuantity } from './rlp-shape.js';
 export class BlobPrices {
   /**
    * @param stated the current blob schedule, if both PIR servers report the same one
-   * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has
-   *   configured no trusted header source
+   * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has no
+   *   light client or own node, and so trusts the PIR servers anyway
    */
   constructor(
     private readonly chainId: number,
@@ -22,7 +22,10 @@ export class BlobPrices {
     private readonly trustsParties = false,
   ) {}
 
-  /** Returns the next block's blob base fee, assuming no fork; undefined if the candidate blob schedules disagree. */
+  /**
+   * Returns the next block's blob base fee, assuming that no fork activates; undefined if the current fork is uncertain
+   * and affects the fee.
+   */
   after(header: BlockHeader): bigint | undefined {
     return header.fields.excessBlobGas === undefined
       ? 0n
@@ -34,14 +37,14 @@ export class BlobPrices {
         );
   }
 
-  /** Returns blobGasUsed divided by the block's blob gas limit; undefined if the candidate blob schedules disagree. */
+  /** Returns blobGasUsed divided by the block's blob gas limit; undefined if that limit is unknown on this chain. */
   usedRatio(header: BlockHeader): number | undefined {
     return this.ifSchedulesAgree(header, ({ max }) => Number(header.fields.blobGasUsed ?? 0) / Number(max * GAS_PER_BLOB));
   }
 
   /**
-   * Returns the block's blob base fee, using the fees that an RPC provider reported to choose among the candidate blob
-   * schedules. The result is undefined if no candidate matches (as after an unknown fork), or several fees remain.
+   * Returns the block's blob base fee. If its fork is uncertain, the fees that an RPC provider reported select among
+   * the possible ones. Returns no fee unless exactly one matches; after an unknown fork, none may.
    */
   of(header: BlockHeader, stated: readonly unknown[]): bigint | undefined {
     const matching = this.candidatePrices(header).filter((price) => stated.every((one) => statedPrice(one) === price));
@@ -62,7 +65,7 @@ export class BlobPrices {
     return 2n * this.candidatePrices(header).reduce((highest, price) => (price > highest ? price : highest));
   }
 
-  /** Returns the block's distinct blob base fees under all candidate blob schedules. Before Cancun the fee is 0. */
+  /** Returns the block's possible blob base fees: several if its fork is uncertain. Before Cancun the fee is 0. */
   private candidatePrices(header: BlockHeader): bigint[] {
     const excess = HeaderJson.number(header, 'excessBlobGas');
     if (excess === undefined) {
@@ -76,7 +79,10 @@ export class BlobPrices {
     return new Set(values).size === 1 ? values[0] : undefined;
   }
 
-  /** Returns the blob schedules that may apply to a block, from the known forks and the PIR servers' report. */
+  /**
+   * Returns the blob schedules that may apply to a block, out of those of known forks and the one that the PIR servers
+   * report.
+   */
   private schedules(header: BlockHeader): BlobSchedule[] {
     const known = this.knownSchedules(header);
     const blobs = this.stated();
@@ -88,8 +94,8 @@ export class BlobPrices {
   }
 
   /**
-   * Returns the built-in blob schedules that may apply to a block. The fork is inferred from the header's fields before
-   * its timestamp, because devnets reuse mainnet's chain id with other fork times.
+   * Returns the built-in blob schedules that may apply to a block. In inferring the fork, the header's set of fields
+   * takes precedence over its timestamp, because devnets reuse mainnet's chain id with other fork times.
    */
   private knownSchedules({ fields, timestamp }: BlockHeader): BlobSchedule[] {
     const forks = SCHEDULES[this.chainId];

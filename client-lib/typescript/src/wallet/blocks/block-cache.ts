@@ -19,16 +19,16 @@ interface Entry {
 /**
  * Caches blocks from the upstream RPC provider, in aligned ranges of 64. Only whole ranges are evicted, since
  * refetching part of one would reveal which part the user wants. Recent ranges are never evicted: refetching one when a
- * transaction is found in it would reveal that moment.
+ * transaction is found in it would show the provider when the user's transaction was mined.
  */
 export class BlockCache {
-  /** Cached block ranges, keyed by their first block number, in insertion order. */
+  /** Cached ranges of 64 blocks, keyed by their first block number, in insertion order. */
   private readonly ranges = new Map<number, Recent<Hex, Entry>>();
   private readonly maxOldRanges: number;
 
   /**
-   * @param searchBlocks number of consecutive blocks that the cache should hold at once, at any alignment and while the
-   *   head advances
+   * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache is sized
+   *   to hold them all, even if they are unaligned and the chain head advances
    */
   constructor(
     searchBlocks: number,

@@ -6,10 +6,13 @@ import { SharedFetches } from './shared-fetches.js';
 import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
 
-/** Maximum number of attempts at a failing block (about a minute), unless every new block is being prefetched. */
+/**
+ * The retry timer gives up on a block after this many failed fetches (about a minute), except while new blocks are
+ * being prefetched for a pending transaction or a log filter.
+ */
 const MAX_ATTEMPTS = 7;
 const MAX_DELAY_MILLIS = 60_000;
-/** If the timer's retry of a failed fetch is overdue by this long, a wallet request may retry the fetch itself. */
+/** A timer normally retries failed fetches. Once it is this late, a JSON-RPC request may trigger the retry. */
 const OVERDUE_MILLIS = 30_000;
 const PERMANENT_FAILURE_BACKOFF_MILLIS = 600_000;
 const MAX_FAILURES = 16 * ALIGNED;
@@ -27,16 +30,16 @@ export function isPermanent(error: unknown): boolean {
 }
 
 /**
- * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Receipts of
- * recent blocks are retried by a timer, not by the wallet's polling: polling stops when a transaction is found, which
- * would reveal its block.
+ * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Failed fetches
+ * of recent receipts are retried by a timer. If the wallet's receipt polling drove the retries, they would stop once
+ * its transaction is found, and so reveal the block.
  */
 export class BlockFetcher<T> {
   private readonly fetching = new SharedFetches<T>();
   private readonly failures = new Recent<Hex, Failure>(MAX_FAILURES);
 
   /**
-   * @param hasRetryTimer whether the owner calls `retry` periodically
+   * @param hasRetryTimer whether a timer calls `retry` to repeat failed fetches
    * @param cached looks up the cached result of an earlier fetch
    */
   constructor(

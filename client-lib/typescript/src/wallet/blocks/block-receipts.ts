@@ -45,7 +45,8 @@ export class BlockReceipts {
     }
     const receipts = sent.map((one) => RECEIPT.encode(one));
     requireRoot(block, receipts);
-    // Only blob transactions count: some execution clients report a blobGasPrice of 0 for the other types.
+    // Collects the blobGasPrice of blob transactions' receipts only: some execution clients report a blobGasPrice of 0
+    // for the other types.
     const stated = sent
       .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
       .map((one) => one.blobGasPrice);

@@ -12,7 +12,10 @@ import { BlockCache } from './block-cache.js';
 import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
 
-/** Number of blocks at the chain head that may be fetched singly: every wallet wants them, so that reveals nothing. */
+/**
+ * This many of the newest blocks may be fetched one by one, since every wallet wants them. Older ones are fetched in
+ * ranges of 64, to hide from the RPC provider which one the user wants.
+ */
 const SINGLY_FETCHED_BLOCKS = 4;
 
 interface Index {
@@ -35,7 +38,8 @@ export class BlockStore {
   private readonly bodies: BlockFetcher<VerifiedBlock>;
   private readonly receipts: BlockFetcher<BlockReceipts>;
   /**
-   * Transaction hashes by block hash. Entries outlive the cached blocks, so a repeated search need not refetch them.
+   * Transaction hashes by block hash. Entries outlive the cached blocks, so searching them for a transaction again
+   * needs no download.
    */
   private readonly indexes: Recent<Hex, Index>;
 
@@ -66,14 +70,17 @@ export class BlockStore {
     return (await this.inRange(newest, only(number), this.bodies))[0];
   }
 
-  /** Fetches one block without hiding it in a 64-block range. Only for blocks that reveal nothing about the user. */
+  /**
+   * Fetches just this block, not the 64-block range that would hide it from the RPC provider. Only for blocks that
+   * reveal nothing about the user, such as `latest`.
+   */
   single(header: BlockHeader): Promise<VerifiedBlock> {
     return this.bodies.get(header);
   }
 
   /**
-   * Fetches one block and its receipts without hiding it in a 64-block range. Only for blocks that reveal nothing about
-   * the user, such as `latest`.
+   * Fetches just this block and its receipts, not the 64-block range that would hide it from the RPC provider. Only for
+   * blocks that reveal nothing about the user, such as `latest`.
    */
   singleWithReceipts(header: BlockHeader): Promise<BlockReceipts> {
     return this.receipts.get(header);
@@ -88,7 +95,10 @@ export class BlockStore {
     return this.receipts.retry(isFollowing);
   }
 
-  /** Returns canonical blocks with their receipts, oldest first. `wanted` must not cross a multiple of 64. */
+  /**
+   * Returns canonical blocks with their receipts, oldest first. `wanted` must lie within one aligned 64-block range,
+   * the unit in which blocks are fetched.
+   */
   withReceipts(newest: Block, wanted: Range): Promise<BlockReceipts[]> {
     return this.inRange(newest, wanted, this.receipts);
   }
@@ -107,8 +117,8 @@ export class BlockStore {
   }
 
   /**
-   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. The range
-   * must not cross a multiple of 64.
+   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. They must
+   * lie within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async find(newest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     this.upstream.setNewest(newest);
@@ -155,9 +165,10 @@ export class BlockStore {
   }
 
   /**
-   * Fetches the wanted blocks, hiding older ones in their aligned 64-block range. A transient failure of any block
-   * fails the whole range: if only failures of the wanted block caused a retry, the RPC provider could identify it by
-   * withholding blocks. A permanent failure causes no retry, so it affects only its own block.
+   * Fetches the wanted blocks and, unless they are the newest few, the rest of their 64-block range as decoys. A
+   * transient failure of any block fails the whole range: if only failures of the wanted block caused a retry, the RPC
+   * provider could identify it by withholding blocks. A permanent failure causes no retry, so it affects only its own
+   * block.
    */
   private async outcomes<T>(newest: Block, wanted: Range, fetcher: BlockFetcher<T>): Promise<Outcome<T>[]> {
     const wantedHeaders = await this.chain.headers(newest, wanted);

@@ -12,7 +12,8 @@ import type { VerifiedBlock } from './verified-block.js';
 
 /**
  * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
- * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers.
+ * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers, not on
+ * what the user looks for in the blocks.
  */
 export class ChainBlocks {
   constructor(
@@ -30,13 +31,17 @@ export class ChainBlocks {
     return this.areFromParties && this.parties.isInReach(latest, number);
   }
 
-  /** Returns whether this block and all newer ones are prefetched from the PIR servers regardless of any request. */
+  /**
+   * Returns whether this block and all newer ones are prefetched ("followed") from the PIR servers, so that using them
+   * causes no extra traffic.
+   */
   isFollowed(latest: Block, number: number): boolean {
     return this.areFromParties && Math.max(0, number) >= this.parties.followedFrom(latest);
   }
 
   /**
-   * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+   * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the PIR
+   * servers.
    */
   firstOfSuffix(latest: Block): number {
     return this.parties.firstOfSuffix(latest);
@@ -72,8 +77,8 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns a block requested by a tag such as `finalized`. A tag reveals nothing about the user, so the fetch need not
-   * be hidden in a range of blocks.
+   * Returns a block requested by a tag such as `finalized`. A tag reveals nothing about the user, so the block may be
+   * fetched alone, without its neighbours as decoys.
    */
   async tagged(latest: Block, header: BlockHeader): Promise<VerifiedBlock> {
     return this.isFromParties(latest, header.number) ? this.block(latest, header.number) : this.store().single(header);
@@ -91,7 +96,10 @@ export class ChainBlocks {
     return (await this.withReceipts(latest, only(number)))[0];
   }
 
-  /** Returns canonical blocks with their receipts, oldest first. `wanted` must not cross a multiple of 64. */
+  /**
+   * Returns canonical blocks with their receipts, oldest first. `wanted` must lie within one aligned 64-block range,
+   * the unit in which blocks are fetched.
+   */
   async withReceipts(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     return this.isFromParties(latest, wanted.first)
       ? this.parties.get(latest, wanted)
@@ -99,8 +107,9 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns all recent blocks that may be fetched from the PIR servers, oldest first. A search by hash always fetches
-   * all of them, so that the traffic does not reveal where the match is.
+   * Returns the chain suffix, oldest first: all recent blocks that the wallet may download from the PIR servers. A
+   * search for a block or transaction hash always fetches all of them, so that the traffic does not reveal where the
+   * match is.
    */
   suffix(latest: Block): Promise<BlockReceipts[]> {
     return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number });
@@ -108,7 +117,8 @@ export class ChainBlocks {
 
   /**
    * Returns the blocks in which to search for a transaction that the user sent: from the PIR servers if they still
-   * store them, else from the RPC provider. `wanted` must not cross a multiple of 64.
+   * store them, else from the RPC provider. `wanted` must lie within one aligned 64-block range, the unit in which
+   * blocks are fetched.
    */
   async blocksSinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
     if (await this.tryFetchOlderHeaders(latest, wanted.first)) {
@@ -133,8 +143,8 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns a canonical header during the search for a transaction that the user sent, which may reach further back in
-   * the PIR servers' history than other requests.
+   * Returns a canonical header for the search for a transaction that the user sent. Only that search may fetch headers
+   * more than 256 blocks old from the PIR servers.
    */
   async headerSinceSent(latest: Block, number: number): Promise<BlockHeader> {
     await this.tryFetchOlderHeaders(latest, number);
@@ -142,8 +152,8 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. The range
-   * must not cross a multiple of 64.
+   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. They must
+   * lie within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async find(latest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
     return this.store().find(latest, range, transaction);
@@ -158,8 +168,8 @@ export class ChainBlocks {
   }
 
   /**
-   * If the block is older than those normally fetched from the PIR servers, but they still store it, fetches the
-   * headers back to the start of its 64-block range and returns true.
+   * Returns whether the PIR servers must supply this block from their older history, beyond the recent blocks that the
+   * wallet caches. If so, first fetches the headers back to the start of its 64-block range.
    */
   private async tryFetchOlderHeaders(latest: Block, number: number): Promise<boolean> {
     const { first } = around(number, number);

@@ -87,7 +87,8 @@ export class Fees {
   }
 
   /**
-   * Adds baseFeePerBlobGas and blobGasUsedRatio to an eth_feeHistory result. An array with an unknown value is omitted.
+   * Adds baseFeePerBlobGas and blobGasUsedRatio to an eth_feeHistory result. Each array is omitted unless it can be
+   * computed for all blocks.
    */
   private addBlobs(history: Json, headers: readonly BlockHeader[]): void {
     const { blobPrices } = this;

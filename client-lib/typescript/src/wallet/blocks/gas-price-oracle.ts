@@ -8,11 +8,14 @@ export const TIP_BLOCKS = 20;
 const SAMPLES_PER_BLOCK = 3;
 const PERCENTILE = 60;
 const MIN_SAMPLED_TIP = 2n;
-/** The priority fee assumed for a block with no usable sample: geth's minimum for inclusion, in wei. */
+/** The priority fee assumed for a block with no transaction to sample: geth's minimum for inclusion, in wei. */
 const DEFAULT_TIP = 1_000_000n;
 const MAX_TIP = 500_000_000_000n;
 
-/** Caches each block's lowest tips: a block is sampled for 20 suggestions, and each ecrecover takes milliseconds. */
+/**
+ * Caches each block's lowest tips: 20 successive fee suggestions sample the same block, and sampling recovers senders,
+ * which takes milliseconds each.
+ */
 const LOWEST_TIPS = new WeakMap<VerifiedBlock, bigint[]>();
 
 /** Returns the suggested priority fee: the 60th percentile of these blocks' lowest tips, at most 500 gwei. */

@@ -8,12 +8,18 @@ import { ALIGNED, around, contains, forAll, missingBlockError, only, type Range,
 import { MAX_PARTY_BLOCKS, MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import type { Upstream } from './upstream.js';
 
-/** Header cache size: the PIR servers' whole history, plus room for blocks that arrive while it is traversed. */
+/** Header cache size: all blocks that the PIR servers store, plus room for new ones that arrive during a search. */
 const MAX_HEADERS = MAX_PARTY_BLOCKS + 2048;
 const MAX_NUMBERS = 1 << 16;
-/** Maximum number of cached skip pointers, each jumping 64 blocks back: a year and a half of mainnet. */
+/**
+ * Maximum number of cached skip pointers (from a block's hash to the hash 64 blocks earlier). They span a year and a
+ * half of mainnet.
+ */
 const MAX_SKIPS = 1 << 16;
-/** Blocks up to this depth are verified by walking parent hashes, without asking the trusted header source. */
+/**
+ * Blocks up to this far behind the head are verified by following parent hashes from the head. For older ones, the
+ * user's light client or own node is asked for a nearby block hash (an anchor) to start from.
+ */
 const MAX_UNANCHORED_DEPTH = 4 * ALIGNED;
 
 type Link = Pick<Block, 'number' | 'hash'>;
@@ -23,7 +29,10 @@ export interface Anchors {
   hashOf(number: number): Promise<Hex | undefined>;
 }
 
-/** Returns the error for a block that is not cached while cover traffic is on, which forbids fetching on demand. */
+/**
+ * Returns the error for an uncached block when the wallet sends constant-rate cover traffic. Fetching the block on
+ * demand would reveal the user activity that this traffic hides.
+ */
 export function notCachedError(what: string): ProviderError {
   return failed(
     `${what} With coverSeconds, no block is fetched for a request: the cached ones are those since 20 before the start, and the ` +
@@ -39,13 +48,16 @@ export class HeaderChain {
   private readonly byHash = new Recent<Hex, BlockHeader>(MAX_HEADERS);
   /** Block numbers by hash. Entries outlive the cached headers, so a search by block hash need not be repeated. */
   private readonly numbers = new Recent<Hex, number>(MAX_NUMBERS);
-  /** Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, to shorten repeated walks. */
+  /**
+   * Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, so that following parent hashes
+   * again is faster.
+   */
   private readonly skips = new Recent<Hex, Hex>(MAX_SKIPS);
   private readonly fetching = new Turns(1);
 
   /**
-   * @param hasCoverTraffic whether constant-rate cover traffic is on. Requests then get only prefetched headers and
-   *   blocks, and never trigger a fetch
+   * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC
+   *   requests get only prefetched headers and blocks, since a fetch on demand would reveal activity
    */
   constructor(
     private readonly upstream: Upstream | undefined,
@@ -77,7 +89,7 @@ export class HeaderChain {
     return headers;
   }
 
-  /** Returns whether cached headers prove that the second block is `later` itself or one of its ancestors. */
+  /** Returns whether cached headers prove that the second block is either `later` itself or one of its ancestors. */
   descendsFrom(later: Block, { number, hash, stateRoot }: Block): boolean {
     const reached = this.cachedAncestry(later.hash, later.number - number + 1).at(-1);
     return reached?.hash === hash && reached.number === number && reached.stateRoot === stateRoot;
@@ -104,8 +116,8 @@ export class HeaderChain {
   }
 
   /**
-   * Returns whether a block can be verified: it is at most `maxBlocks` deep, or the trusted header source knows the
-   * hash of a close descendant.
+   * Returns whether a block can be verified: it is at most `maxBlocks` behind the head, or the user's light client or
+   * own node supplies a trusted hash within 64 blocks after it.
    */
   async reaches(newest: Link, number: number, maxBlocks: number): Promise<boolean> {
     return newest.number - number <= maxBlocks || (await this.anchor(newest, number)) !== undefined;

@@ -7,9 +7,9 @@ const MAX_REFUSALS = 7;
 const SECOND_MILLIS = 1000;
 const MAX_OWN_PAUSE_MILLIS = 30_000;
 const MAX_PAUSE_MILLIS = 120_000;
-/** Interval at which request timeouts are checked during a rate-limit backoff. */
+/** While backing off from the RPC provider's rate limit, wake up this often to time out delayed JSON-RPC requests. */
 const MAX_SLEEP_MILLIS = 500;
-/** Cap on the delay between calls after the first rate-limit error, which may be a fluke. */
+/** Cap on the gap between RPC calls after the first rate-limit error, so that a one-off error slows them little. */
 const MAX_FIRST_GAP_MILLIS = 100;
 const MAX_GAP_MILLIS = 4000;
 const MIN_SLOWING = 1.25;
@@ -39,7 +39,7 @@ export interface Turn {
 export class Pacer {
   readonly requests: WaitingRequests;
   private queue: { readonly turn: Turn; readonly resolve: (mayGo: boolean) => void }[] = [];
-  /** Start times of the last second's calls that were not rate-limited, for estimating the allowed rate. */
+  /** Start times of the RPC calls that the provider accepted in the last second, for estimating its rate limit. */
   private acceptedStarts: number[] = [];
   private running = 0;
   private turns = 0;
@@ -85,7 +85,7 @@ export class Pacer {
   async onRateLimited(turn: Turn, retryAfterMillis: number): Promise<boolean> {
     this.running--;
     let pause = Math.min(retryAfterMillis, MAX_PAUSE_MILLIS);
-    // Rate-limit errors of calls that were in flight together raise the backoff only once.
+    // If several concurrent RPC calls hit the rate limit, increase the backoff only for the first.
     if (turn.pausesAtStart === this.pauses) {
       this.pauses++;
       this.refusedAt = this.clock.now();
@@ -101,7 +101,7 @@ export class Pacer {
     return this.await(turn);
   }
 
-  /** Fails all queued and future calls. */
+  /** Fails all queued and future calls to the RPC provider. */
   close(): void {
     this.isClosed = true;
     this.cancelSleep?.();
@@ -135,7 +135,8 @@ export class Pacer {
   private start(turn: Turn): void {
     const now = this.clock.now();
     if (this.mustSlow) {
-      // Measure the accepted rate after the backoff, when the calls in flight at the rate-limit error have ended.
+      // Estimate the provider's rate limit from the calls that it accepted just before its rate-limit error. Do so only
+      // now, after the backoff, when their responses have arrived.
       const count = this.acceptedStarts.filter((at) => at > this.refusedAt - SECOND_MILLIS).length;
       const measured = MIN_SLOWING * Math.max(SECOND_MILLIS / Math.max(1, count), this.gap());
       this.gapMillis = Math.min(measured, Math.max(MAX_SLOWING * this.gap(), MAX_FIRST_GAP_MILLIS), MAX_GAP_MILLIS);
@@ -149,8 +150,8 @@ export class Pacer {
   }
 
   /**
-   * Returns the current delay between calls, in milliseconds. It decays over time, since another user of the RPC
-   * provider may have triggered the rate limit.
+   * Returns the minimum gap between RPC calls, in milliseconds. It decays over time, since the rate limiting may have
+   * been temporary, caused by another user of the provider.
    */
   private gap(): number {
     return this.gapMillis / 2 ** ((this.clock.now() - this.gapSetAt) / GAP_HALF_LIFE_MILLIS);

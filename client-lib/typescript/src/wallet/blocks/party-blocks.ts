@@ -12,11 +12,17 @@ import type { HeaderChain } from './header-chain.js';
 import { MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import { TIP_BLOCKS } from './gas-price-oracle.js';
 
-/** Minimum number of blocks to prefetch: the latest one, plus the gas price oracle's sample. */
+/** Minimum number of blocks to prefetch: as many as the gas price oracle samples, plus one. */
 const MIN_FOLLOWED_BLOCKS = TIP_BLOCKS + 1;
-/** Number of recent blocks to cache until a request needs more. Enough for one eth_getFilterChanges response. */
+/**
+ * Initial number of recent blocks to cache: as many as one eth_getFilterChanges response covers. The cache grows if the
+ * user asks for older blocks.
+ */
 const MIN_CACHED_BLOCKS = 128;
-/** Extra blocks to retain, because a request's `latest` may lag the head while it is pinned for PIR lookups. */
+/**
+ * Extra old blocks to keep cached, because the wallet's `latest` does not advance during PIR lookups, and so may lag
+ * the chain head.
+ */
 const EVICTION_SLACK_BLOCKS = 8;
 const FIRST_RETRY_MILLIS = 4000;
 const MAX_DOUBLINGS = 4;
@@ -35,24 +41,25 @@ interface Batch {
 }
 
 /**
- * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is
- * active, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N
- * blocks, where N depends only on the request. Failed fetches are retried by a timer, never by a request, so a server
- * that corrupts a block cannot see who needs it. With cover traffic on, requests get only prefetched blocks.
+ * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is in
+ * use, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N blocks,
+ * where N does not depend on where a match is found. Failed fetches are retried by a timer, never by a JSON-RPC
+ * request, so a server that corrupts a block cannot see who needs it. With constant-rate cover traffic, nothing is
+ * fetched on demand.
  */
 export class PartyBlocks {
-  /** The maximum number of recent blocks that a request may fetch from the PIR servers. */
+  /** The maximum number of recent blocks that may be downloaded from the PIR servers to answer a JSON-RPC request. */
   readonly reach: number;
   private readonly blocks = new Map<Hex, BlockReceipts>();
   private readonly attempts = new Map<Hex, Attempt>();
-  /** Caches the last range of old blocks that was searched for a transaction that the user sent. */
+  /** Caches the old blocks most recently downloaded to search for one of the user's transactions. */
   private readonly searched = new Recent<Hex, BlockReceipts>(ALIGNED);
-  /** The lowest block number wanted for prefetching since the wallet last became active. */
+  /** The block number at which prefetching starts. Reset when the wallet goes idle. */
   private first = Infinity;
   private retainedBlocks = MIN_CACHED_BLOCKS;
-  /** The oldest block number in the prefetch window, as of the window's last update. */
+  /** The number of the oldest block in the range that is currently prefetched ("followed"). */
   private oldestFollowed = Infinity;
-  /** Settles when the running prefetch has obtained its headers and starts to fetch their blocks. */
+  /** Settles when the background prefetch of new blocks has their headers, and starts to download their bodies. */
   private fetchingHeaders: Promise<unknown> | undefined;
   /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
   private headersDue = -Infinity;
@@ -74,9 +81,9 @@ export class PartyBlocks {
   }
 
   /**
-   * Prefetches new blocks and retries failed ones. Call it periodically while the wallet is active, without awaiting
-   * the previous call: a wallet request could otherwise be the first to fetch the next block, which the PIR servers
-   * would notice.
+   * Prefetches new blocks and retries failed ones. Call it periodically while the wallet is in use, without awaiting
+   * the previous call: if prefetching fell behind, a JSON-RPC request would trigger the next download, and so reveal
+   * user activity to the PIR servers.
    */
   async follow(latest: Block): Promise<void> {
     if (this.clock.now() < this.headersDue || (this.chain.hasCoverTraffic && this.fetchingHeaders !== undefined)) {
@@ -93,19 +100,23 @@ export class PartyBlocks {
     await this.startFetches(headers, true);
   }
 
-  /** Resets the prefetch window because the wallet is idle. Blocks produced while it is idle are not backfilled. */
+  /**
+   * Resets the range of blocks to prefetch, because the wallet is idle. Blocks produced while it is idle are not
+   * backfilled.
+   */
   stopFollowing(): void {
     this.first = Infinity;
   }
 
-  /** Returns the number of the oldest block that is prefetched regardless of any request. */
+  /** Returns the number of the oldest block that is prefetched ("followed"), whether or not the user needs it. */
   followedFrom(latest: Block): number {
     return this.chain.hasCoverTraffic ? this.oldestFollowed : this.windowStart(latest);
   }
 
   /**
-   * Makes the blocks that `followedFrom` reports at this head part of the prefetch window. Call it before
-   * relying on them: if the head moved first, reading them would cause a fetch that the PIR servers could notice.
+   * Fixes the start of the range of prefetched blocks (the window) as of `latest`. Call it before relying on those
+   * blocks: a new head could otherwise shift the range, and reading a block left outside it would cause a download that
+   * reveals user activity to the PIR servers.
    */
   anchorWindow(latest: Block): void {
     if (!this.chain.hasCoverTraffic) {
@@ -114,13 +125,14 @@ export class PartyBlocks {
   }
 
   /**
-   * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+   * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the PIR
+   * servers.
    */
   firstOfSuffix({ number }: Block): number {
     return Math.max(this.chain.hasCoverTraffic ? this.oldestFollowed : 0, number - this.reach + 1);
   }
 
-  /** Returns whether a block is prefetched, or recent enough for a request to fetch it from the PIR servers. */
+  /** Returns whether a block is prefetched, or recent enough to download from the PIR servers on demand. */
   isInReach(latest: Block, number: number): boolean {
     return (!this.chain.hasCoverTraffic && latest.number - number < this.reach) || number >= this.followedFrom(latest);
   }
@@ -143,8 +155,8 @@ export class PartyBlocks {
   }
 
   /**
-   * Fetches blocks that are too old for the prefetch window, to find a transaction that was pending when the wallet
-   * went idle. The PIR servers learn the aligned 64-block range that contains `wanted`.
+   * Fetches blocks older than the cached recent ones, to find a transaction that was pending when the wallet went idle.
+   * The PIR servers learn the aligned 64-block range that contains `wanted`.
    */
   async getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
@@ -161,7 +173,7 @@ export class PartyBlocks {
       .map((header) => found.get(header.hash) ?? this.notSent(header, 'Ask again.'));
   }
 
-  /** Returns the cached blocks from the PIR servers, canonical or not. Makes no network request. */
+  /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */
   cached(): BlockReceipts[] {
     return [...this.blocks.values()];
   }
@@ -184,8 +196,8 @@ export class PartyBlocks {
   }
 
   /**
-   * Extends the prefetch window to include block `number`, rounding up to 64, 128 or 256 blocks to hide which one is
-   * wanted. Returns the window's first block.
+   * Extends the range of prefetched blocks back to block `number`, rounding up to 64, 128 or 256 blocks to hide which
+   * one is wanted. Returns the range's first block number.
    */
   private widenTo(latest: Block, number: number): number {
     if (number < this.followedFrom(latest)) {

@@ -7,7 +7,9 @@ export const MAX_PARTY_BLOCKS = 8192;
 /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
 export const MAX_SUFFIX = 256;
 
-/** Recent headers, blocks and receipts, which the two PIR servers (parties) serve as plain downloads. */
+/**
+ * Recent headers, blocks and receipts, which the two PIR servers (parties) serve as ordinary downloads, without PIR.
+ */
 export interface PartyHistory {
   /**
    * Returns the chain metadata that the PIR servers last reported, such as the finalized block; blank until they are

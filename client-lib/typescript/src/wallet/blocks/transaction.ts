@@ -68,7 +68,7 @@ export class Transaction {
     return new Transaction(raw[0] < 0x80 ? raw[0] : 0, Transaction.untyped(raw));
   }
 
-  /** Returns the RLP of a transaction or a receipt, without the type before it (EIP-2718). */
+  /** Returns the RLP of a transaction or a receipt, without its leading type byte (EIP-2718). */
   static untyped(raw: Uint8Array): Uint8Array {
     return raw[0] > 0 && raw[0] < 0x80 ? raw.subarray(1) : raw;
   }

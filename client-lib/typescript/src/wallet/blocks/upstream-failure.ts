@@ -3,8 +3,8 @@
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 
 /**
- * Advice that ends the error message of each kind of failure. It also identifies the kind, so no text may be a suffix
- * of another.
+ * Advice to the user, appended to the error message for each kind of RPC provider failure. The kind is later recognized
+ * by that ending, so no advice text may be a suffix of another.
  */
 const ADVICE = {
   rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
@@ -89,7 +89,8 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
     [isSearch && RANGE_WORDS.test(words), 'tooManyBlocks'],
     [RATE_WORDS.test(words), 'rateLimit'],
     [has(413), 'tooLarge'],
-    // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so guess by the method.
+    // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so assume size for eth_getLogs
+    // and rate for other methods.
     [has(-32005), isSearch ? 'tooLarge' : 'rateLimit'],
     [has(-32601, -32004, 4200) || METHOD_WORDS.test(words), 'unknownMethod'],
     [has(401, 403, 4100) || AUTHORIZATION_WORDS.test(words), 'unauthorized'],

@@ -26,7 +26,7 @@ export class UpstreamFees {
 
   /**
    * Answers eth_gasPrice, with at least the base fee of `latest`. An RPC provider that is a block ahead may suggest
-   * less, which would make local gas estimates fail.
+   * less, and the local EVM would reject that price in eth_estimateGas.
    */
   async gasPrice(latest: BlockHeader): Promise<bigint> {
     const suggested = number(await this.upstream.call('eth_gasPrice'));
@@ -65,7 +65,8 @@ export class UpstreamFees {
   }
 
   /**
-   * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its header.
+   * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its block's
+   * header.
    */
   private addBlobs(history: Json, headers: readonly BlockHeader[], sent: Json): void {
     const stated = sent.baseFeePerBlobGas;

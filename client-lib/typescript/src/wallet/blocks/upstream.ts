@@ -57,26 +57,31 @@ export class Upstream {
     this.requests = this.pacer.requests;
   }
 
-  /** Records the chain head. Calls for blocks near it get priority, and wait if the RPC provider lacks the block. */
+  /**
+   * Records the chain head. Fetches of blocks near it get priority, and are retried if the RPC provider does not have
+   * the block yet.
+   */
   setNewest({ number }: Block): void {
     this.newest = number;
   }
 
   /**
-   * Returns whether a block is recent enough to be prefetched: its aligned 64-block range overlaps the last 64 blocks,
-   * or lies just ahead of them.
+   * Returns whether a block is recent: it lies in the aligned 64-block range that contains `head - 63`, or in one of
+   * the next two.
    */
   isRecent(number: number): boolean {
     const ranges = Math.floor(number / ALIGNED) - Math.floor((this.newest - ALIGNED + 1) / ALIGNED);
     return ranges >= 0 && ranges <= 2;
   }
 
-  /** Makes a JSON-RPC call at the highest priority. The result is unverified: the caller must check it. */
+  /**
+   * Calls the RPC provider, at the rate limiter's highest priority. The result is unverified: the caller must check it.
+   */
   call(method: string, ...params: unknown[]): Promise<unknown> {
     return this.read({ rank: RANK.urgent, method, params });
   }
 
-  /** Returns the result of eth_getLogs, which the caller must check. */
+  /** Returns the RPC provider's unverified eth_getLogs result, which the caller must check. */
   logs(filter: Fields): Promise<unknown> {
     return this.read({ rank: RANK.old, method: 'eth_getLogs', params: [filter] });
   }
@@ -88,8 +93,8 @@ export class Upstream {
       try {
         return this.headers.get(number) ?? this.keep(HeaderJson.parse(await this.read(call)));
       } catch (error) {
-        // One pruned header must not fail the whole range. A caller that needs it refetches it by hash, and gets the
-        // error then.
+        // One pruned header must not fail the fetch of a whole block range. A caller that needs it refetches it by
+        // hash, and gets the error then.
         if (isCausedBy(error, 'pruned')) {
           return undefined;
         }
@@ -160,7 +165,7 @@ export class Upstream {
     );
   }
 
-  /** Fails all queued and future calls. */
+  /** Fails all queued and future calls to the RPC provider. */
   close(): void {
     this.pacer.close();
   }

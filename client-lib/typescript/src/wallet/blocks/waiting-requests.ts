@@ -1,13 +1,16 @@
 import type { Clock } from '../clock.js';
 
-/** Timeout of a rate-limited request: below the 30 s after which most wallets give up. */
+/**
+ * How long a JSON-RPC request may wait for the RPC provider's rate limit: less than the 30 s after which most wallets
+ * give up.
+ */
 export const MAX_WAIT_MILLIS = 24_000;
 const MAX_BACKGROUND_MILLIS = 120_000;
 const MAX_IN_BACKGROUND = 256;
 
 /**
- * Tracks wallet requests that wait for the upstream RPC provider. A request that the rate limit delays too long times
- * out, but its work continues in the background, so that a retry makes progress.
+ * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request that the rate limit delays
+ * too long times out, but its work continues in the background, so that a retry makes progress.
  */
 export class WaitingRequests {
   private readonly waits = new Set<{ readonly since: number; readonly end: () => void }>();
@@ -16,7 +19,7 @@ export class WaitingRequests {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Resolves with true when `work` settles, or with false if it times out behind the RPC provider's rate limit. */
+  /** Resolves with true when `work` settles, or with false if the RPC provider's rate limit delays it too long. */
   awaitInTime(work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve) => {
       const wait = { since: this.clock.now(), end: (): void => resolve(false) };
@@ -29,7 +32,10 @@ export class WaitingRequests {
     });
   }
 
-  /** Times out the requests that have waited too long. Called only while the rate limiter is delaying calls. */
+  /**
+   * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. Called only while calls
+   * are delayed by its rate limit.
+   */
   expire(): void {
     for (const wait of this.waits) {
       if (this.clock.now() - wait.since >= MAX_WAIT_MILLIS) {
@@ -42,8 +48,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Returns whether to cancel the background tasks of timed-out requests: there are too many, or the wallet has stopped
-   * retrying.
+   * Returns whether to cancel the fetches that continue in the background for timed-out JSON-RPC requests: true if
+   * there are too many, or the wallet has stopped retrying those requests.
    */
   shouldCancelBackgroundWork(): boolean {
     const isAbandoned = this.waits.size === 0 && this.clock.now() - this.lastLeftAt > MAX_BACKGROUND_MILLIS;

@@ -12,33 +12,36 @@ import type { Parties } from './parties.js';
 
 const STEP_MILLIS = 250;
 const SOURCE_POLL_MILLIS = 4000;
-/** If the last head poll is younger than this, requests use its result instead of waiting for a poll in flight. */
+/** If the chain head was polled within this time, JSON-RPC requests use that result instead of awaiting the next. */
 const MAX_POLL_AGE_MILLIS = 12_000;
 
 export interface HeadSettings {
   /** The age beyond which the latest block is rejected as stale; 0 for no limit. */
   readonly maxAgeSeconds?: number | undefined;
-  /** How long a request waits for a block that is not available yet. */
+  /** How long a JSON-RPC request waits for a block that is not available yet. */
   readonly timeoutMillis: number;
   /** Interval between the batches of PIR lookups sent as constant-rate cover traffic; undefined if that is off. */
   readonly coverSeconds?: number | undefined;
 }
 
 /**
- * Tracks the wallet's `latest` block: the newest that both PIR servers (parties) have and every trusted header source
- * confirms. During a burst of PIR lookups, `latest` is pinned ("held"), and requests for it wait for nothing that a
- * server controls. Otherwise the next burst's block or length would reveal at which point of this burst a call
- * finished. With cover traffic on, it is always pinned.
+ * Tracks the wallet's `latest` block: the newest that both PIR servers (parties) have and that the user's light client
+ * or own node, if any, confirms.
+ *
+ * PIR lookups are sent in padded bursts, which hide when each JSON-RPC request finishes. During a burst, `latest` is
+ * pinned ("held"), and resolving it never waits for a server. Otherwise a server could release new blocks one by one,
+ * and infer from the next burst's block or length when the previous request finished. With constant-rate cover traffic,
+ * `latest` is always pinned.
  */
 export class ChainHead {
-  /** Called after every poll of the chain head, whether a timer or a request triggered it. */
+  /** Called after every poll of the chain head, whether a timer or a JSON-RPC request triggered it. */
   onPolled = (): void => {};
   private readonly poller: HeadPoller;
   private readonly freshness: Freshness;
   private live: PollResult = { partiesNumber: 0 };
   private lastGood: Head | undefined;
   private held: Head | undefined;
-  /** The head block, if any, that a trusted header source says is not canonical, with the error message. */
+  /** Our head block, with an error message, if the user's light client or own node says that it is not canonical. */
   private conflict: { readonly block: Block; readonly why: string } | undefined;
   private polling: Promise<void> | undefined;
   private polledAt = -Infinity;
@@ -55,17 +58,19 @@ export class ChainHead {
     this.poller = new HeadPoller(parties, trust, chain, clock);
   }
 
-  /** The latest block from the last poll, even if requests are pinned to an older one. */
+  /**
+   * The latest block from the last poll of the chain head, even if the `latest` tag is pinned ("held") at an older one.
+   */
   get unheld(): Block | undefined {
     return this.live.head?.latest;
   }
 
-  /** The head that the last poll has found. */
+  /** The chain head found by the last poll of the PIR servers. */
   get found(): Head | undefined {
     return this.live.head;
   }
 
-  /** The block that requests see as `latest`, if any, however old it is. */
+  /** The block to which the `latest` tag resolves, if any, however old it is. */
   get last(): Block | undefined {
     return (this.held ?? (this.settings.coverSeconds ? undefined : this.live.head))?.latest;
   }
@@ -85,8 +90,9 @@ export class ChainHead {
   }
 
   /**
-   * Asks the trusted header source for its height, and whether our head is still canonical. Call it on its own timer,
-   * because the PIR servers can stall `poll`, which also does not recheck a pinned head. Never rejects.
+   * Asks the user's light client or own node for its latest block number, and whether our head is still canonical. Call
+   * it on its own timer, because the PIR servers can stall `poll`, and polling does not recheck an older block to which
+   * `latest` is pinned. Never rejects.
    */
   async checkSource(): Promise<void> {
     if (this.clock.now() < this.checkDue) {
@@ -98,7 +104,7 @@ export class ChainHead {
       await this.trust.check(block, this.chain);
       this.conflict = undefined;
     } catch (error) {
-      // An unreachable header source is ignored here, because poll() reports it.
+      // A failure to reach the user's light client or own node is ignored here, because poll() reports it.
       if (block !== undefined && isConflict(error)) {
         this.recordConflict(block, error as Error);
       }
@@ -106,14 +112,17 @@ export class ChainHead {
     this.checkDue = this.clock.now() + SOURCE_POLL_MILLIS;
   }
 
-  /** Returns an error message if a trusted header source says that this head's newest block is not canonical. */
+  /**
+   * Returns an error message if the user's light client or own node says that this head's newest block is not
+   * canonical.
+   */
   conflictReason({ latest }: Head): string | undefined {
     return this.conflict && isSame(this.conflict.block, latest) ? this.conflict.why : undefined;
   }
 
   /**
-   * Returns whether cover traffic may stay pinned to `head` despite a newer one: its block must still be served,
-   * canonical and fresh.
+   * Returns whether the constant-rate PIR lookups (cover traffic) may keep reading state at `head` although a newer
+   * head exists. Its block must be canonical, not stale, and still served by the PIR servers.
    */
   mayStay(head: Head, newest: Head): boolean {
     return (
@@ -124,9 +133,9 @@ export class ChainHead {
   }
 
   /**
-   * Returns the head at which to repeat a burst of PIR lookups, if headers show that `block` is reorged out or too old.
-   * A PIR server's claim is not enough: by counting the bursts that follow, it would learn whether a call was still
-   * pending.
+   * Returns the head at which to redo the PIR lookups made at `block`, if headers show that this block is reorged out
+   * or too old. A PIR server's claim is not enough: it could fake a reorg, and learn from the traffic that follows
+   * whether a JSON-RPC request was still unanswered.
    */
   replacementOf(block: Block): Head | undefined {
     const { held, live } = this;
@@ -135,8 +144,8 @@ export class ChainHead {
   }
 
   /**
-   * Pins `latest` until `release`. It defaults to the last successfully polled head, so a PIR server cannot prevent the
-   * pinning by failing a poll.
+   * Keeps the `latest` block from advancing until `release`. It defaults to the last successfully polled head, so a PIR
+   * server cannot prevent this by making a poll fail.
    */
   hold(head: Head | undefined = this.lastGood): void {
     this.held = head;
@@ -161,8 +170,8 @@ export class ChainHead {
   }
 
   /**
-   * Returns the latest block for a state read. If the block is stale but pinned by running PIR lookups, the error is
-   * returned with it instead of thrown, so that failing early does not change the traffic.
+   * Returns the latest block for a state read. A stale block normally throws. While PIR lookups are in progress, the
+   * error is returned for the caller to throw after its own lookups, since the servers would notice if it skipped them.
    */
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
@@ -175,25 +184,28 @@ export class ChainHead {
   }
 
   /**
-   * Waits until the window of blocks with readable state satisfies the predicate, or the timeout expires, and returns
-   * the head. Throws if no head is known.
+   * Waits until the list of blocks whose state the PIR servers serve (the window) satisfies the predicate, or the
+   * timeout expires, and returns the head. Throws if no head is known.
    */
   async await(isWanted: (window: readonly Block[]) => boolean): Promise<Head> {
     const hasCoverTraffic = this.settings.coverSeconds !== undefined;
     const held = (): Head | undefined => (this.held && isWanted(this.held.window) ? this.held : undefined);
     for (let left = this.settings.timeoutMillis; ; left -= STEP_MILLIS) {
       if (hasCoverTraffic && this.held === undefined) {
-        // Only join the poll in flight: starting one would show the PIR servers that the user has made a request.
+        // Await a running poll of the chain head, but start none: that would show the PIR servers that the user has
+        // made a request.
         await this.polling;
       } else if (!hasCoverTraffic && held() === undefined && !this.canSkipRunningPoll()) {
-        // Poll on demand: browsers may suspend a page's timers, and the provider without an EVM has no poll timer.
+        // Poll the chain head on demand: browsers may suspend a page's timers, and this library's build without a local
+        // EVM has no poll timer.
         await this.poll();
       }
       const head = hasCoverTraffic ? this.held : (held() ?? this.live.head);
       if (head !== undefined && (isWanted(head.window) || left <= 0)) {
         return head;
       }
-      // After a reorg, the PIR servers and the trusted header source may disagree briefly, so retry until the timeout.
+      // After a reorg, the PIR servers and the user's light client or own node may disagree briefly, so retry until the
+      // timeout.
       const { failure } = this.live;
       const mayBeTransient =
         (hasCoverTraffic || (failure instanceof MorphogenError && failure.reason === 'PARTIES_DISAGREE')) && left > 0;
@@ -217,9 +229,7 @@ export class ChainHead {
     return !isOnChain || latest.number - block.number >= STATE_WINDOW_BLOCKS;
   }
 
-  /**
-   * Returns whether a poll is in flight while the known head is still fresh, so requests need not wait for the poll.
-   */
+  /** Returns whether the chain head is being polled, but the last result is fresh enough to use without waiting. */
   private canSkipRunningPoll(): boolean {
     const { head } = this.live;
     const isRecent = this.clock.now() - this.polledAt < MAX_POLL_AGE_MILLIS;

@@ -1,7 +1,7 @@
 import type { Block } from '../../read/account.js';
 import { failed } from '../rpc/rpc-error.js';
 
-/** The block at which a request reads state. */
+/** The block at which a JSON-RPC request reads state. */
 export interface ChosenBlock {
   readonly block: Block;
   /**

@@ -4,19 +4,23 @@ import type { HeaderTrust } from './header-trust.js';
 
 /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
 export const STATE_WINDOW_BLOCKS = 32;
-/** Number of consecutive cover-traffic batches (one per tick) that query the same block before `latest` advances. */
+/**
+ * With cover traffic, the wallet sends one batch of PIR lookups per fixed interval (tick). `latest` advances once in
+ * this many ticks.
+ */
 export const COVER_TICKS = 16;
 
 /**
- * Decides whether a block is fresh enough to serve as `latest`, by its age and its lag behind the trusted header
- * source.
+ * Decides whether a block is fresh enough to serve as `latest`, by its age and its lag behind the user's light client
+ * or own node.
  */
 export class Freshness {
   private readonly maxAgeSeconds: number;
   private readonly maxLag: number;
 
   /**
-   * Cover traffic pins `latest` for many of its send intervals (ticks), so it raises the limits on block age and lag.
+   * Relaxes the limits on block age and lag if the wallet sends PIR lookups at a constant rate (cover traffic), because
+   * `latest` then advances only once in 16 send intervals (ticks).
    */
   constructor(
     private readonly trust: HeaderTrust,
@@ -30,7 +34,10 @@ export class Freshness {
     this.maxLag = MAX_LAG + (coverSeconds && STATE_WINDOW_BLOCKS);
   }
 
-  /** Returns an error message if the head's latest block is too old, or too far behind the trusted header source. */
+  /**
+   * Returns an error message if the head's latest block is too old, or too far behind the user's light client or own
+   * node.
+   */
   staleness({ latest: { number }, time }: Head, nowMillis: number): string | undefined {
     const behind = this.trust.newestNumber - number;
     if (behind > this.maxLag) {

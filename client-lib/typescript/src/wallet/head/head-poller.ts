@@ -9,7 +9,7 @@ import type { Parties } from './parties.js';
 /** Interval at which the head is revalidated even if the PIR servers report no new block. */
 const RECHECK_MILLIS = 4000;
 const RETRY_MILLIS = 250;
-/** Maximum number of blocks across which cached state is brought up to date by per-block state diffs. */
+/** Maximum number of missed blocks whose state diffs the wallet applies to update its cached accounts and slots. */
 const MAX_GAP = 64;
 
 /** The result of polling for the chain head. */
@@ -17,15 +17,15 @@ export interface PollResult {
   readonly head?: Head | undefined;
   /** The newest block number that both PIR servers (parties) serve. */
   readonly partiesNumber: number;
-  /** Why the poll failed. The result may still carry a previously confirmed head. */
+  /** Why the poll failed. The result may still include a previously confirmed head. */
   readonly failure?: Error;
 }
 
 type Window = Awaited<ReturnType<Parties['window']>>;
 
 /**
- * Finds the chain head: gets the PIR servers' recent blocks and headers, and has every trusted header source confirm
- * them.
+ * Finds the chain head: gets the PIR servers' recent blocks and headers, and has the user's light client or own node
+ * confirm them.
  */
 export class HeadPoller {
   private checkedWindow: readonly Block[] = [];
@@ -44,8 +44,8 @@ export class HeadPoller {
   ) {}
 
   /**
-   * Polls for the chain head. Returns undefined cheaply, unless the PIR servers have a new block or a recheck is due.
-   * Calls must not overlap.
+   * Polls for the chain head. Returns undefined without a network request if the PIR servers report no new block and no
+   * periodic recheck is due. Calls must not overlap.
    */
   async poll(): Promise<PollResult | undefined> {
     const isDue = this.clock.now() >= this.due;
@@ -64,7 +64,10 @@ export class HeadPoller {
     return this.confirmHead(window).catch((error: unknown) => this.recordFailure(isConflict(error) ? [] : window.blocks, error));
   }
 
-  /** Makes the next poll query the trusted header source even if the PIR servers have no new block. */
+  /**
+   * Makes the next poll recheck the chain head with the user's light client or own node, even if the PIR servers have
+   * no new block.
+   */
   makeDue(): void {
     this.due = -Infinity;
   }
@@ -94,8 +97,8 @@ export class HeadPoller {
   }
 
   /**
-   * Fetches missing ancestor headers. Cached state is updated by an unbroken sequence of per-block state diffs, so a
-   * PIR server could otherwise force new lookups by omitting a block.
+   * Fetches missing ancestor headers. Updating the wallet's cached state takes every block's header and state diff, so
+   * a PIR server could otherwise invalidate the cache, and force new lookups, by omitting one block.
    */
   private async fetchAncestors(newest: Block): Promise<void> {
     let child = this.chain.known(newest.hash);
@@ -112,8 +115,8 @@ export class HeadPoller {
     if (header !== undefined || this.trust.hasSource) {
       return header?.timestamp ?? time;
     }
-    // Without a header, the block's time is only the PIR servers' claim, and one that stalls the head could fake it. So
-    // the time is never later than when we first saw the block.
+    // Without a header, the block's time is only the PIR servers' claim, which could make a stalled chain look fresh.
+    // So cap it at the time when we first saw the block.
     const seen = this.found?.latest.hash === latest.hash ? this.found.time : undefined;
     return Math.min(headSince, seen ?? this.clock.wallTime() / 1000);
   }

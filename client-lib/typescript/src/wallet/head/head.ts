@@ -1,20 +1,21 @@
 import type { Block } from '../../read/account.js';
 
 /**
- * Maximum number of blocks by which `latest` may lag a trusted header source. That source, in turn, must lag the PIR
- * servers by less than this.
+ * Maximum number of blocks by which `latest` may lag the user's light client or own node before it is stale. It is also
+ * stale if that client lags the PIR servers by this many.
  */
 export const MAX_LAG = 8;
 
 /** A snapshot of the chain head as the wallet sees it. */
 export interface Head {
   /**
-   * The blocks whose state the PIR servers serve, oldest first. The trusted header source has confirmed the last one.
+   * The blocks whose state the PIR servers serve, oldest first. The user's light client or own node, if any, has
+   * confirmed the last one.
    */
   readonly window: readonly Block[];
   /** The block to which the `latest` tag resolves: the newest whose state can be read. */
   readonly latest: Block;
-  /** The latest block's timestamp in Unix seconds; undefined if no trusted source provides it. */
+  /** The latest block's timestamp in Unix seconds; undefined if it is not reliably known. */
   readonly time: number | undefined;
 }
 

@@ -10,27 +10,29 @@ import { failed } from '../rpc/rpc-error.js';
 import { type Head, isSame, MAX_LAG } from './head.js';
 import { SOURCE_TIMEOUT_MILLIS, TrustedNode } from './trusted-node.js';
 
-/** Thrown when a trusted header source that is queried by block hash says that the block is not on its chain. */
+/**
+ * Thrown when the user's light client or own node, asked for a block by hash, says that the block is not on its chain.
+ */
 class NotOnChain extends MorphogenError {}
 
 /**
- * Returns whether an error means that the trusted header source contradicts the PIR servers: they are on another fork,
- * or lie.
+ * Returns whether an error means that the user's light client or own node contradicts the PIR servers, which are thus
+ * on another fork, or lie.
  */
 export function isConflict(error: unknown): boolean {
   const isContradicted = error instanceof MorphogenError && /^(PARTIES_DISAGREE|PARTY_MISBEHAVES)$/.test(error.reason);
   return isContradicted || error instanceof NotOnChain;
 }
 
-/** Checks the PIR servers' blocks against the user's trusted header source, such as a light client. */
+/** Checks the PIR servers' blocks against a source of headers that the user trusts: their light client or own node. */
 export class HeaderTrust {
-  /** The head block number that the trusted header source last reported; 0 if it has reported none. */
+  /** The head block number that the user's light client or own node last reported; 0 if it has reported none. */
   newestNumber = 0;
-  /** The trusted header source, if it is a JSON-RPC endpoint that can be queried by block number and tag. */
+  /** The user's light client or own node, if it is a JSON-RPC endpoint that can be queried by block number and tag. */
   private readonly node: TrustedNode | undefined;
   /**
-   * Whether the header source has ever answered a query for `latest`. If so, blocks are never confirmed by hash, since
-   * an execution client also returns reorged blocks by hash.
+   * Whether the user's light client or own node has ever returned a `latest` block. If so, blocks are checked against
+   * it by number, never by hash, since an execution client also returns reorged blocks by hash.
    */
   private supportsLatestTag = false;
 
@@ -46,7 +48,10 @@ export class HeaderTrust {
     return this.node !== undefined;
   }
 
-  /** Refreshes the trusted header source's height, and throws unless `block` is still canonical there. */
+  /**
+   * Fetches the latest block number of the user's light client or own node, and throws unless `block` is still
+   * canonical there.
+   */
   async check(block: Block | undefined, chain: HeaderChain): Promise<void> {
     const newest = await this.newest();
     if (block !== undefined) {
@@ -54,7 +59,10 @@ export class HeaderTrust {
     }
   }
 
-  /** Truncates the PIR servers' window of blocks at the newest one that the trusted header source confirms. */
+  /**
+   * Cuts off the PIR servers' recent blocks (`window`) after the newest one that the user's light client or own node
+   * confirms.
+   */
   async confirmed(window: readonly Block[]): Promise<Head> {
     const head = await this.newest();
     if (head === undefined) {
@@ -74,8 +82,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Throws unless `block` is canonical: cached headers link it to the `confirmed` block, or else every trusted header
-   * source has it.
+   * Throws unless `block` is canonical: cached headers link it to the `confirmed` block, or else the user's light
+   * client or own node has it.
    */
   async requireAncestor(block: Block, confirmed: Block, chain: HeaderChain): Promise<void> {
     if (!isSame(block, confirmed) && !chain.descendsFrom(confirmed, block)) {
@@ -83,7 +91,10 @@ export class HeaderTrust {
     }
   }
 
-  /** Resolves a block tag at the trusted header source. `safe` falls back to `finalized`, since Helios lacks it. */
+  /**
+   * Resolves a block tag by asking the user's light client or own node. `safe` falls back to `finalized`, since the
+   * Helios light client does not support `safe`.
+   */
   async tagged(tag: 'safe' | 'finalized'): Promise<Block | undefined> {
     const block = await this.node?.block(tag);
     return block === undefined && tag === 'safe' ? this.tagged('finalized') : block;
@@ -93,12 +104,14 @@ export class HeaderTrust {
     return (await this.node?.block(quantity(number)))?.hash;
   }
 
-  /** Returns the number of the block with this hash, if a trusted header source knows it. */
+  /** Returns the number of the block with this hash, if the user's light client or own node knows it. */
   async numberOf(hash: Hex): Promise<number | undefined> {
     return this.node?.numberOf(hash);
   }
 
-  /** Throws unless the trusted header source confirms the block. Returns its timestamp, if the source provides one. */
+  /**
+   * Throws unless the user's light client or own node confirms the block. Returns the block's timestamp, if reported.
+   */
   async require(block: Block): Promise<number | undefined> {
     const reported = await this.node?.block(quantity(block.number));
     if (reported === undefined) {
@@ -114,8 +127,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Checks a block's number against its header, in case the trusted header source has confirmed only its hash and state
-   * root. Throws if the header is missing or differs.
+   * Checks a block's number against its header, in case the user's light client or own node has confirmed only its hash
+   * and state root. Throws if the header is missing or differs.
    */
   async requireNumber(block: Block, findHeader: () => Promise<BlockHeader | undefined>): Promise<void> {
     const { source } = this;
@@ -134,7 +147,10 @@ export class HeaderTrust {
     }
   }
 
-  /** Fetches the trusted header source's latest block and records its number. A failure keeps the previous number. */
+  /**
+   * Fetches the latest block of the user's light client or own node, and records its number. A failure keeps the
+   * previous number.
+   */
   private async newest(): ReturnType<TrustedNode['block']> {
     const newest = await this.node?.block('latest');
     this.newestNumber = newest?.number ?? this.newestNumber;
@@ -143,8 +159,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Returns the newest of these blocks that the trusted header source confirms by hash. Answers are not cached, since a
-   * reorg may invalidate them.
+   * Returns the newest of these blocks that the user's light client or own node confirms by hash. Answers are not
+   * cached, since a reorg may invalidate them.
    */
   private async newestByHash(blocks: readonly Block[]): Promise<Block> {
     const { source } = this;

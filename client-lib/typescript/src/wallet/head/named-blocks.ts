@@ -57,7 +57,7 @@ export class NamedBlocks {
 
   /**
    * Resolves a block tag to a number. Finality cannot be proved here, so `safe` and `finalized` are taken on trust:
-   * from the trusted header source, else from both PIR servers, else from the upstream RPC provider.
+   * from the user's light client or own node, else from both PIR servers, else from the upstream RPC provider.
    */
   async number(tag: BlockTag, latest: Block): Promise<number> {
     if (tag === 'latest') {

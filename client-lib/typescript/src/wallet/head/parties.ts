@@ -26,11 +26,14 @@ export interface Parties extends PartyHistory {
   wave(block: Block, wave: Wave): Promise<ProvenWave>;
 }
 
-/** Adds non-private state reads to the PIR servers' interface. Only the bundle with the EVM includes them. */
+/**
+ * Extends the PIR servers' interface with plain state reads, which bypass PIR and so reveal what is read. Only this
+ * library's build with a local EVM includes them.
+ */
 export interface PartiesWithPlainReads extends Parties {
   /**
-   * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for contracts configured as
-   * public.
+   * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for the configured list of
+   * well-known contracts, which are read regardless of what the user does.
    */
   inTheClear(block: Block): PlainReader;
 }

@@ -5,14 +5,17 @@ import { within } from '../clock.js';
 
 export const SOURCE_TIMEOUT_MILLIS = 30_000;
 
-/** A block as reported by the trusted header source, with its timestamp in Unix seconds. */
+/** A block as reported by the user's light client or own node, with its timestamp in Unix seconds. */
 type TrustedBlock = Block & { readonly time: number | undefined };
 
 /** The user's own execution client or light client, used as a trusted source of block headers. */
 export class TrustedNode {
   constructor(private readonly node: Requests) {}
 
-  /** Fetches a block by tag or hex number; undefined if the header source lacks it or does not respond. */
+  /**
+   * Fetches a block by tag or hex number; undefined if the user's light client or own node lacks it or does not
+   * respond.
+   */
   async block(name: string): Promise<TrustedBlock | undefined> {
     const block = await this.ask('eth_getBlockByNumber', name);
     return name.startsWith('0x') && Number(name) !== block?.number ? undefined : block;

@@ -3,15 +3,19 @@ import type { Clock } from '../clock.js';
 const IDLE_TIMEOUT_MILLIS = 600_000;
 
 /**
- * Tracks whether the wallet is active: it has made a call in the last ten minutes. Prefetching of state diffs and of
- * blocks shares this one idle timeout, so the traffic does not reveal whether the user reads state or awaits a receipt.
+ * Tracks whether the wallet is in use: it has made a JSON-RPC request in the last ten minutes. While it is, both state
+ * diffs and blocks are prefetched. Separate idle timeouts for the two would show the servers whether the user reads
+ * state or awaits a receipt.
  */
 export class Usage {
-  /** How many times the wallet has gone from idle to active. */
+  /** A counter of activity periods, which increases whenever the wallet is used after being idle. */
   period = 0;
   private last = -Infinity;
 
-  /** @param hasCoverTraffic whether constant-rate cover traffic is on, in which case the wallet never counts as idle */
+  /**
+   * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. It then never counts as
+   *   idle, since the servers would see it stop prefetching blocks
+   */
   constructor(
     private readonly clock: Clock,
     private readonly hasCoverTraffic: boolean,
@@ -21,7 +25,7 @@ export class Usage {
     return this.hasCoverTraffic || this.clock.now() - this.last < IDLE_TIMEOUT_MILLIS;
   }
 
-  /** Records a call from the wallet, which restarts the idle timeout. */
+  /** Records a JSON-RPC request from the wallet, which restarts the idle timeout. */
   note(): void {
     this.period += this.isInUse ? 0 : 1;
     this.last = this.clock.now();

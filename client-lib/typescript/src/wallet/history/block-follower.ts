@@ -5,7 +5,7 @@ import type { BlockStore } from '../blocks/block-store.js';
 /**
  * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
  * filter is open. It then continues to the end of the next 64-block range, so the provider cannot see which block had
- * the match.
+ * the user's transaction or log.
  */
 export class BlockFollower {
   private until = -1;
@@ -18,7 +18,7 @@ export class BlockFollower {
     this.until = Math.max(this.until, Math.ceil(number / ALIGNED + 1) * ALIGNED);
   }
 
-  /** Fetches the blocks produced since the last call, if prefetching is active. */
+  /** Prefetches new blocks while a transaction is pending or a log filter is open, and for some blocks afterwards. */
   async follow(latest: Block): Promise<void> {
     await this.store.retry(latest, latest.number <= this.until);
     // Always include the latest height: a reorg may have replaced the block already fetched there.

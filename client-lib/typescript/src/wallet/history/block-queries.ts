@@ -18,7 +18,7 @@ const MAX_LOGS = 10_000;
 
 /**
  * A block parameter resolved to a canonical number. `taggedHeader` is set if the parameter was a tag, which reveals
- * nothing about the user, so that the fetch need not be hidden in a range of blocks.
+ * nothing about the user, so the block may be fetched alone, without its neighbours as decoys.
  */
 interface ResolvedBlock {
   readonly latest: Block;
@@ -26,7 +26,7 @@ interface ResolvedBlock {
   readonly taggedHeader?: BlockHeader;
 }
 
-/** Answers JSON-RPC queries for blocks, block receipts and logs, up to the latest block. */
+/** Answers JSON-RPC requests for blocks, block receipts and logs, up to the latest block. */
 export class BlockQueries {
   constructor(
     readonly names: NamedBlocks,
@@ -45,8 +45,8 @@ export class BlockQueries {
   }
 
   /**
-   * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
-   * transactions and is too deep for a reorg. Makes no network request.
+   * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
+   * user's transactions, and is too deep for a reorg. Makes no network request.
    */
   ownBlock(hash: Hex): Json | undefined {
     return this.sent.settledBlock(hash);
@@ -99,7 +99,7 @@ export class BlockQueries {
     return logs;
   }
 
-  /** Throws unless some server can supply this block, and its header can be verified within the history limit. */
+  /** Throws unless the PIR servers or the RPC provider can supply this block, and it is not too old to verify. */
   async requireReach(latest: Block, number: number): Promise<void> {
     this.store.requireSource(latest, number);
     const { historyBlocks } = this.limits;
@@ -148,7 +148,7 @@ export class BlockQueries {
     if (number === undefined || number > latest.number) {
       return this.notFound();
     }
-    // The limit on history depth does not apply to a block that contains one of the user's transactions.
+    // The configured limit on a block's age does not apply to a block that contains one of the user's transactions.
     if (own === undefined) {
       await this.requireReach(latest, number);
     }
@@ -168,8 +168,8 @@ export class BlockQueries {
     }
     const known = names.chain.numberOf(hash);
     if (store.areFromParties && (known === undefined || !store.isFollowed(latest, known))) {
-      // Fetch the maximum number of recent blocks, so that the amount fetched does not reveal the wanted block's
-      // position.
+      // Download the whole range of recent blocks (the chain suffix): stopping at the wanted hash would reveal its
+      // block to the PIR servers.
       await store.suffix(latest);
       if (store.upstream === undefined) {
         if (names.chain.numberOf(hash) === undefined && store.firstOfSuffix(latest) > 0) {

@@ -22,14 +22,16 @@ const MAX_ITEMS = 10_000;
  */
 type Items = () => unknown[];
 
-/** Returns the filter's results for each of these consecutive blocks, which must not cross a multiple of 64. */
+/**
+ * Returns the filter's results for each of these consecutive blocks, which must lie within one aligned 64-block range.
+ */
 type Content = (latest: Block, headers: readonly BlockHeader[]) => Promise<Items[]>;
 
 const NONE: Items = () => [];
 
 /**
  * The state of a JSON-RPC filter or subscription, which yields the blocks or logs that are new since its last poll.
- * Holds private user data.
+ * Holds data that could identify the user.
  */
 export class Filter {
   private readonly polling = new Turns(1);
@@ -53,7 +55,7 @@ export class Filter {
     return quantity(bytesToBigInt(randomBytes(16)) | (1n << 127n));
   }
 
-  /** Creates a filter for new blocks, which reports `item` applied to each new header. */
+  /** Creates a filter for new blocks, which reports each as `item(header)`. */
   static async ofHeaders(history: History, item: (header: BlockHeader) => unknown): Promise<Filter> {
     return new Filter(history, await history.blocks.names.head.latest(), async (_, headers) =>
       headers.map((header) => () => [item(header)]),

@@ -16,8 +16,8 @@ import type { SentStore } from './sent-store.js';
 import { TransactionQueries } from './transaction-queries.js';
 
 /**
- * The entry point for block, log, transaction and fee queries, which are answered from the blocks and receipts of the
- * PIR servers or an upstream RPC provider.
+ * The entry point for JSON-RPC requests about blocks, logs, transactions and fees, which are answered from the blocks
+ * and receipts of the PIR servers or an upstream RPC provider.
  */
 export class History {
   readonly blocks: BlockQueries;
@@ -56,7 +56,7 @@ export class History {
 
   /**
    * Returns this object, or rejects the JSON-RPC method if neither the PIR servers nor an RPC provider supply blocks.
-   * May wait for the first head, which shows whether the PIR servers do.
+   * At startup, waits for the PIR servers to report whether they do.
    */
   async require(method: string): Promise<History> {
     const lacksSource = (): boolean => this.store.upstream === undefined && !this.store.areFromParties;
@@ -73,8 +73,8 @@ export class History {
   }
 
   /**
-   * Returns whether a filter last polled at block `number` can catch up. Also true if no server supplies blocks, since
-   * cached headers may be enough.
+   * Returns whether a filter last polled at block `number` can still get all later blocks. Also true if no server
+   * supplies block bodies, since a block filter needs only headers.
    */
   canResumeAfter(latest: Block, number: number): boolean {
     const { store } = this;
@@ -91,7 +91,7 @@ export class History {
     }
   }
 
-  /** Prefetches new blocks from the PIR servers if the wallet is active. Call it periodically. */
+  /** Prefetches new blocks from the PIR servers if the wallet is in use. Call it periodically. */
   async followParties(latest: Block): Promise<void> {
     const { parties } = this.store;
     return this.usage.isInUse && parties.areServed ? parties.follow(latest) : parties.stopFollowing();

@@ -4,8 +4,8 @@ import type { LogContract } from './log-contract.js';
 import { bytesOfLogs, type PublicLog } from './public-log.js';
 
 /**
- * Log queries are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC provider
- * does not learn their exact bounds.
+ * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC
+ * provider does not learn their exact bounds.
  */
 export const SECTION_BLOCKS = 1 << 16;
 export const MAX_CACHE_BYTES = 128 << 20;
@@ -20,7 +20,10 @@ export function between({ logs }: Page, first: number, last: number): PublicLog[
   return logs.filter(({ number }) => first <= number && number <= last);
 }
 
-/** Returns the first block of the cache section that contains `number`, or the contract's deployment block if later. */
+/**
+ * Returns the first block of the aligned 65,536-block section that contains `number`, or the contract's deployment
+ * block if later.
+ */
 export function startOf({ firstBlock }: LogContract, number: number): number {
   return Math.max(firstBlock, number - (number % SECTION_BLOCKS));
 }
@@ -31,8 +34,8 @@ export function endOf(number: number, blocks = SECTION_BLOCKS): number {
 }
 
 /**
- * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers a prefix of its
- * section. Eviction is first in, first out.
+ * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers its section
+ * from the start, without gaps. Eviction is first in, first out.
  */
 export class LogCache {
   private readonly sections = new Recent<string, Page & { readonly bytes: number }>(
@@ -40,7 +43,10 @@ export class LogCache {
     ({ bytes }) => bytes,
   );
 
-  /** Returns the contract's cached logs from block `first` on, within one cache section; undefined on a cache miss. */
+  /**
+   * Returns the contract's cached logs from block `first` on, at most to the end of its 65,536-block section; undefined
+   * on a cache miss.
+   */
   from(contract: LogContract, first: number): Page | undefined {
     const section = this.sections.get(keyOf(contract, first));
     return section && section.last >= first
@@ -48,7 +54,10 @@ export class LogCache {
       : undefined;
   }
 
-  /** Caches the page's logs in `range`, but only where they start a cache section or extend one without a gap. */
+  /**
+   * Caches an eth_getLogs result for `range`. Each 65,536-block section of the cache is filled from its start, so logs
+   * that would leave a gap are skipped.
+   */
   add(contract: LogContract, range: Range, page: Page): void {
     for (let first = range.first; first <= range.last; first = endOf(first) + 1) {
       const key = keyOf(contract, first);

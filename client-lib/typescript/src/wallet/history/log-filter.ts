@@ -7,7 +7,9 @@ import { addressOf, fieldsOf, hashOf, isAbsent, listOf, optional, requireAtMost 
 
 const MAX_TOPICS = 4;
 
-/** The criteria of eth_getLogs or eth_newFilter. They are private user data, and are matched locally. */
+/**
+ * The criteria of eth_getLogs or eth_newFilter. They could identify the user, so logs are matched against them locally.
+ */
 export class LogFilter {
   readonly from: BlockName;
   readonly to: BlockName;

@@ -12,7 +12,10 @@ const MAX_BLOCKS = 1 << 20;
 export const MAX_PAGES = 1 << 15;
 /** After a timeout or an unclassified error, eth_getLogs is retried with a smaller range, down to this many blocks. */
 const MIN_GUESSED_BLOCKS = 1024;
-/** After an eth_getLogs timeout, the halved block range is further divided by this, since each timeout costs 30 s. */
+/**
+ * A failed eth_getLogs is retried with half the block range. After a timeout, the range is also divided by this, since
+ * each further timeout would cost 30 s.
+ */
 const TIMEOUT_DIVISOR = 16;
 /**
  * The eth_getLogs block range may double after a page with fewer logs than this: a quarter of most providers' limit.
@@ -22,8 +25,8 @@ const FEW_LOGS = 2500;
 const TRUNCATION_MULTIPLE = 1000;
 
 /**
- * Pages through one contract's logs with eth_getLogs. Pages end at multiples of a power of two, and their size adapts
- * to the RPC provider's limits and to the number of logs. Calls must not overlap.
+ * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two, whose size
+ * adapts to the RPC provider's limits and to the number of logs. Calls must not overlap.
  */
 export class LogPages {
   private blocks = MAX_BLOCKS;
@@ -72,7 +75,10 @@ export class LogPages {
     }
   }
 
-  /** Resets the learned eth_getLogs range limit after a failure: it may have been an outage, or may since be raised. */
+  /**
+   * Forgets the eth_getLogs range limit inferred from the RPC provider's errors: an outage may have caused them, or the
+   * provider may raise its limit.
+   */
   private resetLimits(): void {
     this.allowedBlocks = this.blocks = MAX_BLOCKS;
   }

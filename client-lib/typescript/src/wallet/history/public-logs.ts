@@ -30,18 +30,18 @@ interface Search {
 }
 
 /**
- * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts that the
- * user has opted in. The provider sees only the address and coarse block ranges; topics and exact bounds are applied
- * locally.
+ * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts where the
+ * user has allowed that. The provider sees only the address and coarse block ranges; topics and exact bounds are
+ * applied locally.
  */
 export class PublicLogs {
   private readonly cache = new LogCache();
-  /** Serializes fetches of log pages, so that a concurrent retry of a request finds the page in the cache. */
+  /** Allows one eth_getLogs call at a time, so that a concurrent request for the same logs finds them in the cache. */
   private readonly fetching = new Turns(1);
   private readonly pages: ReadonlyMap<LogContract, LogPages>;
   /**
-   * The last timeout of the RPC provider. It also fails the log queries queued behind it, so that retries do not pile
-   * up.
+   * The RPC provider's last eth_getLogs timeout. Requests that were queued at the time fail with it too, so that the
+   * wallet's retries do not pile up.
    */
   private lastTimeout: Error | undefined;
 
@@ -54,8 +54,8 @@ export class PublicLogs {
   }
 
   /**
-   * Returns whether to answer a query with unverified logs: it names only contracts that the user has opted in, and
-   * reaches further back than verified blocks are searched.
+   * Returns whether to answer eth_getLogs with the RPC provider's unverified logs: the user has allowed that for all of
+   * the filter's contracts, and the range is too long or too old to search in verified blocks.
    */
   shouldAnswer(filter: LogFilter, range: Range, latest: Block): boolean {
     const { size } = filter.addresses;
@@ -63,7 +63,10 @@ export class PublicLogs {
     return size > 0 && this.contractsOf(filter).length === size && reach > this.limits.searchBlocks;
   }
 
-  /** Answers eth_getLogs by fetching all logs of the filter's contracts, and only then matching the topics locally. */
+  /**
+   * Answers eth_getLogs by fetching all logs of the filter's contracts, and matching the topics locally to hide them
+   * from the RPC provider.
+   */
   async logs(filter: LogFilter, range: Range, latest: Block): Promise<Json[]> {
     this.cache.forgetIfBeyond(latest.number);
     const lastCacheable = Math.floor((latest.number - MIN_DEPTH) / ALIGNED) * ALIGNED - 1;
@@ -94,7 +97,8 @@ export class PublicLogs {
             this.cache.from(contract, rest.first) ??
             this.sharingTimeouts(search, () => this.fetch(search, contract, rest, end)),
         ));
-      // Reject a query whose logs exceed the cache: retries resume from the cache, so they could never complete it.
+      // Reject a request whose logs do not fit in the cache. A timed-out request resumes from the cache when it is
+      // retried, so this one might never complete.
       search.bytes += bytesOfLogs(between(page, at, end));
       if (search.bytes > MAX_CACHE_BYTES) {
         throw tooMany(MAX_CACHE_BYTES);

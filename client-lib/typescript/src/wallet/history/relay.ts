@@ -7,7 +7,7 @@ import type { SentStore } from './sent-store.js';
 /** Matches the errors of geth, reth, Nethermind and Besu for a transaction that is already in their mempool. */
 const IN_POOL = /already ?known|\bknown transaction/i;
 
-/** Submits the user's transactions, and records them for later receipt and nonce queries. */
+/** Submits the user's transactions, and records them to answer later requests for receipts and pending nonces. */
 export class Relay {
   /** @param latestNumber returns the latest block number, if known; must be quick and never throw */
   constructor(
@@ -49,7 +49,10 @@ export class Relay {
     return hash;
   }
 
-  /** Forwards eth_sendTransaction to the signing wallet, and records the hash, which is all that it returns. */
+  /**
+   * Forwards eth_sendTransaction to the signing wallet, and records only the transaction hash, since that wallet does
+   * not return the signed transaction.
+   */
   async send(params: readonly unknown[]): Promise<unknown> {
     const sentAt = this.latestNumber();
     const hash: unknown = await this.node.request({ method: 'eth_sendTransaction', params });

@@ -16,8 +16,8 @@ import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-tran
  */
 const LOOKBACK_BLOCKS = 2;
 /**
- * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep, and the
- * wallet prefetches blocks for longer than this after a receipt query.
+ * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep. The
+ * wallet keeps prefetching blocks for longer than this after a receipt request, so it sees these confirmations.
  */
 const SETTLED_DEPTH = 32;
 const MAX_WAIT_MILLIS = 25_000;
@@ -78,8 +78,8 @@ export class SentSearch {
 
   /** Searches from the block at which a transaction was sent up to the latest one. */
   private async searchOwn(hash: Hex): Promise<SentTransaction | undefined> {
-    // Read the head only after the previous search has ended: against an older head, its progress would look like a
-    // reorg.
+    // Read the chain head only after the previous search for this transaction has ended. That search may get past a
+    // head read earlier, which would then look like a reorg.
     const latest = await this.blocks.names.head.latest();
     const known = this.sent.find(hash);
     if (known === undefined) {
@@ -110,8 +110,9 @@ export class SentSearch {
   }
 
   /**
-   * Searches only the cached blocks for a sent transaction, because cover traffic forbids fetching the older ones that
-   * were missed. Without a match, throws and records no progress.
+   * Searches the cached blocks for a sent transaction when some blocks since its sending are missing. Fetching those
+   * would reveal the user activity that constant-rate cover traffic hides. Without a match, throws and records no
+   * progress.
    */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {

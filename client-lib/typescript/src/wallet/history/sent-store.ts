@@ -9,14 +9,17 @@ import { isRecent, type SentTransaction } from './sent-transaction.js';
  */
 const MAX_TRANSACTIONS = 256;
 /**
- * Size limit, in transaction hashes, of the blocks stored with the user's transactions: about 20 mainnet blocks. The
- * oldest blocks are dropped first.
+ * Each of the user's mined transactions is stored with its block. This caps the total number of transaction hashes in
+ * those blocks (about 20 mainnet blocks); the oldest blocks are dropped first.
  */
 const MAX_KEPT_HASHES = 8192;
-/** The storage cost of a block's header fields, as an equivalent number of transaction hashes. */
+/** The size of stored blocks is measured in transaction hashes. A block's header counts as this many. */
 const HEADER_HASHES = 64;
 
-/** Stores the transactions that the user has sent, in storage that survives a page reload. Holds private user data. */
+/**
+ * Stores the transactions that the user has sent, in storage that survives a page reload. Holds data that could
+ * identify the user.
+ */
 export class SentStore {
   private text = '';
   private parsed: readonly SentTransaction[] = [];
@@ -52,8 +55,8 @@ export class SentStore {
   }
 
   /**
-   * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
-   * transactions and is too deep for a reorg. Makes no network request.
+   * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
+   * user's transactions, and is too deep for a reorg. Makes no network request.
    */
   settledBlock(hash: Hex): Json | undefined {
     return this.all().find(({ isSettled, outcome }) => isSettled && outcome?.block?.hash === hash)?.outcome?.block;

@@ -31,10 +31,16 @@ export function outcomeOf(receipts: BlockReceipts, index: number): Outcome {
   };
 }
 
-/** A transaction that the user has sent, and the progress of the search for it on chain. Holds private user data. */
+/**
+ * A transaction that the user has sent, and the progress of the search for it on chain. Holds data that could identify
+ * the user.
+ */
 export interface SentTransaction {
   readonly hash: Hex;
-  /** The pending transaction in JSON-RPC form; undefined after eth_sendTransaction, which returns only the hash. */
+  /**
+   * The pending transaction in JSON-RPC form; undefined if it was sent with eth_sendTransaction, which returns only the
+   * hash.
+   */
   readonly pending?: Json | undefined;
   /** Submission order: among transactions with the same sender and nonce, the highest replaces the others. */
   readonly sequence: number;

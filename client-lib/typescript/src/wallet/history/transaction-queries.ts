@@ -14,7 +14,7 @@ const MAX_AWAITED = 4096;
 
 /** Finds transactions and receipts by hash: at any age if this wallet sent them, otherwise only in recent blocks. */
 export class TransactionQueries {
-  /** Transaction hashes for which eth_getTransactionReceipt has found nothing. Private user data. */
+  /** Transaction hashes for which eth_getTransactionReceipt has found nothing. They could identify the user. */
   private readonly awaited = new Recent<Hex, true>(MAX_AWAITED);
   private readonly search: SentSearch;
 
@@ -42,8 +42,8 @@ export class TransactionQueries {
   /** Answers eth_getTransactionByHash. */
   async transaction(hash: Hex): Promise<Json | null> {
     const outcome = await this.find(hash);
-    // A caller that has already polled for the receipt awaits a transaction sent elsewhere, and reads null as "not
-    // mined yet". Other callers get an error.
+    // An unknown hash is an error, since the transaction may be older than the searched blocks. But if its receipt was
+    // polled before, the caller is waiting for it to be mined, so answer null.
     if (outcome === undefined && !this.awaited.get(hash)) {
       throw this.notFound();
     }
@@ -73,8 +73,8 @@ export class TransactionQueries {
     const own = await this.own(hash, latest);
     let outcome = own?.outcome;
     if (outcome === undefined && own !== undefined && store.areFromParties) {
-      // The transaction may have been mined before we submitted it. Check only cached blocks: fetching more would tell
-      // the PIR servers that the wallet awaits a receipt.
+      // The transaction may have been broadcast elsewhere and mined before we submitted it. Check only cached blocks:
+      // fetching more would tell the PIR servers that the wallet awaits a receipt.
       outcome = outcomeIn(store.parties.cached(), hash, ({ header }) => names.chain.descendsFrom(latest, header));
     } else if (outcome === undefined && !(own !== undefined && isRecentlyAccepted(own, latest))) {
       outcome = await this.searchRecentBlocks(hash, latest);
@@ -107,8 +107,8 @@ export class TransactionQueries {
     const last = store.areFromParties ? store.firstOfSuffix(latest) - 1 : latest.number;
     const searched = { first: this.searchedFrom(latest), last };
     for (const block of store.findCached(hash)) {
-      // Use a cached match only if it is older than the search range. That range is scanned below regardless of the
-      // cache.
+      // Use a cached block with this transaction only if it is older than `searched`. The loop below scans that range
+      // whether or not the cache has a match.
       if (block.number < searched.first && (await names.chain.header(latest, block.number)).hash === block.hash) {
         return outcomeIn([await store.blockWithReceipts(latest, block.number)], hash);
       }
@@ -163,9 +163,9 @@ function outcomeIn(
 }
 
 /**
- * Returns whether the user's transaction was accepted so recently that only new blocks are searched for it. Otherwise
- * older blocks are searched too, since it may have been mined before we submitted it. By then, continued prefetching
- * has already shown the RPC provider that it has not appeared.
+ * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. If so, only
+ * blocks since then are searched. Later, earlier blocks are searched too, in case it was already mined when submitted.
+ * That leaks nothing new: the continued block fetches have shown the RPC provider that it is pending.
  */
 function isRecentlyAccepted({ isAccepted, sentAt }: SentTransaction, latest: Block): boolean {
   const since = around(latest.number, latest.number).first - ALIGNED;

@@ -20,8 +20,8 @@ import org.morphogen.server.ethereum.HeaderFields;
  * that Ethereum has used is a candidate.
  *
  * @param stated the current blob schedule, if both PIR servers report the same one
- * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has
- *     configured no trusted header source
+ * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has no light
+ *     client or own node, and so trusts the PIR servers anyway
  */
 public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> stated, boolean trustsParties) {
     static final long GAS_PER_BLOB = 1 << 17;
@@ -31,7 +31,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     private static final BlobSchedule BPO1 = new BlobSchedule(10, 15, 8_346_193);
     private static final BlobSchedule BPO2 = new BlobSchedule(14, 21, 11_684_671);
 
-    /** The execution gas whose price is a blob's reserve price (EIP-7918). */
+    /** A blob's reserve price is this much execution gas times the base fee (EIP-7918). */
     private static final long BLOB_BASE_COST = 1 << 13;
 
     /** Fork activation times of mainnet, Sepolia and Hoodi, by chain id. */
@@ -46,24 +46,27 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     /** Activation times, in Unix seconds, of the forks that changed blob pricing without adding a header field. */
     private record ForkTimes(long osaka, long bpo1, long bpo2) {}
 
-    /** Uses only the built-in blob schedules, ignoring any that the PIR servers report. */
+    /** Uses only the blob schedules of known forks, ignoring any that the PIR servers report. */
     BlobPrices(long chainId) {
         this(chainId, Optional::empty, false);
     }
 
-    /** Returns the block's blob base fee; empty if the candidate blob schedules give different fees. */
+    /** Returns the block's blob base fee; empty if the block's fork is uncertain and affects the fee. */
     Optional<BigInteger> of(BlockHeader header) {
         return of(header, List.of());
     }
 
-    /** Returns the next block's blob base fee, assuming no fork; empty if the candidate blob schedules disagree. */
+    /**
+     * Returns the next block's blob base fee, assuming that no fork activates; empty if the current fork is uncertain
+     * and affects the fee.
+     */
     Optional<BigInteger> after(BlockHeader header) {
         return has(header, "excessBlobGas")
                 ? ifSchedulesAgree(header, schedule -> price(nextExcess(header, schedule), schedule))
                 : Optional.of(BigInteger.ZERO);
     }
 
-    /** Returns blobGasUsed divided by the block's blob gas limit; empty if the candidate blob schedules disagree. */
+    /** Returns blobGasUsed divided by the block's blob gas limit; empty if that limit is unknown on this chain. */
     Optional<Double> usedRatio(BlockHeader header) {
         double used =
                 HeaderJson.number(header, "blobGasUsed").orElse(BigInteger.ZERO).doubleValue();
@@ -102,8 +105,8 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the block's blob base fee, using the fees that an RPC provider reported to choose among the candidate
-     * blob schedules. The result is empty if no candidate matches (as after an unknown fork), or several fees remain.
+     * Returns the block's blob base fee. If its fork is uncertain, the fees that an RPC provider reported select among
+     * the possible ones. Returns no fee unless exactly one matches; after an unknown fork, none may.
      */
     Optional<BigInteger> of(BlockHeader header, List<JsonNode> sent) {
         List<BigInteger> matching = candidatePrices(header).stream()
@@ -127,7 +130,7 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
                 .shiftLeft(1);
     }
 
-    /** Returns the block's distinct blob base fees under all candidate blob schedules. Before Cancun the fee is 0. */
+    /** Returns the block's possible blob base fees: several if its fork is uncertain. Before Cancun the fee is 0. */
     private List<BigInteger> candidatePrices(BlockHeader header) {
         return HeaderJson.number(header, "excessBlobGas")
                 .map(excess -> schedules(header).stream()
@@ -137,7 +140,10 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
                 .orElse(List.of(BigInteger.ZERO));
     }
 
-    /** Returns the blob schedules that may apply to a block, from the known forks and the PIR servers' report. */
+    /**
+     * Returns the blob schedules that may apply to a block, out of those of known forks and the one that the PIR
+     * servers report.
+     */
     private List<BlobSchedule> schedules(BlockHeader header) {
         List<BlobSchedule> known = knownSchedules(header);
         return stated.get()
@@ -158,8 +164,8 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the built-in blob schedules that may apply to a block. The fork is inferred from the header's fields
-     * before its timestamp, because devnets reuse mainnet's chain id with other fork times.
+     * Returns the built-in blob schedules that may apply to a block. In inferring the fork, the header's set of fields
+     * takes precedence over its timestamp, because devnets reuse mainnet's chain id with other fork times.
      */
     private List<BlobSchedule> knownSchedules(BlockHeader header) {
         ForkTimes forks = FORK_TIMES.get(chainId);

@@ -13,7 +13,7 @@ import org.morphogen.hash.Bytes32;
 /**
  * Caches blocks from the upstream RPC provider, in aligned ranges of 64. Only whole ranges are evicted, since
  * refetching part of one would reveal which part the user wants. Recent ranges are never evicted: refetching one when a
- * transaction is found in it would reveal that moment. Thread-safe.
+ * transaction is found in it would show the provider when the user's transaction was mined. Thread-safe.
  */
 final class BlockCache {
     /** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */
@@ -25,15 +25,15 @@ final class BlockCache {
 
     private record Entry(VerifiedBlock block, Optional<BlockReceipts> receipts, long bytes) {}
 
-    /** Cached block ranges, keyed by their first block number, in insertion order. */
+    /** Cached ranges of 64 blocks, keyed by their first block number, in insertion order. */
     private final Map<Long, Recent<Bytes32, Entry>> ranges = new LinkedHashMap<>();
 
     private final int maxOldRanges;
     private final LongPredicate isRecent;
 
     /**
-     * @param searchBlocks number of consecutive blocks that the cache should hold at once, at any alignment and while
-     *     the head advances
+     * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache is
+     *     sized to hold them all, even if they are unaligned and the chain head advances
      */
     BlockCache(int searchBlocks, LongPredicate isRecent) {
         this.maxOldRanges = Math.ceilDiv(searchBlocks, BlockRange.ALIGNED) + 2;

@@ -9,16 +9,19 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Receipts of
- * recent blocks are retried by a timer, not by the wallet's polling: polling stops when a transaction is found, which
- * would reveal its block. Thread-safe.
+ * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Failed fetches
+ * of recent receipts are retried by a timer. If the wallet's receipt polling drove the retries, they would stop once
+ * its transaction is found, and so reveal the block. Thread-safe.
  */
 final class BlockFetcher<T> {
-    /** Maximum number of attempts at a failing block (about a minute), unless every new block is being prefetched. */
+    /**
+     * The retry timer gives up on a block after this many failed fetches (about a minute), except while new blocks are
+     * being prefetched for a pending transaction or a log filter.
+     */
     private static final int MAX_ATTEMPTS = 7;
 
     private static final long MAX_DELAY_MILLIS = 60_000;
-    /** If the timer's retry of a failed fetch is overdue by this long, a wallet request may retry the fetch itself. */
+    /** A timer normally retries failed fetches. Once it is this late, a JSON-RPC request may trigger the retry. */
     private static final long OVERDUE_MILLIS = 30_000;
 
     private static final long PERMANENT_FAILURE_BACKOFF_MILLIS = 600_000;
@@ -34,7 +37,7 @@ final class BlockFetcher<T> {
     private final Recent<Bytes32, Failure> failures = new Recent<>(MAX_FAILURES);
 
     /**
-     * @param hasRetryTimer whether the owner calls {@link #retry} periodically
+     * @param hasRetryTimer whether a timer calls {@link #retry} to repeat failed fetches
      * @param cached looks up the cached result of an earlier fetch
      */
     BlockFetcher(

@@ -44,7 +44,10 @@ public final class BlockReceipts {
         }
     }
 
-    /** Only blob transactions count: some execution clients report a blobGasPrice of 0 for the other types. */
+    /**
+     * Collects the blobGasPrice of blob transactions' receipts only: some execution clients report a blobGasPrice of 0
+     * for the other types.
+     */
     private static List<JsonNode> statedPrices(VerifiedBlock block, JsonNode sent) {
         return IntStream.range(0, block.transactions().size())
                 .filter(i ->

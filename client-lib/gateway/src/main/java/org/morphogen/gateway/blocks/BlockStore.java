@@ -17,7 +17,8 @@ import org.morphogen.trie.AccountLeaf;
  */
 public final class BlockStore {
     /**
-     * Number of blocks at the chain head that may be fetched singly: every wallet wants them, so that reveals nothing.
+     * This many of the newest blocks may be fetched one by one, since every wallet wants them. Older ones are fetched
+     * in ranges of 64, to hide from the RPC provider which one the user wants.
      */
     private static final int SINGLY_FETCHED_BLOCKS = 4;
 
@@ -27,7 +28,8 @@ public final class BlockStore {
     private final BlockFetcher<VerifiedBlock> bodies;
     private final BlockFetcher<BlockReceipts> receipts;
     /**
-     * Transaction hashes by block hash. Entries outlive the cached blocks, so a repeated search need not refetch them.
+     * Transaction hashes by block hash. Entries outlive the cached blocks, so searching them for a transaction again
+     * needs no download.
      */
     private final Recent<Bytes32, Index> indexes;
 
@@ -66,14 +68,17 @@ public final class BlockStore {
         return inRange(newest, new BlockRange(number, number), bodies).getFirst();
     }
 
-    /** Fetches one block without hiding it in a 64-block range. Only for blocks that reveal nothing about the user. */
+    /**
+     * Fetches just this block, not the 64-block range that would hide it from the RPC provider. Only for blocks that
+     * reveal nothing about the user, such as {@code latest}.
+     */
     public VerifiedBlock single(BlockHeader header) throws InterruptedException {
         return bodies.get(header);
     }
 
     /**
-     * Fetches one block and its receipts without hiding it in a 64-block range. Only for blocks that reveal nothing
-     * about the user, such as {@code latest}.
+     * Fetches just this block and its receipts, not the 64-block range that would hide it from the RPC provider. Only
+     * for blocks that reveal nothing about the user, such as {@code latest}.
      */
     public BlockReceipts singleWithReceipts(BlockHeader header) throws InterruptedException {
         return receipts.get(header);
@@ -106,7 +111,10 @@ public final class BlockStore {
         receipts.retry(isFollowing);
     }
 
-    /** Returns canonical blocks with their receipts, oldest first. {@code wanted} must not cross a multiple of 64. */
+    /**
+     * Returns canonical blocks with their receipts, oldest first. {@code wanted} must lie within one aligned 64-block
+     * range, the unit in which blocks are fetched.
+     */
     public List<BlockReceipts> withReceipts(BlockInfo newest, BlockRange wanted) throws InterruptedException {
         upstream.setNewest(newest);
         return inRange(newest, wanted, receipts);
@@ -131,9 +139,10 @@ public final class BlockStore {
     }
 
     /**
-     * Fetches the wanted blocks, hiding older ones in their aligned 64-block range. A transient failure of any block
-     * fails the whole range: if only failures of the wanted block caused a retry, the RPC provider could identify it by
-     * withholding blocks. A permanent failure causes no retry, so it affects only its own block.
+     * Fetches the wanted blocks and, unless they are the newest few, the rest of their 64-block range as decoys. A
+     * transient failure of any block fails the whole range: if only failures of the wanted block caused a retry, the
+     * RPC provider could identify it by withholding blocks. A permanent failure causes no retry, so it affects only its
+     * own block.
      */
     private <T> List<Outcome<T>> outcomes(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher)
             throws InterruptedException {
@@ -182,7 +191,7 @@ public final class BlockStore {
 
     /**
      * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in {@code range}.
-     * The range must not cross a multiple of 64.
+     * They must lie within one aligned 64-block range, the unit in which blocks are fetched.
      */
     public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction)
             throws InterruptedException {

@@ -10,8 +10,8 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
- * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers.
- * Thread-safe.
+ * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers, not on
+ * what the user looks for in the blocks. Thread-safe.
  */
 public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<BlockStore> upstream) {
     public boolean areFromParties() {
@@ -23,13 +23,17 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return areFromParties() && parties.isInReach(latest, number);
     }
 
-    /** Returns whether this block and all newer ones are prefetched from the PIR servers regardless of any request. */
+    /**
+     * Returns whether this block and all newer ones are prefetched ("followed") from the PIR servers, so that using
+     * them causes no extra traffic.
+     */
     public boolean isFollowed(BlockInfo latest, long number) {
         return areFromParties() && Math.max(0, number) >= parties.followedFrom(latest);
     }
 
     /**
-     * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+     * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the
+     * PIR servers.
      */
     public long firstOfSuffix(BlockInfo latest) {
         return parties.firstOfSuffix(latest);
@@ -69,8 +73,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns a block requested by a tag such as {@code finalized}. A tag reveals nothing about the user, so the fetch
-     * need not be hidden in a range of blocks.
+     * Returns a block requested by a tag such as {@code finalized}. A tag reveals nothing about the user, so the block
+     * may be fetched alone, without its neighbours as decoys.
      */
     public VerifiedBlock tagged(BlockInfo latest, BlockHeader header) throws InterruptedException {
         long number = header.block().number();
@@ -88,7 +92,10 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return withReceipts(latest, new BlockRange(number, number)).getFirst();
     }
 
-    /** Returns canonical blocks with their receipts, oldest first. {@code wanted} must not cross a multiple of 64. */
+    /**
+     * Returns canonical blocks with their receipts, oldest first. {@code wanted} must lie within one aligned 64-block
+     * range, the unit in which blocks are fetched.
+     */
     public List<BlockReceipts> withReceipts(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         return isFromParties(latest, wanted.first())
                 ? parties.get(latest, wanted)
@@ -96,8 +103,9 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns all recent blocks that may be fetched from the PIR servers, oldest first. A search by hash always fetches
-     * all of them, so that the traffic does not reveal where the match is.
+     * Returns the chain suffix, oldest first: all recent blocks that the wallet may download from the PIR servers. A
+     * search for a block or transaction hash always fetches all of them, so that the traffic does not reveal where the
+     * match is.
      */
     public List<BlockReceipts> suffix(BlockInfo latest) throws InterruptedException {
         return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()));
@@ -105,7 +113,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /**
      * Returns the blocks in which to search for a transaction that the user sent: from the PIR servers if they still
-     * store them, else from the RPC provider. {@code wanted} must not cross a multiple of 64.
+     * store them, else from the RPC provider. {@code wanted} must lie within one aligned 64-block range, the unit in
+     * which blocks are fetched.
      */
     public List<VerifiedBlock> blocksSinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         if (tryFetchOlderHeaders(latest, wanted.first())) {
@@ -132,8 +141,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns a canonical header during the search for a transaction that the user sent, which may reach further back
-     * in the PIR servers' history than other requests.
+     * Returns a canonical header for the search for a transaction that the user sent. Only that search may fetch
+     * headers more than 256 blocks old from the PIR servers.
      */
     public BlockHeader headerSinceSent(BlockInfo latest, long number) throws InterruptedException {
         var _ = tryFetchOlderHeaders(latest, number);
@@ -141,8 +150,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * If the block is older than those normally fetched from the PIR servers, but they still store it, fetches the
-     * headers back to the start of its 64-block range and returns true.
+     * Returns whether the PIR servers must supply this block from their older history, beyond the recent blocks that
+     * the wallet caches. If so, first fetches the headers back to the start of its 64-block range.
      */
     private boolean tryFetchOlderHeaders(BlockInfo latest, long number) {
         long first = BlockRange.around(number, number).first();
@@ -158,7 +167,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
 
     /**
      * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in {@code range}.
-     * The range must not cross a multiple of 64.
+     * They must lie within one aligned 64-block range, the unit in which blocks are fetched.
      */
     public Optional<BlockInfo> find(BlockInfo latest, BlockRange range, Bytes32 transaction)
             throws InterruptedException {
@@ -173,7 +182,7 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
         return upstream.map(store -> store.findCached(transaction)).orElse(List.of());
     }
 
-    /** Returns the cached blocks from the PIR servers, canonical or not. Makes no network request. */
+    /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */
     public List<BlockReceipts> cached() {
         return parties.cached();
     }

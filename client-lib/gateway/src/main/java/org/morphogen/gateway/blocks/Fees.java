@@ -95,8 +95,8 @@ public final class Fees {
     }
 
     /**
-     * Adds baseFeePerBlobGas and blobGasUsedRatio to an eth_feeHistory result. An array with an unknown value is
-     * omitted.
+     * Adds baseFeePerBlobGas and blobGasUsedRatio to an eth_feeHistory result. Each array is omitted unless it can be
+     * computed for all blocks.
      */
     private void addBlobs(ObjectNode history, List<BlockHeader> headers) {
         List<Optional<BigInteger>> prices = Stream.concat(

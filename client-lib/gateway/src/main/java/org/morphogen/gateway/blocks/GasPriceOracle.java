@@ -15,7 +15,7 @@ final class GasPriceOracle {
     private static final int SAMPLES_PER_BLOCK = 3;
     private static final int PERCENTILE = 60;
     private static final BigInteger MIN_SAMPLED_TIP = BigInteger.TWO;
-    /** The priority fee assumed for a block with no usable sample: geth's minimum for inclusion, in wei. */
+    /** The priority fee assumed for a block with no transaction to sample: geth's minimum for inclusion, in wei. */
     private static final BigInteger DEFAULT_TIP = BigInteger.valueOf(1_000_000);
 
     private static final BigInteger MAX_TIP = BigInteger.valueOf(500_000_000_000L);

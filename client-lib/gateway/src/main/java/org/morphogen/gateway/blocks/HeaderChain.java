@@ -16,17 +16,26 @@ import org.morphogen.snapshot.BlockInfo;
  * from the PIR servers, older ones from the upstream RPC provider. Thread-safe.
  */
 public final class HeaderChain {
-    /** Header cache size: the PIR servers' whole history, plus room for blocks that arrive while it is traversed. */
+    /** Header cache size: all blocks that the PIR servers store, plus room for new ones that arrive during a search. */
     private static final int MAX_HEADERS = PartyHistory.MAX_BLOCKS + 2048;
 
     private static final int MAX_NUMBERS = 1 << 16;
-    /** Maximum number of cached skip pointers, each jumping 64 blocks back: a year and a half of mainnet. */
+    /**
+     * Maximum number of cached skip pointers (from a block's hash to the hash 64 blocks earlier). They span a year and
+     * a half of mainnet.
+     */
     private static final int MAX_SKIPS = 1 << 16;
-    /** Blocks up to this depth are verified by walking parent hashes, without asking the trusted header source. */
+    /**
+     * Blocks up to this far behind the head are verified by following parent hashes from the head. For older ones, the
+     * user's light client or own node is asked for a nearby block hash (an anchor) to start from.
+     */
     private static final int MAX_UNANCHORED_DEPTH = 4 * BlockRange.ALIGNED;
 
     private final Recent<Bytes32, BlockHeader> headers = new Recent<>(MAX_HEADERS);
-    /** Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, to shorten repeated walks. */
+    /**
+     * Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, so that following parent hashes
+     * again is faster.
+     */
     private final Recent<Bytes32, Bytes32> skips = new Recent<>(MAX_SKIPS);
 
     /** Block numbers by hash. Entries outlive the cached headers, so a search by block hash need not be repeated. */
@@ -49,8 +58,8 @@ public final class HeaderChain {
     }
 
     /**
-     * @param hasCoverTraffic whether constant-rate cover traffic is on. Requests then get only prefetched headers and
-     *     blocks, and never trigger a fetch
+     * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC
+     *     requests get only prefetched headers and blocks, since a fetch on demand would reveal activity
      */
     public HeaderChain(
             Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors, boolean hasCoverTraffic) {
@@ -60,7 +69,10 @@ public final class HeaderChain {
         this.anchors = anchors;
     }
 
-    /** Returns whether constant-rate cover traffic is on. Requests then get only prefetched headers and blocks. */
+    /**
+     * Returns whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC requests get only
+     * prefetched headers and blocks, since a fetch on demand would reveal activity.
+     */
     public boolean hasCoverTraffic() {
         return hasCoverTraffic;
     }
@@ -81,7 +93,10 @@ public final class HeaderChain {
                 .flatMap(Optional::stream);
     }
 
-    /** Returns whether cached headers prove that the second block is {@code later} itself or one of its ancestors. */
+    /**
+     * Returns whether cached headers prove that the second block is either {@code later} itself or one of its
+     * ancestors.
+     */
     public boolean descendsFrom(BlockInfo later, BlockInfo earlier) {
         return cachedAncestry(later.hash())
                 .takeWhile(header -> header.block().number() >= earlier.number())
@@ -134,8 +149,8 @@ public final class HeaderChain {
     }
 
     /**
-     * Returns whether a block can be verified: it is at most {@code maxBlocks} deep, or the trusted header source knows
-     * the hash of a close descendant.
+     * Returns whether a block can be verified: it is at most {@code maxBlocks} behind the head, or the user's light
+     * client or own node supplies a trusted hash within 64 blocks after it.
      */
     public boolean reaches(BlockInfo newest, long number, long maxBlocks) throws InterruptedException {
         return newest.number() - number <= maxBlocks || anchor(newest, number).isPresent();
@@ -202,7 +217,10 @@ public final class HeaderChain {
         return anchors.hashOf(end).map(hash -> new Link(end, hash));
     }
 
-    /** Returns the error for a block that is not cached while cover traffic is on, which forbids fetching on demand. */
+    /**
+     * Returns the error for an uncached block when the wallet sends constant-rate cover traffic. Fetching the block on
+     * demand would reveal the user activity that this traffic hides.
+     */
     public static RpcError notCachedError(String what) {
         return RpcError.failed(
                 what + " With --cover, no block is fetched for a request: the cached ones are those since 20 before the"

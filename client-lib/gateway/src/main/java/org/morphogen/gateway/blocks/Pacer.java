@@ -25,10 +25,12 @@ final class Pacer {
     private static final long SECOND_MILLIS = 1000;
     private static final long MAX_OWN_PAUSE_MILLIS = 30_000;
     private static final long MAX_PAUSE_MILLIS = 120_000;
-    /** Interval at which request timeouts are checked during a rate-limit backoff. */
+    /**
+     * While backing off from the RPC provider's rate limit, wake up this often to time out delayed JSON-RPC requests.
+     */
     private static final long MAX_SLEEP_MILLIS = 500;
 
-    /** Cap on the delay between calls after the first rate-limit error, which may be a fluke. */
+    /** Cap on the gap between RPC calls after the first rate-limit error, so that a one-off error slows them little. */
     private static final double MAX_FIRST_GAP_MILLIS = 100;
 
     private static final double MAX_GAP_MILLIS = 4000;
@@ -38,9 +40,9 @@ final class Pacer {
 
     /** The priority of a call to the upstream RPC provider, highest first. */
     enum Rank {
-        /** Calls for fee data and for blocks near the chain head. */
+        /** RPC calls for fee data and for blocks near the chain head. */
         URGENT,
-        /** Calls for blocks that are recent enough to be prefetched: the last 64 to 127. */
+        /** RPC calls for recent blocks: the last 64, extended back to a multiple of 64. */
         RECENT,
         OLD
     }
@@ -66,7 +68,7 @@ final class Pacer {
     private final ReentrantLock lock = new ReentrantLock();
     private final NavigableSet<Turn> queue =
             new TreeSet<>(Comparator.<Turn, Rank>comparing(turn -> turn.rank).thenComparingLong(turn -> turn.sequence));
-    /** Start times of the last second's calls that were not rate-limited, for estimating the allowed rate. */
+    /** Start times of the RPC calls that the provider accepted in the last second, for estimating its rate limit. */
     private final Deque<Long> acceptedStarts = new ArrayDeque<>();
 
     private int running;
@@ -155,7 +157,8 @@ final class Pacer {
 
     private void start(Turn turn) {
         if (mustSlow) {
-            // Measure the accepted rate after the backoff, when the calls in flight at the rate-limit error have ended.
+            // Estimate the provider's rate limit from the calls that it accepted just before its rate-limit error. Do
+            // so only now, after the backoff, when their responses have arrived.
             long count = acceptedStarts.stream()
                     .filter(at -> at > refusedAt - SECOND_MILLIS)
                     .count();
@@ -172,8 +175,8 @@ final class Pacer {
     }
 
     /**
-     * Returns the current delay between calls, in milliseconds. It decays over time, since another user of the RPC
-     * provider may have triggered the rate limit.
+     * Returns the minimum gap between RPC calls, in milliseconds. It decays over time, since the rate limiting may have
+     * been temporary, caused by another user of the provider.
      */
     private double gap() {
         return gapMillis / Math.pow(2, (now() - gapSetAt) / GAP_HALF_LIFE_MILLIS);
@@ -206,7 +209,7 @@ final class Pacer {
             running--;
             queue.add(turn);
             long pause = Math.min(retryAfterMillis, MAX_PAUSE_MILLIS);
-            // Rate-limit errors of calls that were in flight together raise the backoff only once.
+            // If several concurrent RPC calls hit the rate limit, increase the backoff only for the first.
             if (turn.pausesAtStart == pauses) {
                 pauses++;
                 refusedAt = now();
@@ -239,7 +242,7 @@ final class Pacer {
         }
     }
 
-    /** Fails all queued and future calls. */
+    /** Fails all queued and future calls to the RPC provider. */
     void close() {
         lock.lock();
         try {

@@ -23,21 +23,25 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is
- * active, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N
- * blocks, where N depends only on the request. Failed fetches are retried by a timer, never by a request, so a server
- * that corrupts a block cannot see who needs it. With cover traffic on, requests get only prefetched blocks.
- * Thread-safe.
+ * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is in
+ * use, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N blocks,
+ * where N does not depend on where a match is found. Failed fetches are retried by a timer, never by a JSON-RPC
+ * request, so a server that corrupts a block cannot see who needs it. With constant-rate cover traffic, nothing is
+ * fetched on demand. Thread-safe.
  */
 public final class PartyBlocks {
-    /** Minimum number of blocks to prefetch: the latest one, plus the gas price oracle's sample. */
+    /** Minimum number of blocks to prefetch: as many as the gas price oracle samples, plus one. */
     private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
     /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
     static final int MAX_SUFFIX = 256;
-    /** Number of recent blocks to cache until a request needs more. Enough for one eth_getFilterChanges response. */
+    /**
+     * Initial number of recent blocks to cache: as many as one eth_getFilterChanges response covers. The cache grows if
+     * the user asks for older blocks.
+     */
     private static final int MIN_CACHED_BLOCKS = 128;
     /**
-     * Extra blocks to retain, because a request's {@code latest} may lag the head while it is pinned for PIR lookups.
+     * Extra old blocks to keep cached, because the wallet's {@code latest} does not advance during PIR lookups, and so
+     * may lag the chain head.
      */
     private static final int EVICTION_SLACK_BLOCKS = 8;
 
@@ -53,14 +57,14 @@ public final class PartyBlocks {
 
     private final Map<Bytes32, BlockReceipts> blocks = new HashMap<>();
     private final Map<Bytes32, Attempt> attempts = new HashMap<>();
-    /** Caches the last range of old blocks that was searched for a transaction that the user sent. */
+    /** Caches the old blocks most recently downloaded to search for one of the user's transactions. */
     private final Recent<Bytes32, BlockReceipts> searched = new Recent<>(BlockRange.ALIGNED);
 
-    /** The lowest block number wanted for prefetching since the wallet last became active. */
+    /** The block number at which prefetching starts. Reset when the wallet goes idle. */
     private long first = Long.MAX_VALUE;
 
     private int retainedBlocks = MIN_CACHED_BLOCKS;
-    /** The oldest block number in the prefetch window, as of the window's last update. */
+    /** The number of the oldest block in the range that is currently prefetched ("followed"). */
     private long oldestFollowed = Long.MAX_VALUE;
     /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
     private OptionalLong headersDue = OptionalLong.empty();
@@ -84,7 +88,10 @@ public final class PartyBlocks {
         this.reach = reach(searchBlocks);
     }
 
-    /** Returns the maximum number of recent blocks that a request may fetch from the PIR servers. */
+    /**
+     * Returns the maximum number of recent blocks that may be downloaded from the PIR servers to answer a JSON-RPC
+     * request.
+     */
     public static int reach(int searchBlocks) {
         return Math.clamp(searchBlocks, MIN_FOLLOWED_BLOCKS, MAX_SUFFIX);
     }
@@ -99,8 +106,8 @@ public final class PartyBlocks {
 
     /**
      * Starts prefetching new blocks and retrying failed ones; the future completes when that is done. One thread calls
-     * this periodically while the wallet is active. It never waits for a block: a wallet request could then be the
-     * first to fetch the next block, which the PIR servers would notice.
+     * this periodically while the wallet is in use. It never waits for a download: if prefetching fell behind, a
+     * JSON-RPC request would trigger the next one, and so reveal user activity to the PIR servers.
      */
     public CompletableFuture<Void> follow(BlockInfo latest) throws InterruptedException {
         if (headersDue.stream().anyMatch(due -> clock.nanos() - due < 0)) {
@@ -117,19 +124,23 @@ public final class PartyBlocks {
         return startFetches(headers, true);
     }
 
-    /** Resets the prefetch window because the wallet is idle. Blocks produced while it is idle are not backfilled. */
+    /**
+     * Resets the range of blocks to prefetch, because the wallet is idle. Blocks produced while it is idle are not
+     * backfilled.
+     */
     public synchronized void stopFollowing() {
         first = Long.MAX_VALUE;
     }
 
-    /** Returns the number of the oldest block that is prefetched regardless of any request. */
+    /** Returns the number of the oldest block that is prefetched ("followed"), whether or not the user needs it. */
     synchronized long followedFrom(BlockInfo latest) {
         return chain.hasCoverTraffic() ? oldestFollowed : windowStart(latest);
     }
 
     /**
-     * Makes the blocks that {@link #followedFrom} reports at this head part of the prefetch window. Call it before
-     * relying on them: if the head moved first, reading them would cause a fetch that the PIR servers could notice.
+     * Fixes the start of the range of prefetched blocks (the window) as of {@code latest}. Call it before relying on
+     * those blocks: a new head could otherwise shift the range, and reading a block left outside it would cause a
+     * download that reveals user activity to the PIR servers.
      */
     public synchronized void anchorWindow(BlockInfo latest) {
         if (!chain.hasCoverTraffic()) {
@@ -149,7 +160,8 @@ public final class PartyBlocks {
     }
 
     /**
-     * Returns the first block of the longest chain suffix (the last N blocks) that may be fetched from the PIR servers.
+     * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the
+     * PIR servers.
      */
     synchronized long firstOfSuffix(BlockInfo latest) {
         return Math.max(chain.hasCoverTraffic() ? oldestFollowed : 0, latest.number() - reach + 1);
@@ -168,7 +180,7 @@ public final class PartyBlocks {
         }
     }
 
-    /** Returns whether a block is prefetched, or recent enough for a request to fetch it from the PIR servers. */
+    /** Returns whether a block is prefetched, or recent enough to download from the PIR servers on demand. */
     boolean isInReach(BlockInfo latest, long number) {
         return (!chain.hasCoverTraffic() && latest.number() - number < reach) || number >= followedFrom(latest);
     }
@@ -189,8 +201,8 @@ public final class PartyBlocks {
     }
 
     /**
-     * Extends the prefetch window to include block {@code number}, rounding up to 64, 128 or 256 blocks to hide which
-     * one is wanted. Returns the window's first block.
+     * Extends the range of prefetched blocks back to block {@code number}, rounding up to 64, 128 or 256 blocks to hide
+     * which one is wanted. Returns the range's first block number.
      */
     private synchronized long widenTo(BlockInfo latest, long number) {
         if (number < followedFrom(latest)) {
@@ -211,7 +223,7 @@ public final class PartyBlocks {
         return Optional.ofNullable(blocks.get(header.block().hash()));
     }
 
-    /** Returns the cached blocks from the PIR servers, canonical or not. Makes no network request. */
+    /** Returns the blocks already downloaded from the PIR servers, canonical or not. Makes no network request. */
     synchronized List<BlockReceipts> cached() {
         return List.copyOf(blocks.values());
     }
@@ -278,8 +290,8 @@ public final class PartyBlocks {
     }
 
     /**
-     * Fetches blocks that are too old for the prefetch window, to find a transaction that was pending when the wallet
-     * went idle. The PIR servers learn the aligned 64-block range that contains {@code wanted}.
+     * Fetches blocks older than the cached recent ones, to find a transaction that was pending when the wallet went
+     * idle. The PIR servers learn the aligned 64-block range that contains {@code wanted}.
      */
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));

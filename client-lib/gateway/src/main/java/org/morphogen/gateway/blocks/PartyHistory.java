@@ -5,7 +5,9 @@ import java.util.function.BiPredicate;
 import org.morphogen.client.proof.BlockHeader;
 import org.morphogen.client.proof.StatedChain;
 
-/** Recent headers, blocks and receipts, which the two PIR servers (parties) serve as plain downloads. */
+/**
+ * Recent headers, blocks and receipts, which the two PIR servers (parties) serve as ordinary downloads, without PIR.
+ */
 public interface PartyHistory {
     /** Number of recent blocks for which the PIR servers store headers, bodies and receipts. */
     int MAX_BLOCKS = 8192;

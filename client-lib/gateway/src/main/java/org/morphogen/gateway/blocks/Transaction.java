@@ -95,7 +95,7 @@ public final class Transaction {
         return raw.length > 0 && raw[0] > 0 ? raw[0] : 0;
     }
 
-    /** Returns the RLP of a transaction or a receipt, without the type before it (EIP-2718). */
+    /** Returns the RLP of a transaction or a receipt, without its leading type byte (EIP-2718). */
     static byte[] untyped(byte[] raw) {
         return typeOf(raw) == 0 ? raw : Arrays.copyOfRange(raw, 1, raw.length);
     }

@@ -59,8 +59,8 @@ public final class Upstream {
         JsonNode call(String method, Object... parameters);
 
         /**
-         * Makes a JSON-RPC call and applies {@code reader} to the result. An implementation with a memory budget
-         * charges the response to it until {@code reader} returns.
+         * Makes a JSON-RPC call and applies {@code reader} to the result. If the implementation limits memory use, the
+         * response counts against that limit until {@code reader} returns.
          *
          * @param expectedBytes maximum size of an honest response, if that may exceed the default limit; else 0
          */
@@ -102,14 +102,17 @@ public final class Upstream {
         return pacer.now();
     }
 
-    /** Records the chain head. Calls for blocks near it get priority, and wait if the RPC provider lacks the block. */
+    /**
+     * Records the chain head. Fetches of blocks near it get priority, and are retried if the RPC provider does not have
+     * the block yet.
+     */
     public void setNewest(BlockInfo block) {
         newest.set(block.number());
     }
 
     /**
-     * Returns whether a block is recent enough to be prefetched: its aligned 64-block range overlaps the last 64
-     * blocks, or lies just ahead of them.
+     * Returns whether a block is recent: it lies in the aligned 64-block range that contains {@code head - 63}, or in
+     * one of the next two.
      */
     boolean isRecent(long number) {
         long range = Math.floorDiv(number, BlockRange.ALIGNED);
@@ -136,12 +139,15 @@ public final class Upstream {
         return pacer.hasRunningCalls();
     }
 
-    /** Makes a JSON-RPC call at the highest priority. The result is unverified: the caller must check it. */
+    /**
+     * Calls the RPC provider, at the rate limiter's highest priority. The result is unverified: the caller must check
+     * it.
+     */
     public JsonNode call(String method, Object... parameters) throws InterruptedException {
         return read(Function.identity(), Call.of(Pacer.Rank.URGENT, method, parameters));
     }
 
-    /** Calls eth_getLogs at the lowest priority, and applies {@code reader} to the unverified result. */
+    /** Calls eth_getLogs at the rate limiter's lowest priority, and applies {@code reader} to the unverified result. */
     public <T> T logs(Function<JsonNode, T> reader, Map<String, String> filter) throws InterruptedException {
         return read(reader, Call.of(Pacer.Rank.OLD, "eth_getLogs", new TreeMap<>(filter)));
     }
@@ -189,8 +195,8 @@ public final class Upstream {
             try {
                 return known.isPresent() ? known : read(HeaderJson::parse, call).map(one -> headers.add(number, one));
             } catch (RpcError e) {
-                // One pruned header must not fail the whole range. A caller that needs it refetches it by hash, and
-                // gets the error then.
+                // One pruned header must not fail the fetch of a whole block range. A caller that needs it refetches it
+                // by hash, and gets the error then.
                 if (UpstreamFailure.PRUNED.caused(e)) {
                     return Optional.empty();
                 }
@@ -308,7 +314,7 @@ public final class Upstream {
         }
     }
 
-    /** Fails all queued and future calls. */
+    /** Fails all queued and future calls to the RPC provider. */
     public void close() {
         pacer.close();
     }

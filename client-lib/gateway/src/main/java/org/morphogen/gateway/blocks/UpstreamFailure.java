@@ -30,8 +30,8 @@ public enum UpstreamFailure {
     /** Key in {@link MorphogenException#facts}: the Retry-After header, in milliseconds. */
     public static final String RETRY_AFTER = "retryAfterMillis";
     /**
-     * Key in {@link MorphogenException#facts}: the name of this enum's constant, such as TIMEOUT, if no response was
-     * read.
+     * Key in {@link MorphogenException#facts}: the kind of failure, such as TIMEOUT, if there is no HTTP response to
+     * classify.
      */
     public static final String KIND = "kind";
     /** Key in {@link MorphogenException#facts}: present if the request has certainly not left this machine. */
@@ -84,7 +84,8 @@ public enum UpstreamFailure {
         } else if (status.equals("413")) {
             return TOO_LARGE;
         } else if (code.equals("-32005")) {
-            // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so guess by the method.
+            // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so assume size for
+            // eth_getLogs and rate for other methods.
             return isSearch ? TOO_LARGE : RATE_LIMIT;
         } else if (code.matches("-32601|-32004|4200")
                 || METHOD_WORDS.matcher(words).find()) {
@@ -107,8 +108,8 @@ public enum UpstreamFailure {
     }
 
     /**
-     * Returns whether an error is of this kind. It is recognized by the advice that ends its message, so no kind's
-     * advice may be a suffix of another's.
+     * Returns whether this kind of failure caused the error. Each kind ends its error messages with its own advice to
+     * the user, so no advice text may be a suffix of another.
      */
     public boolean caused(RpcError error) {
         return error.text().endsWith(advice);

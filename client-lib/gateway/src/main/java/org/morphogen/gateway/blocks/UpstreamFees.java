@@ -27,7 +27,7 @@ record UpstreamFees(Upstream upstream) {
 
     /**
      * Answers eth_gasPrice, with at least the base fee of {@code latest}. An RPC provider that is a block ahead may
-     * suggest less, which would make local gas estimates fail.
+     * suggest less, and the local EVM would reject that price in eth_estimateGas.
      */
     BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_gasPrice"))
@@ -68,7 +68,8 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its header.
+     * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its block's
+     * header.
      */
     private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
         if (!sent.hasNonNull("baseFeePerBlobGas")) {

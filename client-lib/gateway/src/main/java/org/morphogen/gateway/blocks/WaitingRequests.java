@@ -8,11 +8,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks wallet requests that wait for the upstream RPC provider. A request that the rate limit delays too long times
- * out, but its work continues in the background, so that a retry makes progress. Thread-safe.
+ * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request that the rate limit delays
+ * too long times out, but its work continues in the background, so that a retry makes progress. Thread-safe.
  */
 public final class WaitingRequests {
-    /** Timeout of a rate-limited request: below the 30 s after which most wallets give up. */
+    /**
+     * How long a JSON-RPC request may wait for the RPC provider's rate limit: less than the 30 s after which most
+     * wallets give up.
+     */
     static final long MAX_WAIT_MILLIS = 24_000;
 
     private static final long MAX_BACKGROUND_MILLIS = 120_000;
@@ -21,10 +24,14 @@ public final class WaitingRequests {
     private record Wait(long since, CompletableFuture<?> work, CompletableFuture<Boolean> isInTime) {}
 
     /**
-     * The result of waiting for a request's task. If {@code isInTime} is false, the task continues in the background.
+     * The result of waiting for the work that answers a JSON-RPC request. If {@code isInTime} is false, the wait has
+     * timed out, and the work continues in the background.
      */
     public record Outcome<T>(CompletableFuture<T> work, boolean isInTime) {
-        /** Returns the task's result or rethrows its exception. Throws a rate-limit error if the wait has timed out. */
+        /**
+         * Returns the JSON-RPC request's result or rethrows its exception. Throws a rate-limit error if the wait has
+         * timed out.
+         */
         public T get() throws InterruptedException {
             if (!isInTime) {
                 throw Upstream.rateLimitTimeout();
@@ -43,14 +50,14 @@ public final class WaitingRequests {
     }
 
     /**
-     * Starts or rejoins a request's task, and waits until it finishes or times out behind the RPC provider's rate
-     * limit.
+     * Waits for the work that answers a JSON-RPC request, which {@code begin} starts or finds already running. The wait
+     * times out if the RPC provider's rate limit delays the work too long.
      */
     public <T> Outcome<T> await(Supplier<CompletableFuture<T>> begin) throws InterruptedException {
         CompletableFuture<T> work;
         CompletableFuture<Boolean> isInTime;
         Wait wait;
-        // Start and register the task atomically, so that a rate-limit backoff cannot miss it when checking timeouts.
+        // Start the work and add it to `waits` atomically, so that a concurrent timeout check cannot miss it.
         synchronized (this) {
             long since = millis.getAsLong();
             work = begin.get();
@@ -73,7 +80,10 @@ public final class WaitingRequests {
         }
     }
 
-    /** Times out the requests that have waited too long. Called only while the rate limiter is delaying calls. */
+    /**
+     * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. Called only while calls
+     * are delayed by its rate limit.
+     */
     synchronized void expire() {
         inBackground.removeIf(CompletableFuture::isDone);
         for (Wait wait : List.copyOf(waits)) {
@@ -85,8 +95,8 @@ public final class WaitingRequests {
     }
 
     /**
-     * Returns whether to cancel the background tasks of timed-out requests: there are too many, or the wallet has
-     * stopped retrying.
+     * Returns whether to cancel the fetches that continue in the background for timed-out JSON-RPC requests: true if
+     * there are too many, or the wallet has stopped retrying those requests.
      */
     synchronized boolean shouldCancelBackgroundWork() {
         return hasBackgroundWork()

@@ -18,17 +18,24 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Tracks the wallet's {@code latest} block: the newest that both PIR servers (parties) have and every trusted header
- * source confirms. During a burst of PIR lookups, {@code latest} is pinned ("held"), and requests for it wait for
- * nothing that a server controls. Otherwise the next burst's block or length would reveal at which point of this burst
- * a call finished. With cover traffic on, it is always pinned. Thread-safe.
+ * Tracks the wallet's {@code latest} block: the newest that both PIR servers (parties) have and that the user's light
+ * client or own node, if any, confirms.
+ *
+ * <p>PIR lookups are sent in padded bursts, which hide when each JSON-RPC request finishes. During a burst,
+ * {@code latest} is pinned ("held"), and resolving it never waits for a server. Otherwise a server could release new
+ * blocks one by one, and infer from the next burst's block or length when the previous request finished. With
+ * constant-rate cover traffic, {@code latest} is always pinned. Thread-safe.
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
-    /** How long after startup requests wait for the first head block. A light client needs time to install and sync. */
+    /**
+     * How long JSON-RPC requests wait for the first head block after startup. A light client needs time to install and
+     * sync.
+     */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(50);
     /**
-     * Blocks by which the trusted header source may lag the PIR servers without a warning. Light clients lag by 1 or 2.
+     * Number of blocks by which the user's light client or own node may lag the PIR servers without a warning. Light
+     * clients lag by 1 or 2.
      */
     private static final int USUAL_LAG = 5;
 
@@ -45,9 +52,9 @@ public final class ChainHead {
             new HeadPoller.Result(Optional.empty(), 0, Optional.of("The gateway has no block yet."));
     private Optional<Head> lastGood = Optional.empty();
     private Optional<Head> held = Optional.empty();
-    /** The head block, if any, that a trusted header source says is not canonical, with the error message. */
+    /** Our head block, with an error message, if the user's light client or own node says that it is not canonical. */
     private Map<BlockInfo, String> conflict = Map.of();
-    /** While no head block is known, requests wait for one until this deadline, and then fail. */
+    /** While no head block is known, JSON-RPC requests wait for one until this deadline, and then fail. */
     private Instant waitUntil;
 
     public ChainHead(
@@ -72,8 +79,9 @@ public final class ChainHead {
     }
 
     /**
-     * Asks the trusted header sources for their height, and whether our head is still canonical. Runs on its own timer
-     * thread, because the PIR servers can stall {@link #poll}, which also does not recheck a pinned head.
+     * Asks the user's light client or own node for its latest block number, and whether our head is still canonical.
+     * Runs on its own timer thread, because the PIR servers can stall {@link #poll}, and polling does not recheck an
+     * older block to which {@code latest} is pinned.
      */
     public void checkSources() throws InterruptedException {
         Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
@@ -83,7 +91,7 @@ public final class ChainHead {
         } catch (HeaderTrust.Conflict e) {
             recordConflict(newest.orElseThrow(), String.valueOf(e.getMessage()));
         } catch (RpcError e) {
-            // An unreachable header source is ignored here, because poll() reports it.
+            // A failure to reach the user's light client or own node is ignored here, because poll() reports it.
         }
     }
 
@@ -102,7 +110,10 @@ public final class ChainHead {
         }
     }
 
-    /** Returns an error message if a trusted header source says that this head's newest block is not canonical. */
+    /**
+     * Returns an error message if the user's light client or own node says that this head's newest block is not
+     * canonical.
+     */
     synchronized Optional<String> conflictReason(Head head) {
         return Optional.ofNullable(conflict.get(head.newest()));
     }
@@ -119,14 +130,14 @@ public final class ChainHead {
     }
 
     /**
-     * Pins {@code latest} until {@link #release}. It uses the last successfully polled head, so a PIR server cannot
-     * prevent the pinning by failing a poll.
+     * Keeps the {@code latest} block from advancing until {@link #release}. It uses the last successfully polled head,
+     * so a PIR server cannot prevent this by making a poll fail.
      */
     public synchronized void hold() {
         held = lastGood;
     }
 
-    /** Pins {@code latest} to the given head until {@link #release}. */
+    /** Keeps the {@code latest} block tag at the given head until {@link #release}. */
     public synchronized void hold(Head head) {
         held = Optional.of(head);
         notifyAll();
@@ -137,27 +148,30 @@ public final class ChainHead {
         notifyAll();
     }
 
-    /** Returns the latest block from the last poll, even if requests are pinned to an older one. Never blocks. */
+    /**
+     * Returns the latest block from the last poll of the chain head, even if the {@code latest} tag is pinned ("held")
+     * at an older one. Never blocks.
+     */
     public synchronized Optional<BlockInfo> unheld() {
         return live.head().map(Head::latest);
     }
 
-    /** Returns the head that the last poll has found. Never waits. */
+    /** Returns the chain head found by the last poll of the PIR servers. Never waits. */
     public synchronized Optional<Head> found() {
         return live.head();
     }
 
     /**
-     * Returns the head that requests see: the pinned one, else the last polled one. With cover traffic on, only a
-     * pinned head counts, so the result is empty until that traffic starts.
+     * Returns the chain head for JSON-RPC requests: the one pinned ("held") for PIR lookups, else the last polled one.
+     * Constant-rate cover traffic always pins a head, so in that mode the result is empty until it starts.
      */
     private Optional<Head> current() {
         return hasCoverTraffic ? held : held.or(live::head);
     }
 
     /**
-     * Returns whether cover traffic may stay pinned to {@code head} despite a newer one: its block must still be
-     * served, canonical and fresh.
+     * Returns whether the constant-rate PIR lookups (cover traffic) may keep reading state at {@code head} although a
+     * newer head exists. Its block must be canonical, not stale, and still served by the PIR servers.
      */
     public synchronized boolean mayStay(Head head, Head newest) {
         return newest.window().contains(head.latest())
@@ -167,9 +181,9 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the head at which to repeat a burst of PIR lookups, if headers show that {@code block} is reorged out or
-     * too old. A PIR server's claim is not enough: by counting the bursts that follow, it would learn whether a call
-     * was still pending.
+     * Returns the head at which to redo the PIR lookups made at {@code block}, if headers show that this block is
+     * reorged out or too old. A PIR server's claim is not enough: it could fake a reorg, and learn from the traffic
+     * that follows whether a JSON-RPC request was still unanswered.
      */
     public synchronized Optional<Head> replacementOf(BlockInfo block) {
         return live.head()
@@ -195,7 +209,7 @@ public final class ChainHead {
         return last.get().latest();
     }
 
-    /** Returns the block that requests see as {@code latest}, if any, without checking its age. Never blocks. */
+    /** Returns the block to which the {@code latest} tag resolves, if any, without checking its age. Never blocks. */
     public synchronized Optional<BlockInfo> last() {
         return current().map(Head::latest);
     }
@@ -208,8 +222,9 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the latest block for a state read. If the block is stale but pinned by running PIR lookups, the error is
-     * returned with it instead of thrown, so that failing early does not change the traffic.
+     * Returns the latest block for a state read. A stale block normally throws. While PIR lookups are in progress, the
+     * error is returned for the caller to throw after its own lookups, since the servers would notice if it skipped
+     * them.
      */
     synchronized ChosenBlock latestToRead() throws InterruptedException {
         Head head = await(_ -> true);
@@ -223,8 +238,8 @@ public final class ChainHead {
     }
 
     /**
-     * Waits until the window of blocks with readable state satisfies the predicate, or the timeout expires, and returns
-     * the head. Throws if no head is known.
+     * Waits until the list of blocks whose state the PIR servers serve (the window) satisfies the predicate, or the
+     * timeout expires, and returns the head. Throws if no head is known.
      */
     synchronized Head await(Predicate<List<BlockInfo>> wanted) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -263,7 +278,9 @@ public final class ChainHead {
                 .or(() -> freshness.staleness(head, clock.instant()));
     }
 
-    /** Returns a warning if the trusted header source lags the PIR servers by at least {@code blocks} blocks. */
+    /**
+     * Returns a warning if the user's light client or own node lags the PIR servers by at least {@code blocks} blocks.
+     */
     private Optional<String> sourceLag(int blocks) {
         return live.head()
                 .map(head -> head.newest().number())
@@ -274,7 +291,8 @@ public final class ChainHead {
     }
 
     /**
-     * Returns messages about current problems with the chain head, keyed by a topic that is stable while each lasts.
+     * Returns messages about current problems with the chain head, keyed by topic. A problem keeps its key even if its
+     * message changes.
      */
     public SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = trust.problems();

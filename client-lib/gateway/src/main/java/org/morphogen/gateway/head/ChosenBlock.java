@@ -5,7 +5,7 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The block at which a request reads state.
+ * The block at which a JSON-RPC request reads state.
  *
  * @param staleness if the block is stale, the error to throw after the request has made its PIR lookups. If the request
  *     failed at once, a PIR server could let the block go stale, and tell from the number of lookups whether the

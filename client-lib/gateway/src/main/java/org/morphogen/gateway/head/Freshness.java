@@ -5,21 +5,21 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides whether a block is fresh enough to serve as {@code latest}, by its age and its lag behind the trusted header
- * source. Thread-safe.
+ * Decides whether a block is fresh enough to serve as {@code latest}, by its age and its lag behind the user's light
+ * client or own node. Thread-safe.
  */
 record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
     /**
-     * Maximum number of blocks by which {@code latest} may lag a trusted header source. That source, in turn, must lag
-     * the PIR servers by less than this.
+     * Maximum number of blocks by which {@code latest} may lag the user's light client or own node before it is stale.
+     * It is also stale if that client lags the PIR servers by this many.
      */
     static final int MAX_LAG = 8;
     /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
     static final int STATE_WINDOW_BLOCKS = 32;
 
     /**
-     * Cover traffic pins {@code latest} for many of its send intervals (ticks), so it raises the limits on block age
-     * and lag.
+     * Relaxes the limits on block age and lag if the wallet sends PIR lookups at a constant rate (cover traffic),
+     * because {@code latest} then advances only once in 16 send intervals (ticks).
      */
     static Freshness of(HeaderTrust trust, HeadSettings settings) {
         Duration maxAge = settings.maxAge();
@@ -31,7 +31,10 @@ record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
                 .orElseGet(() -> new Freshness(trust, maxAge, MAX_LAG));
     }
 
-    /** Returns an error message if the head's latest block is too old, or too far behind the trusted header source. */
+    /**
+     * Returns an error message if the head's latest block is too old, or too far behind the user's light client or own
+     * node.
+     */
     Optional<String> staleness(Head head, Instant now) {
         long number = head.latest().number();
         long behind = trust.newestNumber() - number;

@@ -8,10 +8,10 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * A snapshot of the chain head as the wallet sees it.
  *
- * @param window the blocks whose state the PIR servers serve, oldest first. Every trusted header source has confirmed
- *     the last one
+ * @param window the blocks whose state the PIR servers serve, oldest first. The user's light client or own node, if
+ *     any, has confirmed the last one
  * @param latest the block in the window to which the {@code latest} tag resolves
- * @param time the timestamp of {@code latest}; empty if no trusted source provides it
+ * @param time the timestamp of {@code latest}; empty if it is not reliably known
  */
 public record Head(List<BlockInfo> window, BlockInfo latest, Optional<Instant> time) {
     public Head {
@@ -22,7 +22,7 @@ public record Head(List<BlockInfo> window, BlockInfo latest, Optional<Instant> t
         return window.getLast();
     }
 
-    /** Returns a copy with another window of readable blocks, and the same latest block. */
+    /** Returns a copy with the same latest block, but another list of blocks whose state the PIR servers serve. */
     Head within(List<BlockInfo> other) {
         return new Head(other, latest, time);
     }

@@ -15,20 +15,20 @@ public final class HeadChanges {
     private Optional<BlockInfo> known = Optional.empty();
 
     /**
-     * @param view selects the block to watch: {@link ChainHead#last} for the one that requests see, or
-     *     {@link ChainHead#unheld} for the newest one polled
+     * @param view selects the block to watch: {@link ChainHead#last} for the one to which the {@code latest} tag
+     *     resolves, or {@link ChainHead#unheld} for the newest one polled
      */
     public HeadChanges(ChainHead head, Function<ChainHead, Optional<BlockInfo>> view) {
         this.head = head;
         this.view = () -> view.apply(head);
     }
 
-    /** Waits a few seconds at most for the latest block to differ from the previous call's, and returns it. */
+    /** Waits up to a few seconds for a latest block other than the one last returned, and returns it. */
     public Optional<BlockInfo> await() throws InterruptedException {
         return await(MAX_WAIT);
     }
 
-    /** Waits up to {@code maxWait} for the latest block to differ from the previous call's, and returns it. */
+    /** Waits up to {@code maxWait} for a latest block other than the one last returned, and returns it. */
     public Optional<BlockInfo> await(Duration maxWait) throws InterruptedException {
         known = head.awaitOther(view, known, maxWait);
         return known;

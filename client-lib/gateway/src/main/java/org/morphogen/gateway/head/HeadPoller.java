@@ -15,15 +15,15 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Finds the chain head: gets the PIR servers' recent blocks and headers, and has every trusted header source confirm
- * them. Not thread-safe.
+ * Finds the chain head: gets the PIR servers' recent blocks and headers, and has the user's light client or own node
+ * confirm them. Not thread-safe.
  */
 final class HeadPoller {
     /** Interval at which the head is revalidated even if the PIR servers report no new block. */
     private static final Duration RECHECK = Duration.ofSeconds(4);
 
     private static final Duration RETRY = Duration.ofMillis(250);
-    /** Maximum number of blocks across which cached state is brought up to date by per-block state diffs. */
+    /** Maximum number of missed blocks whose state diffs the wallet applies to update its cached accounts and slots. */
     private static final int MAX_GAP = 64;
 
     private final Parties parties;
@@ -37,11 +37,14 @@ final class HeadPoller {
     private Instant due = Instant.MIN;
     private Instant headersDue = Instant.MIN;
     private long firstNumber = Long.MAX_VALUE;
-    /** The newest head found, even if --refresh still keeps {@code latest} at an older block. */
+    /**
+     * The newest chain head found. {@code latest} may be older, since the --refresh option limits how often it
+     * advances.
+     */
     private Optional<Head> found = Optional.empty();
 
     private Optional<Head> chosen = Optional.empty();
-    /** The time until which --refresh keeps {@code latest} from advancing. */
+    /** The earliest time at which {@code latest} normally advances again; the --refresh option sets the interval. */
     private Instant refreshDue = Instant.MIN;
 
     /**
@@ -67,7 +70,10 @@ final class HeadPoller {
         this.clock = clock;
     }
 
-    /** Polls for the chain head. Returns empty cheaply, unless the PIR servers have a new block or a recheck is due. */
+    /**
+     * Polls for the chain head. Returns empty without a network request if the PIR servers report no new block and no
+     * periodic recheck is due.
+     */
     Optional<Result> poll() throws InterruptedException {
         boolean isDue = !clock.instant().isBefore(due);
         if (checkedWindow.isEmpty() && !isDue) {
@@ -120,8 +126,8 @@ final class HeadPoller {
     }
 
     /**
-     * Fetches missing ancestor headers. Cached state is updated by an unbroken sequence of per-block state diffs, so a
-     * PIR server could otherwise force new lookups by omitting a block.
+     * Fetches missing ancestor headers. Updating the wallet's cached state takes every block's header and state diff,
+     * so a PIR server could otherwise invalidate the cache, and force new lookups, by omitting one block.
      */
     private void fetchAncestors(BlockInfo newest) {
         Optional<BlockHeader> child = chain.known(newest.hash());
@@ -149,8 +155,8 @@ final class HeadPoller {
         if (trust.hasSources()) {
             return confirmed.time();
         }
-        // Without a header, the block's time is only the PIR servers' claim, and one that stalls the head could fake
-        // it. So the time is never later than when we first saw the block.
+        // Without a header, the block's time is only the PIR servers' claim, which could make a stalled chain look
+        // fresh. So cap it at the time when we first saw the block.
         Instant seen = found.filter(before -> before.latest().equals(block))
                 .flatMap(Head::time)
                 .orElseGet(clock::instant);
@@ -169,8 +175,8 @@ final class HeadPoller {
     }
 
     /**
-     * Returns whether --refresh may keep the previous {@code latest} block: the interval has not expired, and the block
-     * is canonical and stays fresh until the next poll.
+     * Returns whether {@code latest} may stay at its block despite a newer one: the user's update interval (--refresh)
+     * has not expired, and the block is canonical and stays fresh until the next poll.
      */
     private boolean mayStay(Head before, Head newest) throws InterruptedException {
         Instant now = clock.instant();

@@ -8,16 +8,17 @@ import java.util.Optional;
  *
  * @param refresh how long {@code latest} stays at one block despite newer ones, unless it goes stale
  * @param maxAge the age beyond which the latest block is rejected as stale; zero for no limit
- * @param timeout how long a request waits for a block that is not available yet
- * @param trustsChangeLists whether to apply the PIR servers' unproven state diffs (change lists) even if a trusted
- *     header source is configured
- * @param cover the interval between batches of cover traffic; empty if that is off
+ * @param timeout how long a JSON-RPC request waits for a block that is not available yet
+ * @param trustsChangeLists whether to apply the PIR servers' unproven state diffs (change lists) even if the user has a
+ *     light client or own node, which cannot verify them
+ * @param cover the interval between the batches of PIR lookups sent as constant-rate cover traffic; empty if that is
+ *     off
  */
 public record HeadSettings(
         Duration refresh, Duration maxAge, Duration timeout, boolean trustsChangeLists, Optional<Duration> cover) {
     /**
-     * Number of consecutive cover-traffic batches (one per tick) that query the same block before {@code latest}
-     * advances.
+     * With cover traffic, the wallet sends one batch of PIR lookups per fixed interval (tick). {@code latest} advances
+     * once in this many ticks.
      */
     public static final int COVER_TICKS = 16;
 

@@ -17,16 +17,16 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Checks the PIR servers' blocks against the user's trusted header sources (execution clients or light clients), which
- * must all agree. Thread-safe.
+ * Checks the PIR servers' blocks against the sources of headers that the user trusts (light clients or own nodes),
+ * which must all agree. Thread-safe.
  */
 public final class HeaderTrust implements HeaderChain.Anchors {
     private final List<TrustedSource> sources;
     private final Map<TrustedSource, Long> newestNumbers = new ConcurrentHashMap<>();
 
     /**
-     * A trusted header source contradicts the PIR servers: they are on another fork, or lie. None of their blocks is
-     * used.
+     * Thrown when the user's light client or own node contradicts the PIR servers, which are thus on another fork, or
+     * lie. None of their blocks is used.
      */
     static final class Conflict extends Exception {
         @Serial
@@ -53,26 +53,34 @@ public final class HeaderTrust implements HeaderChain.Anchors {
                 : sources.stream().map(TrustedSource::name).collect(Collectors.joining(" and "));
     }
 
-    /** Returns warnings for the user about the header sources' trust assumptions, one sentence each. */
+    /**
+     * Returns warnings for the user about the trust assumptions of their light client or own node, one sentence each.
+     */
     public List<String> caveats() {
         return sources.stream().flatMap(source -> source.caveat().stream()).toList();
     }
 
-    /** Returns an error message for each unavailable header source, keyed by the source's name. */
+    /**
+     * Returns an error message for each source of headers (the user's light client or own node) that is unavailable,
+     * keyed by its name.
+     */
     SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = new LinkedHashMap<>();
         sources.forEach(source -> source.problem().ifPresent(why -> problems.put(source.name(), why)));
         return problems;
     }
 
-    /** Returns the highest head block number that the trusted header sources last reported; 0 if none has. */
+    /**
+     * Returns the highest head block number last reported by the user's light client or own node; 0 if there is none.
+     */
     long newestNumber() {
         return newestNumbers.values().stream().reduce(0L, Math::max);
     }
 
     /**
-     * Refreshes each trusted header source's height, and throws unless {@code block} is canonical for all of them. An
-     * unreachable source does not stop the others from being checked.
+     * Fetches the latest block number of each source of headers (the user's light client or own node), and throws
+     * unless {@code block} is canonical for all of them. An unreachable source does not stop the others from being
+     * checked.
      */
     void check(Optional<BlockInfo> block, HeaderChain chain) throws Conflict, InterruptedException {
         Optional<RpcError> failure = Optional.empty();
@@ -98,8 +106,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Truncates the PIR servers' window of blocks at the newest one that all trusted header sources have, and has them
-     * confirm it. Throws RpcError if a source is behind the whole window.
+     * Cuts off the PIR servers' recent blocks ({@code window}) after the newest one that the user's light client or own
+     * node has, and checks that block against it. Throws RpcError if it is behind all of these blocks.
      */
     Head confirmed(List<BlockInfo> window) throws Conflict, InterruptedException {
         Map<TrustedSource, TrustedSource.Block> heads = new LinkedHashMap<>();
@@ -127,8 +135,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Throws unless {@code block} is canonical: cached headers link it to the {@code confirmed} block, or else every
-     * trusted header source has it.
+     * Throws unless {@code block} is canonical: cached headers link it to the {@code confirmed} block, or else the
+     * user's light client or own node has it.
      */
     void requireAncestor(BlockInfo block, BlockInfo confirmed, HeaderChain chain)
             throws Conflict, InterruptedException {
@@ -156,8 +164,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Resolves a block tag at the first trusted header source. {@code safe} falls back to {@code finalized}, since
-     * Helios lacks it.
+     * Resolves a block tag by asking the user's light client or own node. {@code safe} falls back to {@code finalized},
+     * since the Helios light client does not support {@code safe}.
      */
     Optional<BlockInfo> tagged(BlockName.Tag tag) throws InterruptedException {
         Optional<TrustedSource.Block> block = sources.getFirst().block(tag.toString());
@@ -177,7 +185,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return Optional.empty();
     }
 
-    /** Returns the number of the block with this hash, if a trusted header source knows it. */
+    /** Returns the number of the block with this hash, if the user's light client or own node knows it. */
     public Optional<Long> numberOf(Bytes32 hash) {
         return sources.stream()
                 .flatMap(source -> source.numberOf(hash).stream())

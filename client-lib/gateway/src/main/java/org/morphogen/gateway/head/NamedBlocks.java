@@ -79,7 +79,8 @@ public record NamedBlocks(
 
     /**
      * Resolves a block tag to a number. Finality cannot be proved here, so {@code safe} and {@code finalized} are taken
-     * on trust: from the trusted header source, else from both PIR servers, else from the upstream RPC provider.
+     * on trust: from the user's light client or own node, else from both PIR servers, else from the upstream RPC
+     * provider.
      */
     public long number(BlockName.Tag tag, BlockInfo latest) throws InterruptedException {
         if (tag == BlockName.Tag.LATEST) {

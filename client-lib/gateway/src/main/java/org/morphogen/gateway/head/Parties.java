@@ -37,8 +37,8 @@ public interface Parties extends PartyHistory {
     ProvenWave wave(BlockInfo block, Wave wave);
 
     /**
-     * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for contracts configured as
-     * public.
+     * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for the configured list of
+     * well-known contracts, which are read regardless of what the user does.
      */
     PlainReader inTheClear(BlockInfo block);
 

@@ -21,7 +21,10 @@ import org.morphogen.snapshot.BlockInfo;
 public final class PartyConnection implements Parties, AutoCloseable {
     private final Supplier<MorphogenClient> connect;
     private volatile Optional<MorphogenClient> client = Optional.empty();
-    /** What the PIR servers reported at the last head poll, cached so that no wallet request waits for them. */
+    /**
+     * The chain metadata that the PIR servers reported at the last poll, cached so that no JSON-RPC request waits for
+     * them.
+     */
     private volatile StatedChain chain = StatedChain.NOTHING;
 
     private boolean isClosed;

@@ -10,42 +10,42 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A header source: an execution client or light client that the user trusts to say which blocks are canonical.
+ * A source of headers: an execution client or light client that the user trusts to say which blocks are canonical.
  * Thread-safe.
  */
 public interface TrustedSource {
-    /** A block as reported by a trusted header source, with its timestamp if provided. */
+    /** A block as reported by the user's light client or own node, with its timestamp if provided. */
     record Block(BlockInfo info, Optional<Instant> time) {}
 
-    /** Returns this header source's name, as a noun phrase for messages to the user. */
+    /** Returns the name of this light client or node, as a noun phrase for messages to the user. */
     String name();
 
     /**
-     * Fetches a block by tag or hex number; empty if this header source lacks it.
+     * Fetches a block by tag or hex number; empty if this light client or node lacks it.
      *
      * @throws RpcError if the source does not respond
      */
     Optional<Block> block(String name) throws InterruptedException;
 
-    /** Returns the number of the block with a hash; empty if the source does not know it, or cannot be asked by hash. */
+    /**
+     * Returns the number of the block with this hash; empty if this light client or node does not know it, or cannot be
+     * asked by hash.
+     */
     default Optional<Long> numberOf(Bytes32 hash) {
         return Optional.empty();
     }
 
-    /** Returns a warning for the user about this header source's trust assumptions, if it has any. */
+    /** Returns a warning for the user about the trust assumptions of this light client or node, if it has any. */
     default Optional<String> caveat() {
         return Optional.empty();
     }
 
-    /** Returns why this header source is unavailable, if that is known without a network request. */
+    /** Returns why this light client or node is unavailable, if that is known without a network request. */
     default Optional<String> problem() {
         return Optional.empty();
     }
 
-    /**
-     * Parses a header source's result of eth_getBlockByNumber for the tag or hex number {@code name}; empty if it is
-     * null.
-     */
+    /** Parses the result of eth_getBlockByNumber for the tag or hex number {@code name}; empty if it is null. */
     static Optional<Block> read(String name, JsonNode block) {
         if (block.isNull()) {
             return Optional.empty();

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Tracks whether the wallet is active: it has made a call in the last ten minutes. Prefetching of state diffs and of
- * blocks shares this one idle timeout, so the traffic does not reveal whether the user reads state or awaits a receipt.
- * Thread-safe.
+ * Tracks whether the wallet is in use: it has made a JSON-RPC request in the last ten minutes. While it is, both state
+ * diffs and blocks are prefetched. Separate idle timeouts for the two would show the servers whether the user reads
+ * state or awaits a receipt. Thread-safe.
  */
 public final class Usage {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
@@ -20,14 +20,15 @@ public final class Usage {
     private final AtomicLong period = new AtomicLong();
 
     /**
-     * @param hasCoverTraffic whether constant-rate cover traffic is on, in which case the wallet never counts as idle
+     * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. It then never counts
+     *     as idle, since the servers would see it stop prefetching blocks
      */
     public Usage(MonotonicClock clock, boolean hasCoverTraffic) {
         this.hasCoverTraffic = hasCoverTraffic;
         this.clock = clock;
     }
 
-    /** Records a call from the wallet, which restarts the idle timeout. */
+    /** Records a JSON-RPC request from the wallet, which restarts the idle timeout. */
     public synchronized void note() {
         if (!isInUse()) {
             period.incrementAndGet();
@@ -35,7 +36,7 @@ public final class Usage {
         lastNanos = OptionalLong.of(clock.nanos());
     }
 
-    /** Returns how many times the wallet has gone from idle to active. */
+    /** Returns a counter of activity periods, which increases whenever the wallet is used after being idle. */
     public long period() {
         return period.get();
     }

@@ -1,4 +1,4 @@
-/** Tracks the chain head, and checks it against the header sources that the user trusts. */
+/** Tracks the chain head, and checks it against the user's light client or own node. */
 @NullMarked
 package org.morphogen.gateway.head;
 

@@ -8,7 +8,7 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
  * filter is open. It then continues to the end of the next 64-block range, so the provider cannot see which block had
- * the match. One thread calls {@link #follow}; any may call {@link #keepFollowing}.
+ * the user's transaction or log. One thread calls {@link #follow}; any may call {@link #keepFollowing}.
  */
 public final class BlockFollower {
     private final BlockStore store;
@@ -27,7 +27,7 @@ public final class BlockFollower {
         until.accumulateAndGet(end, Math::max);
     }
 
-    /** Fetches the blocks produced since the last call, if prefetching is active. */
+    /** Prefetches new blocks while a transaction is pending or a log filter is open, and for some blocks afterwards. */
     public void follow(BlockInfo latest) throws InterruptedException {
         store.retry(latest, latest.number() <= until.get());
         long last = Math.min(latest.number(), until.get());

@@ -15,14 +15,14 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Answers JSON-RPC queries for blocks, block receipts and logs, up to the latest block. Thread-safe. */
+/** Answers JSON-RPC requests for blocks, block receipts and logs, up to the latest block. Thread-safe. */
 public record BlockQueries(
         NamedBlocks names, ChainBlocks store, SentStore sent, HistoryLimits limits, Optional<PublicLogs> publicLogs) {
     private static final int MAX_LOGS = 10_000;
 
     /**
      * A block parameter resolved to a canonical number. {@code taggedHeader} is set if the parameter was a tag, which
-     * reveals nothing about the user, so that the fetch need not be hidden in a range of blocks.
+     * reveals nothing about the user, so the block may be fetched alone, without its neighbours as decoys.
      */
     private record ResolvedBlock(BlockInfo latest, long number, Optional<BlockHeader> taggedHeader) {}
 
@@ -41,8 +41,8 @@ public record BlockQueries(
     }
 
     /**
-     * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
-     * transactions and is too deep for a reorg. Makes no network request.
+     * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
+     * user's transactions, and is too deep for a reorg. Makes no network request.
      */
     public Optional<JsonNode> ownBlock(Bytes32 hash) {
         return sent.settledBlock(hash);
@@ -89,7 +89,7 @@ public record BlockQueries(
         if (number.isEmpty()) {
             return notFound();
         }
-        // The limit on history depth does not apply to a block that contains one of the user's transactions.
+        // The configured limit on a block's age does not apply to a block that contains one of the user's transactions.
         if (own.isEmpty()) {
             requireReach(latest, number.get());
         }
@@ -112,8 +112,8 @@ public record BlockQueries(
                         .numberOf(hash)
                         .filter(one -> store.isFollowed(latest, one))
                         .isEmpty()) {
-            // Fetch the maximum number of recent blocks, so that the amount fetched does not reveal the wanted block's
-            // position.
+            // Download the whole range of recent blocks (the chain suffix): stopping at the wanted hash would reveal
+            // its block to the PIR servers.
             var _ = store.suffix(latest);
             if (store.upstream().isEmpty()) {
                 Optional<Long> number = names.chain().numberOf(hash);
@@ -145,7 +145,7 @@ public record BlockQueries(
         return names.chain().header(latest, number);
     }
 
-    /** Throws unless some server can supply this block, and its header can be verified within the history limit. */
+    /** Throws unless the PIR servers or the RPC provider can supply this block, and it is not too old to verify. */
     public void requireReach(BlockInfo latest, long number) throws InterruptedException {
         store.requireSource(latest, number);
         if (!names.chain().reaches(latest, number, limits.historyBlocks())) {

@@ -21,7 +21,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * The state of a JSON-RPC filter or subscription, which yields the blocks or logs that are new since its last poll.
- * Holds private user data. Thread-safe.
+ * Holds data that could identify the user. Thread-safe.
  */
 public final class Filter {
     /** Maximum number of blocks per filter poll, and the deepest reorg for which logs are reported as removed. */
@@ -42,7 +42,10 @@ public final class Filter {
 
     /** Produces what a filter reports for new blocks: their hashes, headers or matching logs. */
     interface Content {
-        /** Returns the filter's results for each of these consecutive blocks, which must not cross a multiple of 64. */
+        /**
+         * Returns the filter's results for each of these consecutive blocks, which must lie within one aligned 64-block
+         * range.
+         */
         List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
     }
 
@@ -77,7 +80,7 @@ public final class Filter {
         return Hex.of(new BigInteger(ID_BITS, RANDOM).setBit(ID_BITS));
     }
 
-    /** Creates a filter for new blocks, which reports {@code item} applied to each new header. */
+    /** Creates a filter for new blocks, which reports each as {@code item(header)}. */
     public static Filter ofHeaders(History history, Function<BlockHeader, JsonNode> item) throws InterruptedException {
         Content content = (_, headers) -> headers.stream()
                 .<Items>map(header -> () -> List.of(item.apply(header)))

@@ -15,8 +15,8 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The entry point for block, log, transaction and fee queries, which are answered from the blocks and receipts of the
- * PIR servers or an upstream RPC provider. Thread-safe.
+ * The entry point for JSON-RPC requests about blocks, logs, transactions and fees, which are answered from the blocks
+ * and receipts of the PIR servers or an upstream RPC provider. Thread-safe.
  */
 public final class History {
     private final BlockQueries blocks;
@@ -55,7 +55,7 @@ public final class History {
 
     /**
      * Returns this object, or rejects the JSON-RPC method if neither the PIR servers nor an RPC provider supply blocks.
-     * May wait for the first head, which shows whether the PIR servers do.
+     * At startup, waits for the PIR servers to report whether they do.
      */
     public History require(String method) throws InterruptedException {
         if (upstreamFollower.isEmpty() && !blocks.store().areFromParties()) {
@@ -71,8 +71,8 @@ public final class History {
     }
 
     /**
-     * Returns whether a filter last polled at block {@code number} can catch up. Also true if no server supplies
-     * blocks, since cached headers may be enough.
+     * Returns whether a filter last polled at block {@code number} can still get all later blocks. Also true if no
+     * server supplies block bodies, since a block filter needs only headers.
      */
     boolean canResumeAfter(BlockInfo latest, long number) {
         ChainBlocks store = blocks.store();
@@ -90,7 +90,7 @@ public final class History {
     }
 
     /**
-     * Starts prefetching new blocks from the PIR servers if the wallet is active; the future completes when that is
+     * Starts prefetching new blocks from the PIR servers if the wallet is in use; the future completes when that is
      * done. Call it periodically.
      */
     public CompletableFuture<Void> followParties(BlockInfo latest) throws InterruptedException {

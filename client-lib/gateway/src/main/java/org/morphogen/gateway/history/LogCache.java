@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
 
 /**
- * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers a prefix of its
- * section. Eviction is first in, first out. Thread-safe.
+ * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers its section
+ * from the start, without gaps. Eviction is first in, first out. Thread-safe.
  */
 final class LogCache {
     /**
-     * Log queries are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC
-     * provider does not learn their exact bounds.
+     * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream
+     * RPC provider does not learn their exact bounds.
      */
     static final long SECTION_BLOCKS = 1 << 16;
 
@@ -36,8 +36,8 @@ final class LogCache {
     private long bytes;
 
     /**
-     * Returns the first block of the cache section that contains {@code number}, or the contract's deployment block if
-     * later.
+     * Returns the first block of the aligned 65,536-block section that contains {@code number}, or the contract's
+     * deployment block if later.
      */
     static long startOf(LogContract contract, long number) {
         return Math.max(contract.firstBlock(), number - number % SECTION_BLOCKS);
@@ -48,7 +48,8 @@ final class LogCache {
     }
 
     /**
-     * Returns the contract's cached logs from block {@code first} on, within one cache section; empty on a cache miss.
+     * Returns the contract's cached logs from block {@code first} on, at most to the end of its 65,536-block section;
+     * empty on a cache miss.
      */
     synchronized Optional<Page> from(LogContract contract, long first) {
         return Optional.ofNullable(sections.get(new Key(contract, startOf(contract, first))))
@@ -57,7 +58,8 @@ final class LogCache {
     }
 
     /**
-     * Caches the page's logs in {@code range}, but only where they start a cache section or extend one without a gap.
+     * Caches an eth_getLogs result for {@code range}. Each 65,536-block section of the cache is filled from its start,
+     * so logs that would leave a gap are skipped.
      */
     synchronized void add(LogContract contract, BlockRange range, Page page) {
         for (long first = range.first(); first <= range.last(); first = endOf(first) + 1) {

@@ -15,7 +15,7 @@ import org.morphogen.failure.FailureReason;
 public record LogContract(String address, long firstBlock) {
     private static final Pattern FORM = Pattern.compile("(0x[0-9a-f]{40})(?:@([0-9]{1,15}))?");
 
-    /** Reads the values of --public-logs; fails with SETTINGS_INVALID. */
+    /** Parses the --public-logs option's ADDRESS or ADDRESS@DEPLOYMENT_BLOCK entries; fails with SETTINGS_INVALID. */
     public static List<LogContract> parseAll(List<String> texts) {
         List<LogContract> all =
                 texts.stream().map(LogContract::parse).distinct().toList();
@@ -26,7 +26,9 @@ public record LogContract(String address, long firstBlock) {
         return all;
     }
 
-    /** Returns a warning for each contract in --public-logs that its older logs are unverified. */
+    /**
+     * Returns a warning for each contract whose older logs are taken unverified from the RPC provider (--public-logs).
+     */
     public static List<String> caveats(HistoryLimits limits) {
         return limits.publicLogs().stream()
                 .map(one ->

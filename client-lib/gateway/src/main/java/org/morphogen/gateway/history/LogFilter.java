@@ -15,7 +15,7 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * The criteria of eth_getLogs or eth_newFilter. They are private user data, and are matched locally.
+ * The criteria of eth_getLogs or eth_newFilter. They could identify the user, so logs are matched against them locally.
  *
  * @param addresses the contracts to match; empty matches any
  * @param topics the accepted topics at each position; an empty set matches any
@@ -85,7 +85,7 @@ public record LogFilter(
         return wanted.isEmpty() || wanted.contains(text.asText());
     }
 
-    /** Hides the addresses and topics, which are private user data. */
+    /** Omits the addresses and topics, which could identify the user if they were logged. */
     @Override
     public String toString() {
         return "LogFilter[hidden]";

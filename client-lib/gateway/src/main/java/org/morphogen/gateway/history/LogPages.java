@@ -10,8 +10,8 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 
 /**
- * Pages through one contract's logs with eth_getLogs. Pages end at multiples of a power of two, and their size adapts
- * to the RPC provider's limits and to the number of logs. Not thread-safe.
+ * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two, whose size
+ * adapts to the RPC provider's limits and to the number of logs. Not thread-safe.
  */
 final class LogPages {
     private static final long MAX_BLOCKS = 1 << 20;
@@ -24,7 +24,8 @@ final class LogPages {
      */
     private static final long MIN_GUESSED_BLOCKS = 1024;
     /**
-     * After an eth_getLogs timeout, the halved block range is further divided by this, since each timeout costs 30 s.
+     * A failed eth_getLogs is retried with half the block range. After a timeout, the range is also divided by this,
+     * since each further timeout would cost 30 s.
      */
     private static final long TIMEOUT_DIVISOR = 16;
     /**
@@ -95,7 +96,8 @@ final class LogPages {
     }
 
     /**
-     * Resets the learned eth_getLogs range limit after a failure: it may have been an outage, or may since be raised.
+     * Forgets the eth_getLogs range limit inferred from the RPC provider's errors: an outage may have caused them, or
+     * the provider may raise its limit.
      */
     private void resetLimits() {
         allowedBlocks = MAX_BLOCKS;

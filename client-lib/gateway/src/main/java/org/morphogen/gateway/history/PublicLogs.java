@@ -21,14 +21,17 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts that the
- * user has opted in. The provider sees only the address and coarse block ranges; topics and exact bounds are applied
- * locally. Thread-safe.
+ * Answers long-range eth_getLogs requests with unverified logs from the upstream RPC provider, for contracts where the
+ * user has allowed that. The provider sees only the address and coarse block ranges; topics and exact bounds are
+ * applied locally. Thread-safe.
  */
 public final class PublicLogs {
     /** Logs less than this many blocks deep are never cached, even if the RPC provider calls their blocks finalized. */
     private static final int MIN_DEPTH = 2 * BlockRange.ALIGNED;
-    /** Maximum size of an eth_getLogs response, about 100,000 logs. It is copied several times before it is sent. */
+    /**
+     * Maximum size of an eth_getLogs response, about 100,000 logs. The limit is low because a response is copied
+     * several times in memory before it is sent.
+     */
     private static final long MAX_ANSWER_BYTES = LogCache.MAX_BYTES / 2;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -37,13 +40,15 @@ public final class PublicLogs {
     private final HeaderChain chain;
     private final HistoryLimits limits;
     private final LogCache cache = new LogCache();
-    /** Serializes fetches of log pages, so that a concurrent retry of a request finds the page in the cache. */
+    /**
+     * Allows one eth_getLogs call at a time, so that a concurrent request for the same logs finds them in the cache.
+     */
     private final ReentrantLock fetching = new ReentrantLock(true);
 
     private final Map<LogContract, LogPages> pages = new HashMap<>();
     /**
-     * The last timeout of the RPC provider. It also fails the log queries queued behind it, so that retries do not pile
-     * up.
+     * The RPC provider's last eth_getLogs timeout. Requests that were queued at the time fail with it too, so that the
+     * wallet's retries do not pile up.
      */
     private volatile Optional<RpcError> lastTimeout = Optional.empty();
 
@@ -54,8 +59,8 @@ public final class PublicLogs {
     }
 
     /**
-     * Returns whether to answer a query with unverified logs: it names only contracts that the user has opted in, and
-     * reaches further back than verified blocks are searched.
+     * Returns whether to answer eth_getLogs with the RPC provider's unverified logs: the user has allowed that for all
+     * of the filter's contracts, and the range is too long or too old to search in verified blocks.
      */
     boolean shouldAnswer(LogFilter filter, BlockRange range, BlockInfo latest) {
         return !filter.addresses().isEmpty()
@@ -70,7 +75,8 @@ public final class PublicLogs {
     }
 
     /**
-     * Answers eth_getLogs by fetching all logs of the filter's contracts, and only then matching the topics locally.
+     * Answers eth_getLogs by fetching all logs of the filter's contracts, and matching the topics locally to hide them
+     * from the RPC provider.
      */
     List<JsonNode> logs(LogFilter filter, BlockRange range, BlockInfo latest) throws InterruptedException {
         cache.forgetIfBeyond(latest.number());
@@ -127,8 +133,8 @@ public final class PublicLogs {
                 Optional<LogCache.Page> cached = cache.from(contract, at);
                 LogCache.Page page =
                         cached.isPresent() ? cached.get() : fetch(contract, new BlockRange(at, limit), end);
-                // Reject a query whose logs exceed the cache: retries resume from the cache, so they could never
-                // complete it.
+                // Reject a request whose logs do not fit in the cache. A timed-out request resumes from the cache when
+                // it is retried, so this one might never complete.
                 bytes += PublicLog.bytesOf(page.between(at, end));
                 if (bytes > LogCache.MAX_BYTES) {
                     throw tooMany(LogCache.MAX_BYTES);

@@ -19,7 +19,10 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
-/** Submits the user's transactions, and records them for later receipt and nonce queries. Thread-safe. */
+/**
+ * Submits the user's transactions, and records them to answer later requests for receipts and pending nonces.
+ * Thread-safe.
+ */
 public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
     /**
      * Number of blocks (about three hours) for which a sent transaction counts as pending. Mempools drop it about then.

@@ -34,8 +34,8 @@ final class SentSearch {
     private static final int LOOKBACK_BLOCKS = 2;
 
     /**
-     * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep, and
-     * the wallet prefetches blocks for longer than this after a receipt query.
+     * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep. The
+     * wallet keeps prefetching blocks for longer than this after a receipt request, so it sees these confirmations.
      */
     private static final int SETTLED_DEPTH = 32;
 
@@ -97,8 +97,8 @@ final class SentSearch {
             throw stillSearching();
         }
         try {
-            // Read the head only after the previous search has ended: against an older head, its progress would look
-            // like a reorg.
+            // Read the chain head only after the previous search for this transaction has ended. That search may get
+            // past a head read earlier, which would then look like a reorg.
             BlockInfo latest = head.latest();
             Optional<SentTransaction> known = sent.find(hash);
             return known.isEmpty() ? known : Optional.of(advance(known.get(), latest));
@@ -139,8 +139,9 @@ final class SentSearch {
     }
 
     /**
-     * Searches only the cached blocks for a sent transaction, because cover traffic forbids fetching the older ones
-     * that were missed. Without a match, throws and records no progress.
+     * Searches the cached blocks for a sent transaction when some blocks since its sending are missing. Fetching those
+     * would reveal the user activity that constant-rate cover traffic hides. Without a match, throws and records no
+     * progress.
      */
     private SentTransaction searchAfterGap(SentTransaction one, BlockInfo latest) throws InterruptedException {
         long number = store.suffix(latest).stream()

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the transactions that the user has sent, in memory and in one file each. Holds private user data. Thread-safe.
+ * Stores the transactions that the user has sent, in memory and in one file each. Holds data that could identify the
+ * user. Thread-safe.
  */
 public final class SentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SentStore.class);
@@ -29,11 +30,11 @@ public final class SentStore {
     private static final int MAX_TRANSACTIONS = 4096;
     private static final long MAX_FILE_BYTES = 64 << 20;
     /**
-     * Size limit, in transaction hashes, of the blocks stored with the user's transactions: about 20 mainnet blocks.
-     * The oldest blocks are dropped first.
+     * Each of the user's mined transactions is stored with its block. This caps the total number of transaction hashes
+     * in those blocks (about 20 mainnet blocks); the oldest blocks are dropped first.
      */
     private static final int MAX_KEPT_HASHES = 8192;
-    /** The storage cost of a block's header fields, as an equivalent number of transaction hashes. */
+    /** The size of stored blocks is measured in transaction hashes. A block's header counts as this many. */
     private static final int HEADER_HASHES = 64;
 
     private final Path folder;
@@ -97,8 +98,8 @@ public final class SentStore {
     }
 
     /**
-     * Returns the block with this hash (JSON, transaction hashes only), if it is stored with one of the user's
-     * transactions and is too deep for a reorg. Makes no network request.
+     * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
+     * user's transactions, and is too deep for a reorg. Makes no network request.
      */
     synchronized Optional<JsonNode> settledBlock(Bytes32 hash) {
         return all.values().stream()

@@ -12,7 +12,8 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * A transaction that the user has sent, and the progress of the search for it on chain. Holds private user data.
+ * A transaction that the user has sent, and the progress of the search for it on chain. Holds data that could identify
+ * the user.
  *
  * @param sequence submission order, which decides among transactions with the same nonce
  * @param accepted whether the RPC endpoint has acknowledged the transaction

@@ -28,7 +28,7 @@ public final class TransactionQueries {
     private final Consumer<BlockInfo> keepFollowing;
     private final SentStore sent;
     private final SentSearch search;
-    /** Transaction hashes for which eth_getTransactionReceipt has found nothing. Private user data. */
+    /** Transaction hashes for which eth_getTransactionReceipt has found nothing. They could identify the user. */
     private final Recent<Bytes32, Boolean> awaited = new Recent<>(MAX_AWAITED);
 
     /**
@@ -55,8 +55,8 @@ public final class TransactionQueries {
     /** Answers eth_getTransactionByHash. */
     public JsonNode transaction(Bytes32 hash) throws InterruptedException {
         Optional<SentTransaction.Outcome> outcome = find(hash);
-        // A caller that has already polled for the receipt awaits a transaction sent elsewhere, and reads null as "not
-        // mined yet". Other callers get an error.
+        // An unknown hash is an error, since the transaction may be older than the searched blocks. But if its receipt
+        // was polled before, the caller is waiting for it to be mined, so answer null.
         if (outcome.isEmpty() && awaited.find(hash).isEmpty()) {
             throw notFound();
         }
@@ -85,8 +85,8 @@ public final class TransactionQueries {
         Optional<SentTransaction> own = own(hash, latest);
         Optional<SentTransaction.Outcome> outcome = own.flatMap(SentTransaction::outcome);
         if (outcome.isEmpty() && own.isPresent() && blocks.store().areFromParties()) {
-            // The transaction may have been mined before we submitted it. Check only cached blocks: fetching more would
-            // tell the PIR servers that the wallet awaits a receipt.
+            // The transaction may have been broadcast elsewhere and mined before we submitted it. Check only cached
+            // blocks: fetching more would tell the PIR servers that the wallet awaits a receipt.
             outcome = outcomeIn(
                     blocks.store().cached().stream()
                             .filter(one -> blocks.names()
@@ -110,9 +110,9 @@ public final class TransactionQueries {
     }
 
     /**
-     * Returns whether the user's transaction was accepted so recently that only new blocks are searched for it.
-     * Otherwise older blocks are searched too, since it may have been mined before we submitted it. By then, continued
-     * prefetching has already shown the RPC provider that it has not appeared.
+     * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. If so, only
+     * blocks since then are searched. Later, earlier blocks are searched too, in case it was already mined when
+     * submitted. That leaks nothing new: the continued block fetches have shown the RPC provider that it is pending.
      */
     private static boolean isRecentlyAccepted(SentTransaction one, BlockInfo latest) {
         long since = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
@@ -147,8 +147,8 @@ public final class TransactionQueries {
         }
         BlockRange searched = new BlockRange(searchedFrom(latest), last);
         for (BlockInfo block : blocks.store().findCached(hash)) {
-            // Use a cached match only if it is older than the search range. That range is scanned below regardless of
-            // the cache.
+            // Use a cached block with this transaction only if it is older than `searched`. The loop below scans that
+            // range whether or not the cache has a match.
             if (block.number() < searched.first()
                     && blocks.names()
                             .chain()
