@@ -1,4 +1,4 @@
-// The entry point @morphogen/client/evm.
+// The entry point of @morphogen/client/evm: an EIP-1193 provider that runs calls in a local EVM.
 export type { Fork } from './evm/forks.js';
 export { MorphogenError } from '../failure.js';
 export { ProviderError } from './rpc/rpc-error.js';

@@ -13,17 +13,20 @@ import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
 
 /**
- * An EIP-1193 provider that answers as an execution client would. It emits three additional events. `problem` has a
- * MorphogenError to show to the user: a PIR server sent a wrong answer, even if no request failed. `publicContracts`
- * has a ListProgress while public contracts are prefetched. `suspectContract` has a SuspectContract to show to the
- * user.
+ * An EIP-1193 provider that answers as an execution client would. It emits three additional events. `problem` (a
+ * MorphogenError): a PIR server sent a wrong answer, even if no request failed. `suspectContract` (a SuspectContract):
+ * a contract may be leaking data by triggering PIR lookups. Show both to the user. `publicContracts` (a ListProgress):
+ * the progress of prefetching well-known contracts without PIR.
  */
 export interface WalletProvider extends Requests, Events {
   /** Sends an EIP-1193 request. The signal aborts state reads. */
   request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
-  /** The underlying PIR client. Its reads are sent directly, without the provider's padded bursts or cover traffic. */
+  /** The underlying PIR client. Its reads bypass the provider's traffic shaping (dummy lookups and cover traffic). */
   readonly client: Client;
-  /** Ends the backoff that follows a corrupt PIR response. Call only at the user's request. */
+  /**
+   * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
+   * what a malicious PIR server can learn by tampering.
+   */
   resume(): void;
   /** Stops following the chain, and closes all connections. */
   close(): void;
@@ -79,7 +82,8 @@ class Provider implements WalletProvider {
     const peers: Peers = {
       parties: { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) },
       headers: settings.headers,
-      // Cover traffic rules out an upstream RPC provider, which would see when the wallet requests old blocks.
+      // With cover traffic, use no upstream RPC provider: requests to it for old blocks would reveal when the wallet is
+      // active.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
       evm: new Evm({

@@ -20,8 +20,9 @@ export interface WalletSettings extends Settings {
   /** An untrusted RPC provider for the blocks and receipts that the PIR servers do not serve. Default: `fallback`. */
   readonly upstream?: Requests | string | undefined;
   /**
-   * With a trusted source of `headers`: whether to update cached state from the PIR servers' change lists (state diffs)
-   * instead of new lookups, although the two servers together could forge one. Default: false.
+   * Whether to update cached state from the PIR servers' state diffs ("change lists") even when `headers` names your
+   * own node or light client. That saves PIR lookups, but no header commits to these diffs, so the two servers together
+   * could forge one. Default: false.
    */
   readonly trustChangeLists?: boolean | undefined;
   /** Additional JSON-RPC methods to forward to `fallback`, which then sees their parameters. */
@@ -38,14 +39,14 @@ export interface WalletSettings extends Settings {
    */
   readonly nullReceipts?: boolean | undefined;
   /**
-   * Contracts, such as shielded pools, whose older logs are taken from the upstream unverified: `ADDRESS`, or
-   * `ADDRESS@BLOCK` with the block of its deployment. The upstream learns the address, but no topic.
+   * Contracts, such as shielded pools, whose older logs are taken unverified from the `upstream` RPC provider:
+   * `ADDRESS`, or `ADDRESS@BLOCK` with the block of its deployment. That provider learns the address, but no topic.
    */
   readonly publicLogs?: readonly string[] | undefined;
   /**
-   * Contracts whose code is read without PIR, which is much faster: `'none'`, `'default'`, a token list as text or
-   * parsed JSON, or an array of addresses or of those. Default: `'default'`, which covers only mainnet. The PIR servers
-   * see this list of public contracts, so give all users the same one.
+   * Well-known contracts whose code is read without PIR, which is much faster: `'none'`, `'default'`, a token list as
+   * text or parsed JSON, or an array of addresses or of those. Default: `'default'`, which covers only mainnet. The PIR
+   * servers see this list, and an unusual one identifies its user, so give all users the same one.
    */
   readonly publicContracts?: PublicContracts | undefined;
   /**
@@ -92,8 +93,8 @@ export function requireValid(settings: WalletSettings): void {
 }
 
 /**
- * Rejects `cover` and `proxy`, which are flags of the gateway but not provider settings. Ignoring them would silently
- * leave the user unprotected.
+ * Rejects `cover` and `proxy`: the command-line gateway has such flags, but this library's settings have other names.
+ * Ignoring them would silently leave the user without cover traffic or Tor.
  */
 function requireNoFlagNames(settings: object): void {
   const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as the README shows." };

@@ -58,7 +58,10 @@ export class WalletNode {
   private readonly usage: Usage;
   private readonly subscriptions: Subscriptions;
   private readonly relay: Relay | undefined;
-  /** Methods such as eth_chainId, which do not mark the wallet as active and so start no block fetching. */
+  /**
+   * JSON-RPC methods about the endpoint itself, such as eth_chainId. Unlike the others, they do not count as wallet
+   * activity, which starts the download of new blocks.
+   */
   private readonly ownMethods: Readonly<Record<string, Method>>;
   private readonly methods: Readonly<Record<string, Method>>;
   private isFollowingBlocks = false;
@@ -83,8 +86,8 @@ export class WalletNode {
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
-    // Fetch new blocks right after every head poll, even one caused by a request: otherwise the timing would reveal
-    // whether that request needs the block.
+    // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. Otherwise an
+    // early fetch would show the PIR servers that the request needed the block.
     head.onPolled = () => this.followParties();
     const kept = { notes, chainId, remembers: remember };
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
@@ -114,7 +117,7 @@ export class WalletNode {
     };
   }
 
-  /** Answers a call, or fails with an error as EIP-1193 describes it. */
+  /** Answers a JSON-RPC request, or rejects with an EIP-1193 error. */
   async request(method: string, params: unknown, signal?: AbortSignal): Promise<unknown> {
     if (Object.hasOwn(this.methods, method) ? !Object.hasOwn(this.ownMethods, method) : SENDING.test(method)) {
       this.noteUse();
@@ -131,8 +134,8 @@ export class WalletNode {
   }
 
   /**
-   * Polls the chain's head and fetches new blocks. Call periodically. Failures are reported later, to the requests that
-   * need the data.
+   * Polls the chain's head and fetches new blocks. Call periodically. Failures are reported later, to the RPC requests
+   * that need the data.
    */
   async tick(): Promise<void> {
     this.state.tick();
@@ -145,15 +148,18 @@ export class WalletNode {
     void this.state.follow();
     if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
-      // Ignore that "latest" is pinned during a burst of PIR lookups: if block fetches paused meanwhile, the upstream
-      // RPC provider would see the burst.
+      // Follow the real chain head, not the "latest" block, which is held fixed while PIR lookups run. Otherwise block
+      // fetches would pause, and show the upstream RPC provider when the wallet reads state.
       await this.history.follow(unheld).catch(() => {});
       await this.subscriptions.notify();
       this.isFollowingBlocks = false;
     }
   }
 
-  /** Ends the backoff that follows a corrupt PIR response. Call only at the user's request. */
+  /**
+   * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
+   * what a malicious PIR server can learn by tampering.
+   */
   resume(): void {
     this.state.resume();
   }
@@ -167,8 +173,8 @@ export class WalletNode {
     const wasInUse = this.usage.isInUse;
     this.usage.note();
     if (!wasInUse) {
-      // Tell the block fetcher that the wallet was idle: a browser may have suspended the timers that would have
-      // noticed.
+      // The wallet was idle, so reset the block fetcher before restarting it. A timer normally does that, but browsers
+      // may suspend timers.
       this.history.blocks.store.parties.stopFollowing();
       this.followParties();
       void this.state.follow();
@@ -176,8 +182,9 @@ export class WalletNode {
   }
 
   /**
-   * Fetches new blocks from the PIR servers, even while a burst of lookups pins `latest`: a pause would show them when
-   * the burst ends. Failures are reported to the requests that need the block.
+   * Fetches new blocks from the PIR servers (parties). It follows the real chain head, not `latest`, which is held
+   * fixed while PIR lookups run: a pause in block fetches would show when the lookups end. Failures are reported to the
+   * RPC requests that need the block.
    */
   private followParties(): void {
     const { unheld } = this.head;

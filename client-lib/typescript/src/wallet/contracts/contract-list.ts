@@ -5,7 +5,7 @@ import { ListEntries, MAX_CONTRACTS } from './list-entries.js';
 import mainnet from './mainnet-contracts.json' with { type: 'json' };
 import { readText } from './text-list.js';
 
-/** An entry of a Token List. Without `chainId`, it applies to every chain. */
+/** An entry of a Token List (tokenlists.org). Without `chainId`, it applies to every chain. */
 export interface ListedToken {
   readonly address: string;
   readonly chainId?: number | bigint | string | undefined;
@@ -19,10 +19,10 @@ export type ContractSource =
   | { readonly tokens: readonly ListedToken[] }
   | { readonly [address: string]: object };
 
-/** The contracts to read without PIR: `'none'`, one source of addresses, or the union of several. */
+/** The well-known contracts to read without PIR: `'none'`, one source of addresses, or the union of several. */
 export type PublicContracts = ContractSource | readonly ContractSource[];
 
-/** The default list of public contracts on mainnet, as checksummed addresses. */
+/** The well-known mainnet contracts that the wallet reads without PIR by default, as checksummed addresses. */
 export const MAINNET_CONTRACTS: readonly string[] = mainnet.groups.flatMap(({ contracts }) => contracts);
 
 const SETTING = 'publicContracts';
@@ -31,8 +31,8 @@ const MAX_CHARS = 8 << 20;
 const FILE_NAME = /^[^\n#]{1,200}\.(?:json|txt|csv)$/i;
 
 /**
- * Parses the setting `publicContracts`. The addresses are in lower case, distinct and sorted, so that the PIR servers
- * cannot tell which sources they came from.
+ * Parses `publicContracts`, the setting that lists the contracts to read without PIR. The addresses are in lower case,
+ * distinct and sorted, so that the PIR servers cannot tell which sources they came from.
  */
 export function contractListOf(setting: PublicContracts | undefined, chainId: number): readonly Hex[] {
   const isArray = Array.isArray(setting);
@@ -43,7 +43,8 @@ export function contractListOf(setting: PublicContracts | undefined, chainId: nu
     }
     return [];
   }
-  // Tokens given inline in the setting count as one token list, so only some of them need to be on this chain.
+  // Collect individually given tokens into one list. A list with no token on this chain is an error, which a single
+  // token of another chain should not cause.
   const loose = new ListEntries(SETTING, chainId);
   const listed = sources.flatMap((source, i) => {
     if (!isToken(source)) {

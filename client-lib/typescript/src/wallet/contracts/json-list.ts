@@ -1,4 +1,5 @@
-// Reads a Token List, an array of tokens or addresses, or an object whose keys are addresses.
+// Parses contract addresses from JSON: a Token List (tokenlists.org), an array of tokens or addresses, or an object
+// keyed by address.
 import { ADDRESS_FIELDS, CHAIN_FIELDS, findField, isAddress, type ListEntries } from './list-entries.js';
 
 export function beginsJson(text: string): boolean {

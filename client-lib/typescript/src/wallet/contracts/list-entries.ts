@@ -3,7 +3,10 @@ import type { Hex } from '../../hex.js';
 import { parseAddress } from '../../read/address.js';
 
 export const MAX_CONTRACTS = 5000;
-/** Names of the address field, by priority: if an entry also has "contract", its "address" is a token holder. */
+/**
+ * Field names under which a token list may give the contract's address, in order of preference. "address" is last,
+ * because next to a "contract" field it means the token holder.
+ */
 export const ADDRESS_FIELDS: readonly string[] = ['contractaddress', 'tokenaddress', 'contract', 'address'];
 export const CHAIN_FIELDS: readonly string[] = ['chainid', 'networkid', 'chain', 'network'];
 
@@ -15,15 +18,18 @@ export function isAddress(text: string): boolean {
   return /^(?:0x)?[0-9a-f]{40}$/i.test(text);
 }
 
-/** Returns the index in `names` of the first of `fields` that occurs there, ignoring case and punctuation. */
+/**
+ * Finds a column or JSON key: returns the index in `names` of the first candidate in `fields` that matches, ignoring
+ * case and punctuation.
+ */
 export function findField(fields: readonly string[], names: readonly string[]): number | undefined {
   const plain = names.map((name) => name.toLowerCase().replace(/[^a-z0-9]/g, ''));
   return fields.map((field) => plain.indexOf(field)).find((place) => place >= 0);
 }
 
 /**
- * Collects one chain's contract addresses from one token list. Errors never quote the input, which may be a wrong file
- * that holds secrets.
+ * Collects one chain's contract addresses from one token list. Errors never quote the input, in case the user passed a
+ * file of secrets by mistake.
  */
 export class ListEntries {
   private readonly contracts = new Set<Hex>();
@@ -52,7 +58,8 @@ export class ListEntries {
 
   private isThisChain(place: string, address: string, chain: string): boolean {
     const id = CHAIN.exec(chain);
-    // A non-numeric chain is accepted only for non-EVM chains, recognised by their different address format.
+    // An entry with a non-numeric chain id is skipped if its address has a non-EVM format. With an Ethereum address it
+    // might be meant for this chain, so reject it.
     if (id === null && isAddress(address)) {
       throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
     }

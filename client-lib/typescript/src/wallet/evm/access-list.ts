@@ -16,7 +16,7 @@ import { SpeculationStopped } from './reads.js';
 import type { AccessList, Authorization, Message } from './request.js';
 import { InvalidMessage } from './validation.js';
 
-/** By opcode, the stack position (1 is the top) of the address that it accesses. */
+/** Maps each opcode that accesses an account to the stack position (1 is the top) of its address operand. */
 const ADDRESS_DEPTHS: Readonly<Partial<Record<number, number>>> = {
   0x31: 1, // BALANCE
   0x3b: 1, // EXTCODESIZE

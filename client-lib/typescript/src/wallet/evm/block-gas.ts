@@ -2,8 +2,8 @@ import type { Outcome } from './machine.js';
 import { MAX_TRANSACTION_GAS } from './validation.js';
 
 /**
- * Gas accounting for a simulated block. From Amsterdam on, execution gas and state gas each have the block's gas limit
- * (EIP-8037).
+ * Gas accounting for a simulated block. From Amsterdam on, execution gas and state-creation gas count separately
+ * against the block's gas limit (EIP-8037).
  */
 export class BlockGas {
   private execution = 0n;

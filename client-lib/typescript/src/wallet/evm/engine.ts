@@ -15,7 +15,10 @@ import type { RunState } from './state.js';
 const MAX_TRANSIENT_WRITES = 65_536;
 const WITHOUT_GAS_LIMIT = { ...paramsTx, 7825: { maxTransactionGasLimit: Number.MAX_SAFE_INTEGER } };
 
-/** A no-op block access list. It is never read here, and ethereumjs would copy a real one at every call frame. */
+/**
+ * A no-op block access list (EIP-7928). The wallet never reads it, and ethereumjs would copy a real one at every call
+ * frame.
+ */
 const NO_ACCESS_LIST = new Proxy({}, { get: () => ignore });
 
 function ignore(): void {}
@@ -63,7 +66,8 @@ export class Engine {
       const evm = await createEVM({ common });
       return createVM({ common, evm, stateManager: evm.stateManager });
     };
-    // Disable copy() and updateParams(): ethereumjs would otherwise copy and rebuild the rules for every transaction.
+    // Disable copy() and updateParams(): ethereumjs would otherwise copy and rebuild the chain configuration (Common)
+    // for every transaction.
     const frozenRules = ({ common }: VM, params: typeof paramsTx): Common => {
       const rules = common.copy();
       rules.updateParams(params);
@@ -82,8 +86,8 @@ export class Engine {
       return { hash: () => hash };
     };
     const context = { opcodes, meter, watch };
-    // Every opcode maps to this handler, so ethereumjs's first step runs the whole frame in our faster interpreter
-    // loop.
+    // Replace ethereumjs's interpreter loop with the faster runFrame: every opcode maps to this handler, so the first
+    // instruction that ethereumjs dispatches runs the whole call frame.
     const wholeFrame = {
       opcodeInfo: { feeBigInt: 0n, dynamicGas: false, isAsync: true, isInvalid: false },
       opHandler: (frame: Frame, common: Common) => runFrame(frame, common, context),

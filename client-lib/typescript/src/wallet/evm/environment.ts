@@ -41,7 +41,8 @@ export class Environment {
   }
 
   /**
-   * Returns a stub block with the header fields that the EVM reads. A call with a zero fee cap sees a zero base fee.
+   * Returns a stub block with the header fields that the EVM reads. As in geth, a call with a zero fee cap sees a zero
+   * base fee.
    */
   blockFor({ feeCap, blobFeeCap }: Partial<Message> = {}): NonNullable<RunTxOpts['block']> {
     const { overrides } = this;

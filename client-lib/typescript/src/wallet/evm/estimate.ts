@@ -11,14 +11,14 @@ import { InvalidMessage, MAX_TRANSACTION_GAS } from './validation.js';
 
 const TRANSFER_GAS = 21_000n;
 const CALL_STIPEND = 2300n;
-/** The binary search for a gas limit stops when its bounds differ by less than this, in thousandths. */
+/** Relative tolerance of eth_estimateGas's binary search, in thousandths: it stops within 1.5%. */
 const TOLERANCE = 15n;
 
 const min = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
 
 /**
- * Answers eth_estimateGas with a limit at which the transaction was seen to succeed. The gas used is not enough: refunds
- * come only at the end, and every call holds back 1/64.
+ * Answers eth_estimateGas by binary search for a gas limit at which the transaction succeeds. Its gas used would be too
+ * low a limit: refunds come only at the end, and every subcall withholds 1/64 of the gas (EIP-150).
  */
 export async function estimate(machine: Machine, message: Message): Promise<Hex> {
   let enough = maxGas(machine, message);

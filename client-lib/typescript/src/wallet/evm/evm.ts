@@ -18,7 +18,10 @@ import { readSimulation } from './simulation-request.js';
 import { TimeSlices, Turns } from './time-slices.js';
 import { WarmUps } from './warm-up.js';
 
-/** Parses a JSON-RPC method's parameters, and returns a function that makes one attempt to execute it. */
+/**
+ * Parses a JSON-RPC method's parameters, and returns a function that executes it once. That function is called again
+ * whenever missing state has been fetched.
+ */
 type Method = (
   parameters: readonly unknown[],
   chainId: number,
@@ -47,8 +50,8 @@ const METHODS = {
 } as const;
 
 /**
- * Gas limit for a precompile while this thread must send cover traffic on time. It is about one time slice: enough for
- * ecrecover, too little for a pairing.
+ * Gas limit for one precompile call when this thread also sends constant-rate cover traffic. A precompile cannot be
+ * interrupted, so a slow one would visibly delay that traffic. Enough for ecrecover, too little for a pairing.
  */
 const MAX_PRECOMPILE_GAS_UNDER_COVER = 10_000n;
 
@@ -61,7 +64,7 @@ export interface EvmSettings {
    * Whether this thread also sends constant-rate cover traffic, which a contract could delay with a slow precompile.
    */
   readonly sendsCover?: boolean;
-  /** The clock for time-slicing concurrent requests, in milliseconds. */
+  /** The clock, in milliseconds, used to share CPU time among concurrent EVM calls. */
   readonly now?: () => number;
 }
 
@@ -69,24 +72,24 @@ export interface EvmSettings {
 export interface CallState {
   /** The prefetched accounts and slots with which execution starts. */
   readonly first: Found;
-  /** Aborts the call at its next time slice; `done` is then not called. */
+  /** Aborts the call when the EVM next yields to the event loop; the `done` callback is then skipped. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Fetches missing state: waits for the first `needed` entries (at least one), and also returns any others available
-   * by then.
+   * Fetches the accounts, slots and code in `missing`. Waits for the first `needed` of them (at least one), and also
+   * returns any others that have arrived by then.
    */
   read(missing: readonly Leaf[], needed: number): Promise<Found>;
   /**
-   * Called when execution has finished, with the state that it read, except accounts and slots prefetched for public
-   * contracts.
+   * Called when execution has finished, with the accounts, slots and code that it read. Omits the accounts and slots
+   * that were prefetched without PIR for well-known contracts.
    */
   done(read: readonly Leaf[]): void;
 }
 
 /**
- * Executes calls on verified state. An attempt never blocks on missing state: it continues speculatively on guessed
- * values, and records all that is missing. After that is fetched, the call restarts. Only an attempt without guesses
- * yields a result or an error.
+ * Executes calls on state verified by Merkle proofs. Execution never blocks on state that is not fetched yet: it
+ * continues speculatively with placeholders, to discover all missing state at once. After that is fetched, the call
+ * restarts. Only an execution that used verified state alone yields a result or an error.
  */
 export class Evm {
   private readonly remembered = new LeafCache();
@@ -138,10 +141,10 @@ export class Evm {
   }
 
   /**
-   * Runs `balanceOf` and `decimals` on public contracts, and returns the state that each one read, its own account
-   * first. Their code is cached for later calls.
+   * Runs `balanceOf` and `decimals` on the well-known contracts that are read without PIR, and returns the state that
+   * each one read, its own account first. Their code is cached for later calls.
    *
-   * @param read must return all the requested state; these requests never depend on the user's calls
+   * @param read must fetch all of `missing`, which never depends on the user's calls and so needs no PIR
    */
   async warmUp(
     contracts: readonly Hex[],
@@ -149,7 +152,8 @@ export class Evm {
     read: (missing: readonly Leaf[]) => Promise<Found>,
   ): Promise<Record<Hex, Leaf[]>> {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
-    // Pass no ancestor hashes: which ones are cached depends on the user's activity, and must not affect non-PIR reads.
+    // The servers see which state this prefetch reads, so it must not depend on the user's activity. The cache of
+    // ancestor block hashes does, so pass none.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
     const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns().first());
     const leaves = await warmUps.run(contracts, read);
@@ -169,8 +173,8 @@ export class Evm {
 }
 
 /**
- * Converts an execution failure for the caller. Messages of ethereumjs are dropped, since they may reveal what the call
- * read.
+ * Converts an execution failure to an EIP-1193 error. ethereumjs's messages are dropped, since they may reveal what the
+ * call read.
  */
 function explained(error: unknown, sendsCover: boolean): ProviderError {
   if (error instanceof PrecompileTooLong) {

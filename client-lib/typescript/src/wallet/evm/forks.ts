@@ -56,7 +56,8 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
     fork === 'paris' ? fields.difficulty === '0x0' : (schedule[fork] ?? 0) <= timestamp;
   const fork = fitting.filter(hasCome).at(-1);
   const missed = FORKS.some((later) => later in schedule && hasCome(later) && FIELD_COUNTS[later] > fieldCount);
-  // Tolerate a missed fork on chain 1: development chains often use mainnet's id with older rules.
+  // Reject a header that lacks the fields of a fork scheduled before it, except on chain 1: development chains often
+  // use mainnet's id with older rules.
   if (fork === undefined || (missed && chainId !== 1)) {
     throw failed(`The block's header does not fit the forks of chain ${chainId}. Check the chain id, or set the fork.`);
   }

@@ -12,7 +12,7 @@ export type Frame = Parameters<Custom['logicFunction']>[0];
 export type Opcode = EVM['_opcodeMap'][number];
 
 /**
- * A tracer hook, called before each instruction that the interpreter's fast path skips, such as those with dynamic gas.
+ * A tracer hook. It is called only before instructions on the interpreter's slow path, such as those with dynamic gas.
  */
 export type StepHook = (frame: Frame) => void;
 

@@ -15,8 +15,8 @@ export interface AccountLeaf {
 export type Leaf = string;
 
 /**
- * Verified accounts, slots and code of one block; a nonexistent account is null. For a public contract, the key
- * `warm-up <address>` holds the accounts and slots prefetched for it without PIR. Must not be logged.
+ * Verified accounts, slots and code of one block; a nonexistent account is null. The key `warm-up <address>` holds the
+ * accounts and slots that were prefetched without PIR for a well-known contract. Must not be logged.
  */
 export interface Found {
   readonly [leaf: Leaf]: AccountLeaf | Hex | null | Found;
@@ -27,12 +27,13 @@ export const WARM_UP_OF = 'warm-up ';
 
 export type Value = AccountLeaf | null | bigint;
 
-/** The accounts and slots prefetched for a public contract by running its `balanceOf` and `decimals`. */
+/** The accounts and slots that a well-known contract's `balanceOf` and `decimals` read, prefetched without PIR. */
 export type WarmUp = ReadonlyMap<Leaf, Value>;
 
 export interface CachedValue {
   /**
-   * The block at which the value is verified. A state root would not identify it, since any header can claim any root.
+   * The block at which the cached account or slot was verified. A state root would not identify the block, since any
+   * header can claim any root.
    */
   readonly blockHash: Hex;
   readonly value: Value;
@@ -44,22 +45,22 @@ const REMEMBERED_CODE_BYTES = 16 << 20;
 const PUBLIC_CODE_BYTES = 48 << 20;
 
 /**
- * Caches the state that earlier calls read. A value is exact at its own block, and a guess for speculative execution at
- * any other. Must not be logged.
+ * Caches the accounts, slots and code ("leaves") that earlier calls read. An account or slot is exact at the block
+ * where it was verified; at other blocks it only serves as a prediction for speculative execution. Must not be logged.
  */
 export class LeafCache {
   readonly values = new Recent<Leaf, CachedValue>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
   /**
-   * Code prefetched for public contracts, by code hash. Like all state read without PIR, it is used only in calls into
-   * public contracts.
+   * Code prefetched without PIR for well-known contracts, by code hash. Only calls into those contracts use it:
+   * elsewhere, a skipped PIR lookup would hint at which code the user needs.
    */
   readonly publicCodes = new Recent<Hex, Uint8Array>(PUBLIC_CODE_BYTES, (code) => code.length);
 }
 
 /**
- * One request's view of the state cache. Its verified values are retained even if other requests evict them from the
- * shared cache. Must not be logged.
+ * One RPC request's view of the shared cache of accounts, slots and code. It retains the entries verified at its block,
+ * even if other requests evict them from the shared cache. Must not be logged.
  */
 export class Leaves {
   private readonly values = new Map<Leaf, CachedValue>();
@@ -94,7 +95,10 @@ export class Leaves {
     return known;
   }
 
-  /** @param isPublic whether the code's account is a public contract, or was prefetched for one without PIR */
+  /**
+   * @param isPublic whether code prefetched without PIR may be used: only for a well-known contract or one that it
+   *     reads
+   */
   code(hash: Hex, isPublic = false): Uint8Array | undefined {
     const code = this.codes.get(hash) ?? this.remembered.codes.get(hash);
     if (code !== undefined) {
@@ -103,7 +107,10 @@ export class Leaves {
     return code ?? (isPublic ? this.remembered.publicCodes.get(hash) : undefined);
   }
 
-  /** Caches contract code. It was already verified against its account's code hash, so that hash is reused if known. */
+  /**
+   * Caches contract code by its hash. The code is already verified, so the account's `codeHash`, if known, saves
+   * hashing it again.
+   */
   private addCode(address: Leaf, text: Hex): void {
     const stated = (this.values.get(address)?.value as AccountLeaf | null | undefined)?.codeHash;
     if (text === '0x' || (stated !== undefined && this.code(stated) !== undefined)) {

@@ -52,7 +52,8 @@ export interface RunOptions {
 }
 
 /**
- * The context of one speculative attempt at a request, shared by all its executions (eth_estimateGas makes several).
+ * The context of one attempt to answer an RPC request with the state fetched so far. An attempt may execute several
+ * transactions, as eth_estimateGas does.
  */
 export interface Attempt {
   readonly engine: Engine;

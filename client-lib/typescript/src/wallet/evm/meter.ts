@@ -1,18 +1,22 @@
 import { failed } from '../rpc/rpc-error.js';
 
 /**
- * CPU budget of one attempt at a request, in simple EVM instructions. A single execution runs out of gas first; this
- * bounds methods that execute repeatedly, such as eth_estimateGas.
+ * CPU budget of one attempt to answer an RPC request, in simple EVM instructions. Gas already bounds a single
+ * execution; this bounds methods that execute repeatedly, such as eth_estimateGas.
  */
 const MAX_INSTRUCTIONS = 1_000_000_000;
 /** Number of instructions between checks of the clock and the CPU budget. */
 const CHECK_INTERVAL = 4096;
 
-/** Maximum gas of one precompile call, which cannot be interrupted: about thirty pairings, or a second or two. */
+/**
+ * Maximum gas of one precompile call, limited because it blocks the thread. This allows about thirty pairings, which
+ * take a second or two.
+ */
 export const MAX_PRECOMPILE_GAS = 1_100_000n;
 
 /**
- * Meters the CPU work of one attempt at a request. An expensive operation counts as several simple EVM instructions.
+ * Meters the CPU work of one attempt to answer an RPC request. An expensive operation counts as several simple EVM
+ * instructions.
  */
 export class Meter {
   instructions = 0;

@@ -1,12 +1,12 @@
 import { CODE_OF, type Leaf } from './leaves.js';
 
-/** Capacity of one wave (a fixed-size batch of PIR lookups) that fetches contract code. */
+/** Number of contract bytecodes and storage slots that fit into one large batch of PIR lookups (a "wave"). */
 const WAVE = { codes: 8, slots: 32 };
 const ADDRESS_LENGTH = 42;
 
 /**
- * Fetch priority of missing state, by how surely the call needs it, lowest first. A proxy's implementation leads to no
- * further code, so it can be fetched late.
+ * Fetch priority of state that a speculative execution found missing: the more surely the call needs it, the higher. A
+ * proxy's implementation ranks below `sure`, since running it rarely uncovers more code to fetch.
  */
 export const RANK = { spare: 0, guess: 1, implementation: 2, sure: 3 } as const;
 
@@ -14,13 +14,13 @@ export type Rank = (typeof RANK)[keyof typeof RANK];
 
 export interface Wanted {
   readonly missing: readonly Leaf[];
-  /** Number of missing entries, from the first, that must be fetched before the call is executed again. */
+  /** Number of leading entries of `missing` that must be fetched before the call is executed again. */
   readonly needed: number;
 }
 
 /**
  * The accounts, slots and code that a speculative execution found missing, in order of access. The first is certainly
- * needed, since no guess preceded it. Must not be logged.
+ * needed, since execution up to it used only real state. Must not be logged.
  */
 export class MissingLeaves {
   private readonly ranks = new Map<Leaf, Rank>();
@@ -40,9 +40,9 @@ export class MissingLeaves {
   }
 
   /**
-   * Returns the missing state by priority, and how much of it to await. Normally that is all that is almost surely
-   * needed, to avoid re-executing after each wave of PIR lookups. But code is slow to fetch and leads to more reads: if
-   * it needs several waves, the call is re-executed after half of them, to discover those reads while the rest arrives.
+   * Returns the state to fetch, by priority, and how many entries to await before re-executing the call. Normally these
+   * are all that the call almost surely needs, which saves re-executions. But if the missing code takes several batches
+   * ("waves") of PIR lookups, only half are awaited: running that code uncovers more reads while the rest arrives.
    */
   wanted(): Wanted {
     const ranked = (rank: Rank): Leaf[] => [...this.ranks.keys()].filter((leaf) => this.ranks.get(leaf) === rank);

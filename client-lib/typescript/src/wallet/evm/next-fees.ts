@@ -6,7 +6,7 @@ import { BLOB_FRACTIONS, blobPrice, type Fork, isAtLeast } from './forks.js';
 /** EIP-1559's BASE_FEE_MAX_CHANGE_DENOMINATOR. */
 const BASE_FEE_CHANGE = 8n;
 export const GAS_PER_BLOB = 1n << 17n;
-/** The execution gas whose price is a blob's reserve price (EIP-7918). */
+/** A blob's reserve price is this amount of gas times the execution base fee (EIP-7918). */
 const BLOB_BASE_COST = 1n << 13n;
 export const CANCUN: BlobSchedule = { target: 3n, max: 6n, baseFeeUpdateFraction: BLOB_FRACTIONS.cancun };
 export const PRAGUE: BlobSchedule = { target: 6n, max: 9n, baseFeeUpdateFraction: BLOB_FRACTIONS.prague };

@@ -2,7 +2,10 @@
 import { word } from '../rpc/parameters.js';
 import type { AccountLeaf } from './leaves.js';
 
-/** Placeholder for an account that is not fetched yet. It has a huge balance, code and storage, so that checks pass. */
+/**
+ * Placeholder for an account that is not fetched yet. It has a huge balance, code and storage, so that speculative
+ * execution gets past balance and existence checks.
+ */
 export const UNKNOWN_ACCOUNT: AccountLeaf = {
   nonce: '0x0',
   balance: `0x1${'0'.repeat(40)}`,
@@ -30,8 +33,9 @@ export function isTokenView(data: Uint8Array): boolean {
 }
 
 /**
- * Returns placeholder return data that the calling contract will accept: true for a transfer or approval, exactly one
- * word for a token view (balance checkers test the length), and otherwise zeros, which ABI-decode as most types.
+ * Returns placeholder return data for a subcall whose state is not fetched yet, chosen so that the caller continues:
+ * true for a transfer or approval, exactly one word for a token view (some callers check the length), and otherwise
+ * zeros, which ABI-decode as most types.
  */
 export function placeholderResult(data: Uint8Array): Uint8Array {
   if (ACTIONS.has(selectorOf(data))) {

@@ -1,5 +1,4 @@
-// Limits the CPU time of precompiles. A precompile call that an execution client would reject still fails in the same
-// way.
+// Limits the CPU time of precompile calls, while keeping the standard failures for invalid input and out of gas.
 import { EVMError, type ExecResult, type PrecompileInput } from '@ethereumjs/evm';
 import { bytesToBigInt, setLengthRight } from '@ethereumjs/util';
 import { MAX_PRECOMPILE_GAS, type Meter } from './meter.js';
@@ -23,8 +22,8 @@ const INVALID_INPUT = 'invalid input';
 const MODEXP_TOO_LONG = `one or more of base/exponent/modulus length exceeded ${MAX_MODEXP_BYTES} bytes`;
 
 /**
- * Wraps a precompile so that exceeding the meter's gas limit for precompiles aborts the request. Out of gas or invalid
- * input fails only the precompile's call frame, as usual.
+ * Wraps a precompile so that a call that costs more than `meter.maxPrecompileGas` aborts the whole RPC request. Out of
+ * gas or invalid input fails only the precompile's call frame, as usual.
  */
 export function bounded(address: number, precompile: Precompile, meter: Meter): Precompile {
   const maxGas = meter.maxPrecompileGas;
@@ -47,8 +46,8 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
     if (address === MODEXP && exceedsModexpLimit(input)) {
       return failure(input, MODEXP_TOO_LONG);
     }
-    // Validate curve points one by one only under the default gas limit: under a lower one, even a single point takes
-    // too long.
+    // A call that is too expensive to run should still fail normally if its input is invalid, so check its curve points
+    // one by one. Skip that if `maxGas` was lowered: even one point would then block the thread too long.
     if (
       price <= maxGas ||
       (maxGas === MAX_PRECOMPILE_GAS && (await probeForInvalidItem(address, precompile, input, meter)))
@@ -59,7 +58,7 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
   };
 }
 
-/** A precompile that fails takes all its gas. */
+/** Returns the result of a failed precompile call, which consumes all its gas. */
 function failure({ gasLimit }: PrecompileInput, why: string): ExecResult {
   const exceptionError = new EVMError(why as EVMError['error']);
   return { returnValue: new Uint8Array(), executionGasUsed: gasLimit, exceptionError };

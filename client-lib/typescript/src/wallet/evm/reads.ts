@@ -13,8 +13,9 @@ const MAX_LEAVES = 65_536;
 const MAX_CODE_BYTES = 64 << 20;
 const MAX_MISSING = 16_384;
 /**
- * Maximum number of missing slots that a call frame may guess as zero; on zeros, Uniswap V3 would scan hundreds of
- * empty bitmap words. A frame that has read more verified slots may guess that number instead.
+ * Number of unfetched slots that a call frame may speculatively read as zero before it is stopped. Without a limit,
+ * Uniswap V3 would scan hundreds of seemingly empty tick bitmap words. The limit rises to the number of verified slots
+ * that the frame has read.
  */
 const MAX_GUESSES_PER_FRAME = 40;
 /**
@@ -25,8 +26,8 @@ const ARRAY_SCAN_SLOTS = 128;
 /** Number of leading storage slots that usually hold a contract's simple state variables. */
 const FIRST_SLOTS = 8n;
 /**
- * Instruction budget for speculative execution after the first guess: a base, plus a bonus for each missing value
- * discovered.
+ * Number of instructions that a call may run speculatively after it first reads unfetched state: `base`, plus
+ * `perMissing` for each missing account, slot or code that it discovers.
  */
 const SPECULATION_BUDGET = { base: 20_000_000, perMissing: 30_000 };
 
@@ -35,29 +36,37 @@ const ZERO_ADDRESS: Hex = `0x${'00'.repeat(20)}`;
 /** Thrown to stop speculative execution, so that the missing state is fetched and the call restarted. */
 export class SpeculationStopped extends Error {}
 
-/** Tracks how far one call frame's execution depends on guessed state. */
+/** Tracks how much one call frame's execution depends on placeholders for state that is not fetched yet. */
 interface FrameSpeculation {
-  /** Whether this call frame was reached through guessed values, and so probably would not run on the real state. */
+  /**
+   * Whether the path to this call frame depended on placeholders for unfetched state, so that the real execution may
+   * never reach it.
+   */
   readonly isDoubtful: boolean;
   readonly isDelegated: boolean;
   readonly isCreation: boolean;
-  /** The state prefetched for each public contract on the current call stack. */
+  /** The accounts and slots prefetched without PIR for each well-known contract on the call stack. */
   readonly warmUps: readonly WarmUp[];
   provenSlots: number;
-  /** Number of missing storage slots that this call frame has guessed to be zero. */
+  /** Number of storage slots that this call frame speculatively read as zero, because they are not fetched yet. */
   guessedSlots: number;
-  /** Whether this call frame used placeholder code, or got a subcall's result that depends on guessed state. */
+  /**
+   * Whether this call frame used a placeholder for unfetched code, or the result of a subcall that used placeholders.
+   */
   hasGuessedResult: boolean;
-  /** The contract in which this call frame guessed a low-numbered storage slot (below FIRST_SLOTS), if any. */
+  /**
+   * The contract, if any, in which this call frame read an unfetched slot below FIRST_SLOTS. If the frame then fails,
+   * all those slots are prefetched.
+   */
   unread?: Hex;
 }
 
 /**
- * The state reader of one speculative execution. It never blocks: it records any value that is not verified at this
- * block as missing, and returns the last known value or a placeholder. Must not be logged.
+ * The state reader of one speculative execution. It never blocks: for an account, slot or code not yet fetched at this
+ * block, it records a miss, and returns the last known value or a placeholder. Must not be logged.
  */
 export class Reads implements ChainState {
-  /** All state read so far, except accounts and slots prefetched for public contracts. */
+  /** All state read so far, except the accounts and slots prefetched without PIR for well-known contracts. */
   readonly all = new Set<Leaf>();
   readonly missing = new MissingLeaves();
   private path: FrameSpeculation = { isDoubtful: false, isDelegated: false, isCreation: false, warmUps: [], ...untouched() };
@@ -88,8 +97,8 @@ export class Reads implements ChainState {
     if (known !== undefined) {
       return known.value as AccountLeaf | null;
     }
-    // During contract creation, guess that accounts not mentioned in the request do not exist. Placeholder code at the
-    // new address would make a deployless call fail with an address collision.
+    // During contract creation, assume that an unfetched account does not exist unless the RPC request mentions it. The
+    // usual placeholder has code, so at the new contract's address it would cause an address collision.
     return this.path.isCreation && address !== ZERO_ADDRESS && !this.text.names(address) ? null : UNKNOWN_ACCOUNT;
   }
 
@@ -138,8 +147,8 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Runs a call frame. If a subcall fails or returns nothing on guessed state, its caller gets a placeholder result, so
-   * that speculation reaches the remaining subcalls.
+   * Runs a call frame. If a subcall fails or returns nothing after reading unfetched state, its caller gets a
+   * placeholder result, so that speculative execution goes on and discovers what later subcalls read.
    */
   async within({ message, ...first }: EVMRunCallOpts, run: () => Promise<EVMResult>): Promise<EVMResult> {
     const { to, data = new Uint8Array(), delegatecall = false } = message ?? first;
@@ -147,8 +156,8 @@ export class Reads implements ChainState {
     const path = this.pathOf(to && hexOf(to), data, delegatecall);
     this.path = path;
     if (to !== undefined && path.warmUps !== caller.warmUps) {
-      // Read the public contract's account: if its prefetched state is from another block, this marks the account as
-      // missing, and so the execution as speculative.
+      // The callee's prefetched state may be from another block. Reading its account detects that: it is then recorded
+      // as missing, so the call is executed again with current state.
       this.account(hexOf(to));
     }
     const result = await run().finally(() => (this.path = caller));
@@ -167,7 +176,7 @@ export class Reads implements ChainState {
     return { execResult: { returnValue: placeholderResult(data), executionGasUsed: 0n, gasRefund: message.gasRefund } };
   }
 
-  /** Aborts a speculative execution that runs too many instructions for the missing state that it discovers. */
+  /** Aborts a speculative execution that keeps running without discovering enough new state to fetch. */
   requireProgress(instructions: number): void {
     if (this.isProven) {
       this.provenUntil = instructions;
@@ -177,8 +186,8 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Creates a subcall's speculation state. Subcalls of a Multicall, balance checker or lens contract are assumed to be
-   * independent of each other's results.
+   * Creates the record of how much a subcall depends on placeholders for unfetched state. Token views and calls to
+   * addresses in the RPC request, as in a Multicall, are assumed not to depend on earlier subcalls' results.
    */
   private pathOf(to: Hex | undefined, data: Uint8Array, isDelegated: boolean): FrameSpeculation {
     const { isDoubtful, guessedSlots, hasGuessedResult, warmUps } = this.path;
@@ -195,9 +204,9 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Returns a value prefetched for a public contract on the call stack. A non-public address mentioned in the request
-   * always needs its own PIR lookup: otherwise a malicious public contract could prefetch candidate addresses, and a
-   * skipped lookup would confirm the user's.
+   * Returns an account or slot that was prefetched without PIR for a well-known contract on the call stack. Addresses
+   * in the RPC request, unless well-known themselves, always need a PIR lookup. Otherwise a malicious contract could
+   * have a suspected user's address prefetched, and the skipped lookup would confirm the suspicion.
    */
   private fromWarmUp(address: Hex, leaf: Leaf): Value | undefined {
     const value = this.path.warmUps.find((warmUp) => warmUp.has(leaf))?.get(leaf);
@@ -217,11 +226,11 @@ export class Reads implements ChainState {
     return true;
   }
 
-  /** Records a missing account or code, ranked by how surely the call needs it. */
+  /** Queues an account or its code for fetching, with a priority that reflects how surely the call needs it. */
   private addMissingAccount(leaf: Leaf, address: Hex): void {
     const { isDoubtful, isDelegated, guessedSlots, hasGuessedResult } = this.path;
     if (address === ZERO_ADDRESS && !this.isProven) {
-      // Do not fetch the zero address: it probably came from an address slot that was guessed to be zero.
+      // Do not fetch the zero address: it probably came from an unfetched slot that was speculatively read as zero.
       return;
     }
     const isSure = !isDoubtful && guessedSlots === 0 && (!hasGuessedResult || this.text.names(address));
@@ -236,8 +245,8 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Prefetches a contract's first storage slots. A contract that reverts on a guessed zero, like a pool's reentrancy
-   * lock, does not reveal what it would read next.
+   * Prefetches a contract's first storage slots, as a guess at what it reads. Speculative execution cannot find that
+   * out if the contract reverts when an unfetched slot, such as a reentrancy lock, reads as zero.
    */
   private guessFirstSlots(address: Hex): void {
     for (let slot = 0n; slot < FIRST_SLOTS; slot++) {

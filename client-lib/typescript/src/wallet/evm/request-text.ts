@@ -1,6 +1,6 @@
 import type { Hex } from '../../hex.js';
 
-/** Number of trailing hex digits of an address that are hashed for the substring index. */
+/** Number of an address's trailing hex digits that form its hash key when it is searched for in an RPC request. */
 const KEY_DIGITS = 7;
 
 /**

@@ -1,4 +1,4 @@
-// Reads the parameters of eth_call, eth_estimateGas and eth_createAccessList.
+// Parses the parameters of eth_call, eth_estimateGas and eth_createAccessList.
 import type { Hex } from '../../hex.js';
 import { failed, invalid } from '../rpc/rpc-error.js';
 import {

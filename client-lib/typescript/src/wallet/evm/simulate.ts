@@ -20,7 +20,10 @@ import { RunState } from './state.js';
 import { TransferLogs } from './transfer-logs.js';
 import { InvalidMessage, requireFeesCovered } from './validation.js';
 
-/** The system contract that stores beacon block roots (EIP-4788). Its ring buffer also has HISTORY_BLOCKS entries. */
+/**
+ * The system contract that stores beacon block roots (EIP-4788). Its ring buffer is as long as EIP-2935's
+ * (HISTORY_BLOCKS).
+ */
 const BEACON_ROOTS: Hex = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
 /** The maximum account nonce (EIP-2681). */
 const MAX_NONCE = (1n << 64n) - 1n;
@@ -135,7 +138,8 @@ export class Simulation {
   }
 
   /**
-   * Validates a nonce. A mismatch is ignored during speculative execution, which continues to discover missing state.
+   * Checks a call's nonce (`stated`) against the account's (`held`). A mismatch is ignored while some state is not
+   * fetched yet, since `held` may then be a placeholder.
    */
   private requireNonce(stated: bigint, held: bigint): void {
     if (stated !== held && this.attempt.reads.isProven) {

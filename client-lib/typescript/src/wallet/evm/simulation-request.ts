@@ -1,4 +1,4 @@
-// Reads the payload of eth_simulateV1.
+// Parses the payload of eth_simulateV1.
 import type { Hex } from '../../hex.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import { addressOf, type Fields, fieldsOf, hashOf, isAbsent, listOf, optional, uint64Of } from '../rpc/parameters.js';
@@ -102,7 +102,7 @@ export function readSimulation([payload]: readonly unknown[], chainId: bigint): 
   };
 }
 
-/** Gives each block its number and time, and fills the gaps with empty blocks. */
+/** Assigns each simulated block its number and timestamp, and inserts empty blocks for skipped numbers. */
 export function withoutGaps(blocks: readonly BlockPlan[], base: BlockHeader): BlockPlan[] {
   const all: BlockPlan[] = [];
   let [number, time] = [BigInt(base.number), BigInt(base.timestamp)];

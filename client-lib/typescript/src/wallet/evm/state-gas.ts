@@ -1,5 +1,6 @@
-// Two rules of Amsterdam's state gas (EIP-8037) that geth 1.17.11 has and @ethereumjs/evm 10.1.3 lacks. Without the
-// first, the estimate of a swap is 40% too high. test/state-gas.test.ts fails once the library has one of them.
+// Patches in two rules of state-creation gas (EIP-8037) that geth 1.17.11 has and @ethereumjs/evm 10.1.3 lacks: refunds
+// after subcalls, without which a swap's gas estimate is 40% too high, and no charge for a CREATE that fails early.
+// test/state-gas.test.ts fails once ethereumjs implements either.
 import type { Opcode } from './frame.js';
 
 const CREATES = [0xf0, 0xf5];
@@ -12,8 +13,8 @@ const PLENTY = 1n << 32n;
 export function patchStateGas(opcodes: Opcode[]): void {
   for (const opcode of [...CALLS, ...CREATES]) {
     const { opHandler } = opcodes[opcode];
-    // EIP-8037: state gas that a call frame paid out of its regular gas is refunded there when a subcall frees the
-    // state.
+    // EIP-8037: a frame pays state gas out of `gasLeft` once the state gas reservoir is empty. If a subcall refills the
+    // reservoir by freeing state, repay `gasLeft` first.
     opcodes[opcode].opHandler = async (frame, common) => {
       await opHandler(frame, common);
       const evm = frame.interpreter._evm;

@@ -18,7 +18,7 @@ import type { AccountOverride } from './request.js';
 
 /** The chain's state at a call's block. */
 export interface ChainState {
-  /** Whether every value read so far was verified, and none was guessed. */
+  /** Whether all state read so far was verified at this block, with no placeholder standing in for unfetched state. */
   readonly isProven: boolean;
   account(address: Hex): AccountLeaf | null;
   slot(address: Hex, slot: Hex): bigint;
@@ -34,7 +34,7 @@ interface AccountState {
   readonly codeHashBytes: Uint8Array;
   /** Code from a state override, or deployed during this execution. */
   readonly code?: Uint8Array;
-  /** Changes when the storage is cleared. */
+  /** A version number that changes when the account's storage is cleared, which invalidates earlier slot writes. */
   readonly incarnation: number;
 }
 
@@ -52,8 +52,8 @@ const SOME_ROOT = new Uint8Array(32);
 const NO_CODE = new Uint8Array(0);
 
 /**
- * The EVM's state manager. It layers the execution's writes over the request's state overrides, over the chain's state.
- * Must not be logged.
+ * The EVM's state manager. A read sees the execution's own writes first, then the RPC request's state overrides, then
+ * the chain's state. Must not be logged.
  */
 export class RunState implements StateManagerInterface {
   readonly originalStorageCache = {
@@ -95,8 +95,8 @@ export class RunState implements StateManagerInterface {
     if (this.phase === 'fees') {
       return this.accounts.get(address) ?? null;
     }
-    // Always consult the chain's state: a value prefetched for a public contract is available in that contract's call
-    // frames, but may be missing in others.
+    // Read from the chain's state even if the account is already loaded. An account prefetched for a well-known
+    // contract may be used only within calls to it, so another call frame may still need a PIR lookup.
     const leaf = this.chain.account(address);
     let current = this.accounts.get(address);
     if (current === undefined || this.overrides.has(address)) {

@@ -28,7 +28,10 @@ export class TimeSlices {
   }
 }
 
-/** One request's handle on the time-slice scheduler. Timing affects only when the request yields, never its result. */
+/**
+ * One RPC request's handle on the scheduler that shares CPU time among EVM calls. Timing affects only when the request
+ * yields, never its result.
+ */
 export class Turns {
   private spent = 0;
   private sliceBegin = 0;
@@ -40,8 +43,8 @@ export class Turns {
   ) {}
 
   /**
-   * Gives this task top priority. The prefetch of public contracts needs it: delays in its non-PIR reads would reveal
-   * how busy the wallet is.
+   * Gives this task top CPU priority. Used when prefetching well-known contracts: the servers see those reads, so a
+   * delay caused by the user's calls would reveal how busy the wallet is.
    */
   first(): this {
     this.spent = -Number.MAX_VALUE;

@@ -1,5 +1,6 @@
-// A warm-up prefetches the state that a public contract reads for every user. Its reads bypass PIR, so they must depend
-// only on the contracts, the block and the fetched values: never on the user's calls, nor on guessed values.
+// A warm-up prefetches the state that a well-known contract reads for every user, such as a proxy's implementation. Its
+// reads bypass PIR, so they must depend only on the contracts, the block and the fetched state: never on the user's
+// calls, nor on placeholders for unfetched state.
 import { createAddressFromString, hexToBytes, KECCAK256_NULL_S } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
 import type { Engine } from './engine.js';
@@ -12,7 +13,7 @@ import type { Turns } from './time-slices.js';
 const MAX_GAS = 200_000n;
 const MAX_LEAVES = 32;
 const MAX_ROUNDS = 10;
-/** Maximum total size of the code prefetched for all public contracts. */
+/** Maximum total size of the bytecode prefetched for the well-known contracts that are read without PIR. */
 const MAX_CODE_BYTES = 96 << 20;
 
 /**
@@ -24,22 +25,25 @@ const SENDER = createAddressFromString(HOLDER);
 /** Calldata of `balanceOf(HOLDER)` and `decimals()`. */
 const CALLS = [`0x70a08231${HOLDER.slice(2).padStart(64, '0')}` as const, '0x313ce567' as const].map(hexToBytes);
 
-/** Thrown to stop a prefetching call at missing state, or at its limit of reads. */
+/** Thrown to stop a call when it needs an unfetched account or slot (a "leaf"), or would read more than MAX_LEAVES. */
 const STOPPED = new Error('a warm-up lacks a leaf, or has read too many');
 
-/** A `balanceOf` or `decimals` call that is run to discover which state a public contract reads. */
+/** A `balanceOf` or `decimals` call that is run to discover which of a contract's state to prefetch. */
 interface Call {
   readonly contract: Hex;
   readonly data: Uint8Array;
   /** The accounts, slots and code read so far; shared by a contract's `balanceOf` and `decimals` calls. */
   readonly leaves: Set<Leaf>;
-  /** The missing storage slot, if the call's last execution finished by assuming that it is zero. */
+  /**
+   * The unfetched slot that the call's last execution read as zero, if that execution finished. If the slot really is
+   * zero, the call need not run again.
+   */
   endsWithZeroAt?: Leaf | undefined;
 }
 
 /**
- * Discovers the state that public contracts read for every user, by running fixed calls at one block. Each round
- * fetches the missing state of all contracts together. Single-use.
+ * Finds the state to prefetch for well-known contracts, by running their `balanceOf` and `decimals` at one block. It
+ * alternates between executing all calls and fetching, in one batch, the state that they lack. Single-use.
  */
 export class WarmUps {
   private readonly values = new Map<Leaf, Value>();
@@ -95,13 +99,11 @@ export class WarmUps {
     }
   }
 
-  /**
-   * Executes a call on the state fetched so far. Returns whether it found missing state, and so needs another round.
-   */
+  /** Executes a call on the state fetched so far. Returns whether it found missing state, and so must run again. */
   private async advance(call: Call): Promise<boolean> {
     const { contract, data, leaves, endsWithZeroAt } = call;
-    // The slot assumed to be zero really is, so skip re-execution. That is the usual case: the dummy holder owns no
-    // tokens.
+    // The last execution assumed that an unfetched slot was zero. If it really is, skip re-execution. That is the usual
+    // case, since `balanceOf` is called for a dummy address.
     if (endsWithZeroAt !== undefined && this.values.get(endsWithZeroAt) === 0n) {
       if (leaves.size < MAX_LEAVES) {
         leaves.add(endsWithZeroAt);
@@ -136,8 +138,8 @@ export class WarmUps {
 }
 
 /**
- * The state reader of one prefetching call. It assumes that the first missing slot is zero, and stops at any new read
- * after that.
+ * The state reader of a call that discovers what to prefetch without PIR. It reads the first unfetched slot as zero,
+ * and stops the call at any new read after that, so that no fetch depends on this assumption.
  */
 class PublicReads implements ChainState {
   missing: Leaf | undefined;

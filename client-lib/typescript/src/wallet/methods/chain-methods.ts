@@ -97,7 +97,7 @@ const METHODS: Readonly<Record<string, HistoryMethod>> = {
   eth_getLogs: async ({ blocks }, [filter]) => blocks.logs(new LogFilter(filter)),
 };
 
-/** Returns the methods about blocks, transactions, logs and fees. */
+/** Returns the JSON-RPC methods for blocks, transactions, logs and fees. */
 export function chainMethods(history: History): Record<string, Method> {
   return Object.fromEntries(
     Object.entries(METHODS).map(([name, answer]): [string, Method] => [

@@ -6,8 +6,8 @@ const HISTORY_METHODS = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|
 const MAX_OPEN_POLLS = 256;
 
 /**
- * An eth_getFilterChanges in progress. It advances the filter's cursor, so all polls of that filter share it, and
- * exactly one receives the result.
+ * An eth_getFilterChanges in progress. It consumes the filter's events, so a retry after a timeout joins it instead of
+ * starting another, and exactly one caller takes the result.
  */
 interface Poll {
   readonly work: Promise<unknown>;
@@ -15,8 +15,8 @@ interface Poll {
 }
 
 /**
- * Times out requests for blocks, transactions and logs that the upstream RPC provider's rate limit delays too long. The
- * fetch continues in the background.
+ * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs, since the upstream RPC provider's rate
+ * limit can stall them. After a timeout, the download continues in the background.
  */
 export function deadlineMethods(
   methods: Readonly<Record<string, Method>>,

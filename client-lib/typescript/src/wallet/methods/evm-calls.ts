@@ -12,7 +12,7 @@ import type { WarmUpRunner } from '../state/warm-up-runner.js';
 /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
 const MAX_ANCESTORS = 256;
 
-/** Runs calls in the local EVM, and fetches the state that it needs from the PIR servers. */
+/** Runs eth_call and related methods in the local EVM, fetching the state that they read from the PIR servers. */
 export class EvmCalls implements WarmUpRunner {
   constructor(
     private readonly evm: Pick<Evm, 'answer' | 'warmUp'>,
@@ -26,8 +26,9 @@ export class EvmCalls implements WarmUpRunner {
   }
 
   /**
-   * Runs fixed calls to find the state that each public contract reads for every user. These reads bypass PIR, so the
-   * EVM gets no ancestor headers: which ones are cached depends on the user's requests.
+   * Runs `balanceOf` and `decimals` on well-known contracts, to find the state to prefetch without PIR. The servers see
+   * these reads, so they must not depend on the user's activity. The header cache does, so the EVM gets no ancestor
+   * headers.
    */
   async warmUp(...[contracts, block, read]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
     const header = await this.names.header(block);
@@ -42,7 +43,7 @@ export class EvmCalls implements WarmUpRunner {
  */
 async function callState(reading: Reading): Promise<CallState> {
   const { remembered, signal } = reading;
-  // State to prefetch: the call will probably read it, and has not received it yet.
+  // Accounts and slots that the call will probably read, and that have not been passed to the EVM yet.
   const likely = new Set(remembered.length > 0 ? [] : reading.named);
   const read = async (needs: readonly Leaf[], guesses: readonly Leaf[]): Promise<Found> => {
     const found = await reading.read(needs, [...guesses, ...likely]);
@@ -60,7 +61,10 @@ async function callState(reading: Reading): Promise<CallState> {
   };
 }
 
-/** Returns the prefetched state of each public contract among these accounts, in the EVM's input format. */
+/**
+ * Returns the state that was prefetched without PIR for each well-known contract in `leaves`, in the EVM's input
+ * format.
+ */
 function warmUpsOf(leaves: readonly Leaf[], reading: Reading): Found {
   return Object.fromEntries(
     leaves.flatMap((leaf) => {

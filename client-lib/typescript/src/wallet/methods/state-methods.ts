@@ -29,8 +29,8 @@ export function stateMethods(
   calls: EvmCalls,
   sent: SentStore,
 ): Record<string, Method> {
-  // Runs a state read at the named block. A read of "latest" is retried if the PIR servers have moved off that block
-  // meanwhile. The retry depends only on the chain, so it reveals nothing about the read.
+  // Runs a state read at the requested block. A read at "latest" is retried at the new head if the PIR servers no
+  // longer serve its block, as after a reorg. Retries depend only on the chain, so they do not reveal what is read.
   const at = async <T>(given: unknown, reading: Reading, use: (block: Block) => Promise<T>): Promise<T> => {
     const name = blockNameOf(given);
     const namesLatest = name === 'latest';
@@ -43,7 +43,7 @@ export function stateMethods(
           requireFresh(chosen);
           return result;
         } catch (error) {
-          // A revert is a result too, so it must not be returned from a stale block either.
+          // An error such as a revert depends on the state, so check that its block is not stale, as for a result.
           if (error instanceof ProviderError) {
             requireFresh(chosen);
           }

@@ -1,11 +1,11 @@
 import { Turns } from '../../turns.js';
 
 /**
- * Default limit on JSON keys and values in a reply. The receipts of a block that spends 60 million gas on empty logs
- * have 3.5 million.
+ * Default limit on the number of JSON keys and values in a reply. It leaves room for a worst case of 3.5 million: the
+ * receipts of a block that spends 60 million gas on empty logs.
  */
 const DEFAULT_MAX_VALUES = 5_000_000;
-/** For replies allowed to exceed the usual 64 MiB, the limit on JSON values grows to one per this many bytes. */
+/** Assumed bytes per JSON value, used to scale the limit on the number of values for replies that may exceed 64 MiB. */
 const BYTES_PER_VALUE = 16;
 const MAX_DEPTH = 64;
 /** Replies larger than this are read one at a time, to limit memory use. */
@@ -22,7 +22,7 @@ const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLO
  */
 export async function boundedJson(response: Response, maxBytes: number): Promise<unknown> {
   const text = new BoundedText(maxBytes);
-  // The fetch of some platforms, such as React Native, has no streams.
+  // On some platforms, such as React Native, fetch() cannot stream the response body.
   const reader = response.body?.getReader();
   if (reader === undefined) {
     text.add(new Uint8Array(await response.arrayBuffer()));

@@ -10,7 +10,7 @@ const MAX_BYTES = 64 << 20;
  * takes several times this size.
  */
 const MAX_EXPECTED_BYTES = 256 << 20;
-/** Maximum size of the reply to a sent transaction, which holds only a hash or an error. */
+/** Maximum size of a node's reply when a transaction is submitted; it holds only a hash or an error. */
 const MAX_RELAY_BYTES = 32 << 10;
 const SENDING = /^eth_send(Raw)?Transaction$/;
 /** URL path or query segments shorter than this, such as "v2", are not treated as API keys. */
@@ -30,8 +30,8 @@ export function requestsOf<T extends Requests>(node: T | string | undefined): T 
 }
 
 /**
- * Sends a request whose legitimate reply may exceed the default size limit. Third-party providers apply their own
- * limits.
+ * Sends a JSON-RPC request whose reply may exceed the default size limit. `expectedBytes` affects only the built-in
+ * HTTP client; an EIP-1193 provider applies its own limits.
  */
 export async function requestLarge(node: Requests, call: Call, expectedBytes = 0): Promise<unknown> {
   return node instanceof HttpNode ? node.request(call, expectedBytes) : node.request(call);

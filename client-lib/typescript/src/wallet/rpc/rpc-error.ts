@@ -20,8 +20,8 @@ export const CODE = {
   unsupported: 4200,
   disconnected: 4900,
   /**
-   * The generic error code. Client libraries do not retry on it; a retry would show a malicious PIR server that its
-   * tampering hit a real lookup.
+   * The generic error code, chosen because client libraries do not retry on it. A retry would show a malicious PIR
+   * server that it had corrupted a real lookup rather than a dummy.
    */
   failed: -32000,
 } as const;
@@ -37,8 +37,8 @@ export function invalid(message: string): ProviderError {
 /**
  * Converts any error into an EIP-1193 error. The message of an unexpected exception is dropped.
  *
- * @param codes specific error codes by failure reason. A PIR server chooses the reason when it refuses a query, and so
- *     controls that code
+ * @param codes overrides the generic error code, by failure reason. Use with care: a malicious PIR server can trigger
+ *     these codes by refusing a query with that reason
  */
 export function asProviderError(error: unknown, codes: Partial<Record<Reason, number>> = {}): unknown {
   if (typeof (error as { code?: unknown } | undefined)?.code === 'number') {
@@ -49,7 +49,7 @@ export function asProviderError(error: unknown, codes: Partial<Record<Reason, nu
 }
 
 /**
- * Returns a "method not found" error (-32601), in the wording that client libraries match before they try a fallback.
+ * Returns a "method not found" error (-32601). Client libraries match on this wording to fall back to another method.
  */
 export function refused(method: string, why: string): ProviderError {
   const name = /^[a-z0-9]{1,16}_\w{1,48}$/i.test(method) ? method : 'that was asked for';

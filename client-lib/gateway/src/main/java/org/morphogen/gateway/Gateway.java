@@ -38,8 +38,8 @@ import org.morphogen.server.metrics.Release;
 import org.morphogen.transport.Endpoint;
 
 /**
- * An Ethereum JSON-RPC endpoint for wallets and light clients that reads state through PIR. At most
- * {@value #MAX_CONNECTIONS} connections are open; one that is silent or too slow is closed.
+ * An Ethereum JSON-RPC endpoint for wallets and light clients. It reads state by private information retrieval (PIR).
+ * It keeps at most {@value #MAX_CONNECTIONS} connections open, and closes idle or slow ones.
  */
 public final class Gateway implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 256;
@@ -49,7 +49,7 @@ public final class Gateway implements AutoCloseable {
     private final ServerConnector connector;
     private final GatewayStatus status;
     private final String path;
-    /** Releases the wallet's resources after the HTTP server has stopped. */
+    /** Closes the back end's threads, connections and subprocesses after the HTTP server has stopped. */
     private final Runnable closing;
 
     /** The back end of the HTTP server: JSON-RPC methods, subscriptions, status, and a shutdown hook. */
@@ -80,10 +80,10 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts a gateway. If the PIR servers, the trusted header source or the EVM are unavailable, it logs that and
-     * keeps retrying in the background.
+     * Starts a gateway. If the PIR servers, the user's light client or own node, or the EVM are unavailable, it logs
+     * that and keeps retrying in the background.
      *
-     * @param connect connects to both PIR servers (parties); retried until it succeeds. The gateway closes the client
+     * @param connect connects to both PIR servers; retried until it succeeds. The gateway closes the client
      */
     public static Gateway start(Supplier<MorphogenClient> connect, GatewaySettings settings)
             throws InterruptedException {
@@ -157,7 +157,9 @@ public final class Gateway implements AutoCloseable {
         return URI.create("http://" + new Endpoint(everywhere ? "127.0.0.1" : connector.getHost(), port()) + path);
     }
 
-    /** Returns sentences for the user: which chain is served, who is trusted, and which features are unavailable. */
+    /**
+     * Returns status messages for the user: which chain is served, who is trusted, and which features are unavailable.
+     */
     public List<String> description() {
         return status.description();
     }

@@ -22,13 +22,14 @@ import org.morphogen.transport.Endpoint;
  * @param listen the host and port to listen on
  * @param secret a secret URL path that callers must know, if any
  * @param origins the web origins that may call (CORS)
- * @param chainId the id of the chain that the two PIR servers (parties) follow
+ * @param chainId the id of the chain that the two PIR servers follow
  * @param peers the Ethereum nodes to use besides the PIR servers
  * @param evm how to start the local EVM; empty disables eth_call and related methods
- * @param folder the data directory, for relayed transactions, the EVM and Helios
+ * @param folder the data directory, for relayed transactions, the EVM and the Helios light client
  * @param remembers whether to also persist contract code, and which accounts and slots were read
- * @param roundPause the PIR client's pause after each round trip; the gap between waves of lookups is a multiple of it
- * @param publicContracts the contracts that are read without PIR
+ * @param roundPause the PIR client's pause after each round trip; the gap between batches of lookups is a multiple of
+ *     it
+ * @param publicContracts the well-known contracts that are read without PIR
  */
 public record GatewaySettings(
         Endpoint listen,
@@ -73,7 +74,7 @@ public record GatewaySettings(
     /**
      * How the EVM's subprocess is started.
      *
-     * @param launcher the script that started this program; the EVM bundle or its sources are found relative to it
+     * @param launcher the gateway's start script; the EVM's JavaScript bundle or its sources are found relative to it
      * @param fork the hard fork whose rules apply; if empty, it is inferred from each block header
      */
     public record Evm(Path launcher, Optional<String> fork) {}
@@ -100,7 +101,7 @@ public record GatewaySettings(
                 listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, list);
     }
 
-    /** Returns a sentence for the user on whether cover traffic hides the timing of reads from the PIR servers. */
+    /** Returns a status message that says whether cover traffic hides the timing of reads from the PIR servers. */
     String coverDescription() {
         return head.cover()
                 .map(tick ->
@@ -109,7 +110,7 @@ public record GatewaySettings(
                 .orElse("The parties see when you read; --cover SECONDS hides that.");
     }
 
-    /** Returns a sentence for each thing that wallets cannot do with these settings, and how to change that. */
+    /** Returns a message for each feature that these settings disable, with advice on how to enable it. */
     public List<String> limitations(boolean partiesServeBlocks) {
         List<String> limitations = new ArrayList<>();
         if (evm.isEmpty()) {

@@ -12,14 +12,17 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs when a problem begins and when it ends. Not thread-safe. */
+/** Logs each health problem of the gateway once when it appears, and once when it clears. Not thread-safe. */
 final class ProblemLog {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLog.class);
     /** A problem that clears within this time, as during startup or a reorg, is not logged. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
     private final InstantSource clock;
-    /** When each problem was first seen, keyed by its topic plus its message with all numbers removed. */
+    /**
+     * When each problem was first seen. The key is its topic and its message without numbers, so that a changing count
+     * or block number does not make it a new problem.
+     */
     private final Map<String, Instant> since = new HashMap<>();
 
     private final Set<String> logged = new HashSet<>();

@@ -55,7 +55,10 @@ final class WalletNode implements AutoCloseable {
     private final RpcMethods methods;
     private final boolean trustsChangeLists;
 
-    /** The wallet's external dependencies: the two PIR servers (parties), Ethereum nodes and the EVM. */
+    /**
+     * The wallet's external dependencies: the two PIR servers ({@code parties}), the user's light client or own node
+     * ({@code sources}), the RPC providers for old blocks and for sending transactions, and the EVM.
+     */
     record Peers(
             Parties parties,
             List<TrustedSource> sources,
@@ -107,8 +110,8 @@ final class WalletNode implements AutoCloseable {
     }
 
     /**
-     * Returns a sentence for the user on who must be trusted when cached state is updated to newer blocks, on a chain
-     * without block access lists (EIP-7928).
+     * Returns a status message that says who is trusted to keep cached state up to date. That matters on chains without
+     * block access lists (EIP-7928), where state diffs cannot be verified against a header.
      */
     String cacheTrustDescription() {
         if (!trust.hasSources()) {
@@ -121,7 +124,7 @@ final class WalletNode implements AutoCloseable {
                         + " word of both parties.";
     }
 
-    /** Updates cached state to the latest block from each block's state diff, if the wallet was used recently. */
+    /** Brings cached state up to the latest block by applying each block's state diff, unless the wallet is idle. */
     void followStateDiffs() throws InterruptedException {
         Optional<BlockInfo> latest = head.last();
         if (latest.isPresent()) {
@@ -129,17 +132,20 @@ final class WalletNode implements AutoCloseable {
         }
     }
 
-    /** Starts fetching new blocks from the PIR servers; the future completes when that is done. Call periodically. */
+    /**
+     * Starts fetching new blocks from the PIR servers (parties); the future completes when that is done. Call
+     * periodically.
+     */
     CompletableFuture<Void> followParties() throws InterruptedException {
-        // Ignore that "latest" is pinned during a burst of PIR lookups: if block fetches paused meanwhile, the servers
-        // would see when the burst ends.
+        // Follow the real chain head, not the "latest" block, which is held fixed while PIR lookups run. Otherwise
+        // block fetches would pause, and show the PIR servers when the lookups end.
         Optional<BlockInfo> latest = head.unheld();
         return latest.isPresent() ? followParties(latest.get()) : CompletableFuture.completedFuture(null);
     }
 
     /**
-     * In cover traffic mode: fetches new blocks and their state diffs from the PIR servers. The newest block may become
-     * "latest" only after its state diff was fetched.
+     * Fetches new blocks and their state diffs from the PIR servers when constant-rate cover traffic is on. A block may
+     * become "latest" only after its state diff was fetched.
      */
     CompletableFuture<Void> followWithCoverTraffic(CoverStream cover) throws InterruptedException {
         Optional<Head> newest = head.found();
@@ -180,7 +186,10 @@ final class WalletNode implements AutoCloseable {
         return state;
     }
 
-    /** Fetches the blocks that the transaction and log history needs after a new head. Call from one thread only. */
+    /**
+     * Handles a new chain head: prefetches blocks from the upstream RPC provider, and looks for the user's pending
+     * transactions. Call from one thread only.
+     */
     void followBlocks(BlockInfo latest) throws InterruptedException {
         try {
             history.follow(latest);

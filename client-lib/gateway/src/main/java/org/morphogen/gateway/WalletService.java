@@ -42,7 +42,10 @@ import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A {@link WalletNode} with its connections and child processes, and the threads that keep it current. Thread-safe. */
+/**
+ * Runs a {@link WalletNode}: owns its connections, its subprocesses, and the threads that follow the chain.
+ * Thread-safe.
+ */
 final class WalletService implements GatewayStatus, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalletService.class);
     private static final Duration HEAD_POLL = Duration.ofMillis(50);
@@ -58,7 +61,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     private final Optional<EvmProcess> evm;
     private final WalletNode node;
 
-    /** @param connect connects to both PIR servers, or throws */
+    /** @param connect opens a client to both PIR servers; throws if it cannot */
     WalletService(Supplier<MorphogenClient> connect, GatewaySettings settings) throws InterruptedException {
         this.settings = settings;
         try {
@@ -95,7 +98,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         if (!proxy().covers(url)) {
             return parts.add(new EthereumNodeClient(url))::reply;
         }
-        // A bad URL must fail now, and not with the first transaction.
+        // Create a throwaway client, so that a bad URL fails at startup instead of at the first transaction.
         new EthereumNodeClient(url, proxy()).close();
         return (method, parameters) -> {
             try (EthereumNodeClient client = new EthereumNodeClient(url, proxy())) {
@@ -143,8 +146,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
-        // Ignore that "latest" is pinned during a burst of PIR lookups: if block fetches paused meanwhile, the upstream
-        // RPC provider would see the burst.
+        // Follow the real chain head, not the "latest" block, which is held fixed while PIR lookups run. Otherwise
+        // block fetches would pause, and show the upstream RPC provider when the wallet reads state.
         followHead("block-follower", ChainHead::unheld, node::followBlocks);
         node.state().bursts().ifPresent(this::start);
         node.state().cover().ifPresent(this::start);
@@ -164,16 +167,16 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     private void start(BurstStream bursts) {
         repeat("waves", Duration.ZERO, bursts::sendNextWave);
         repeat("portfolio-waves", Duration.ZERO, bursts::sendNextPortfolioWave);
-        // Refresh public contracts on a timer and at each new block, never on demand: the timing of these non-PIR reads
-        // would reveal that a call has arrived.
+        // The state of well-known contracts is fetched without PIR. Do so on a timer and at each new block, never on
+        // demand, so that the timing does not reveal when the user makes a call.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);
         repeat("public-contracts", Duration.ZERO, () -> {
             var _ = latest.await(HEAD_POLL);
             node.state().contracts().update();
         });
         followHead("list-follower", ChainHead::last, node.state().stateDiffs()::follow);
-        // Wake the block fetcher at each new block, just like searches and subscriptions, which fetch blocks too.
-        // Otherwise the fetch's timing would reveal whether one of them is open.
+        // Fetch each new block as soon as it appears. Log searches and subscriptions do that too, so a slower
+        // background fetch would let the PIR servers tell from the timing whether the user has one open.
         HeadChanges newBlocks = new HeadChanges(node.head(), ChainHead::unheld);
         repeat("party-blocks", Duration.ZERO, () -> {
             var _ = newBlocks.await(HEAD_POLL);

@@ -7,8 +7,8 @@ import org.morphogen.gateway.head.HeadSettings;
 import org.morphogen.gateway.history.HistoryLimits;
 
 /**
- * The subset of {@link GatewaySettings} that affects answers and traffic. The TypeScript provider has the same
- * settings.
+ * The subset of {@link GatewaySettings} that affects JSON-RPC results and outgoing traffic. The EIP-1193 provider in
+ * TypeScript has the same settings.
  */
 record WalletSettings(
         long chainId,

@@ -1,4 +1,7 @@
-/** A local Ethereum JSON-RPC endpoint for wallets, which reads state privately from two PIR servers (the parties). */
+/**
+ * A local Ethereum JSON-RPC endpoint for wallets. It reads state by private information retrieval (PIR) from two
+ * non-colluding servers, called parties.
+ */
 @NullMarked
 package org.morphogen.gateway;
 

@@ -9,7 +9,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * The list of public contracts: well-known contracts whose code is read without PIR.
+ * The well-known ("public") contracts whose code the wallet reads without PIR, which is faster.
  *
  * @param addresses distinct and sorted, so that the PIR servers cannot tell which files they came from
  */
@@ -20,7 +20,7 @@ public record ContractList(List<Address> addresses) {
     static final String FLAG = "--public-contracts";
     private static final long MAINNET = 1;
 
-    /** Sorts the addresses and drops repeated ones; fails with SETTINGS_INVALID if too many remain. */
+    /** Sorts and deduplicates the addresses; fails with SETTINGS_INVALID if more than MAX_CONTRACTS remain. */
     public ContractList {
         addresses = addresses.stream()
                 .distinct()
@@ -32,7 +32,10 @@ public record ContractList(List<Address> addresses) {
         }
     }
 
-    /** Reads the values of --public-contracts: files, "default" or "none". Fails with SETTINGS_INVALID. */
+    /**
+     * Loads the contracts given by --public-contracts, whose values are file names, "default" or "none". Fails with
+     * SETTINGS_INVALID for bad input.
+     */
     public static ContractList read(List<String> values, long chainId) {
         if (values.contains("none")) {
             if (!values.stream().allMatch("none"::equals)) {

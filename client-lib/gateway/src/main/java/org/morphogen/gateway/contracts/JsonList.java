@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.morphogen.gateway.rpc.BoundedJson;
 
-/** Reads a Token List, an array of tokens or addresses, or an object whose keys are addresses. */
+/**
+ * Parses contract addresses from JSON: a Token List (tokenlists.org), an array of tokens or addresses, or an object
+ * keyed by address.
+ */
 final class JsonList {
     private static final int MAX_TOKENS = 1_000_000;
     private static final Pattern BEGINNING = Pattern.compile("\\s*+[\\[{]");

@@ -14,11 +14,14 @@ import org.morphogen.failure.MorphogenException;
 import org.morphogen.hash.AddressChecksum;
 
 /**
- * Collects one chain's contract addresses from one token list. Errors never quote the input, which may be a wrong file
- * that holds secrets. Not thread-safe.
+ * Collects one chain's contract addresses from one token list. Errors never quote the input, in case the user passed a
+ * file of secrets by mistake. Not thread-safe.
  */
 final class ListEntries {
-    /** Names of the address field, by priority: if an entry also has "contract", its "address" is a token holder. */
+    /**
+     * Field names under which a token list may give the contract's address, in order of preference. "address" is last,
+     * because next to a "contract" field it means the token holder.
+     */
     static final List<String> ADDRESS_FIELDS = List.of("contractaddress", "tokenaddress", "contract", "address");
 
     static final List<String> CHAIN_FIELDS = List.of("chainid", "networkid", "chain", "network");
@@ -46,8 +49,8 @@ final class ListEntries {
     }
 
     /**
-     * Returns the index in {@code names} of the first of {@code fields} that occurs there, ignoring case and
-     * punctuation.
+     * Finds a column or JSON key: returns the index in {@code names} of the first candidate in {@code fields} that
+     * matches, ignoring case and punctuation.
      */
     static Optional<Integer> find(List<String> fields, List<String> names) {
         List<String> plain = names.stream()
@@ -89,7 +92,8 @@ final class ListEntries {
             BigInteger number = id.group(1) == null ? new BigInteger(id.group(2), 16) : new BigInteger(id.group(1));
             return number.equals(BigInteger.valueOf(chainId));
         }
-        // A non-numeric chain is accepted only for non-EVM chains, recognised by their different address format.
+        // An entry with a non-numeric chain id is skipped if its address has a non-EVM format. With an Ethereum address
+        // it might be meant for this chain, so reject it.
         if (isAddress(address)) {
             throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
         }

@@ -19,7 +19,7 @@ final class ListFile {
 
     private ListFile() {}
 
-    /** Returns the text without its byte order mark; fails with SETTINGS_INVALID. */
+    /** Returns the file's text without its byte order mark; fails with SETTINGS_INVALID if it cannot be read. */
     static String text(String name, ListEntries entries) {
         // The error does not echo the URL, which may hold an API key.
         if (TextList.isUrl(name)) {

@@ -92,8 +92,8 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
     }
 
     /**
-     * Removes a line's spaces, which no address or chain id has, and marks a comment line with one leading space: the
-     * CSV parser supports only a single character as its comment marker.
+     * Prepares a line for the CSV parser, which supports only a one-character comment marker. A space serves as that
+     * marker: all spaces are removed (addresses and chain ids have none), and one is prepended to a comment line.
      */
     private static String normalize(String line) {
         return (COMMENT.matcher(line).lookingAt() ? " " : "") + line.replace(" ", "");

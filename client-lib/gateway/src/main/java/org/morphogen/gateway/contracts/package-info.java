@@ -1,4 +1,4 @@
-/** The list of public contracts (those read without PIR), and its parsers for JSON, CSV and plain text. */
+/** The list of well-known contracts that the wallet reads without PIR, and its JSON, CSV and plain text parsers. */
 @NullMarked
 package org.morphogen.gateway.contracts;
 

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 
 /**
- * Checks that no other user can have put a program into the gateway's folder. Files and folders must belong to the user or to root,
- * and nobody else may write to them. A group that is named after the owner is taken to have no other member: systems with such
- * groups set the umask to 002.
+ * Checks that no other user can have put a program into the gateway's folder. Files and folders must belong to the user
+ * or to root, and nobody else may write to them. Group write access is allowed for a user private group (one named
+ * after the owner), since systems with such groups use umask 002.
  *
- * <p>All checks fail with SETTINGS_INVALID and say what to do. A file system without owners passes them.
+ * <p>A failed check throws SETTINGS_INVALID with advice. File systems without Unix owners are not checked.
  */
 public final class OwnFiles {
     private static final int ROOT = 0;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.morphogen.server.disk.DurableFile;
 
-/** Makes folders that only their owner can open: even the names of their files tell what the user has done. */
+/** Creates folders that only their owner can open, since even file names can reveal the wallet's activity. */
 public final class PrivateFolder {
     private static final String OWNER_ALONE = "rwx------";
 

@@ -5,7 +5,7 @@ import java.util.List;
 import org.morphogen.client.proof.ProvenAccount;
 import org.morphogen.client.proof.ProvenSlot;
 
-/** An account as an Ethereum node's {@code eth_getProof} returns it; numbers and bytes are hex with 0x. */
+/** An account in the format of an {@code eth_getProof} result; numbers and bytes are 0x-prefixed hex. */
 public record AccountProof(
         String address,
         List<String> accountProof,
@@ -21,7 +21,7 @@ public record AccountProof(
         }
     }
 
-    /** Returns the account with this address in the form of {@code eth_getProof}. */
+    /** Converts a verified account and its Merkle proofs to an {@code eth_getProof} result. */
     public static AccountProof of(String address, ProvenAccount account) {
         return new AccountProof(
                 address,
@@ -37,7 +37,7 @@ public record AccountProof(
         return proof.stream().map(node -> "0x" + HexFormat.of().formatHex(node)).toList();
     }
 
-    /** Returns hex digits as a number, without leading zeros. */
+    /** Formats hex digits as a JSON-RPC quantity: 0x-prefixed, without leading zeros. */
     private static String quantity(String digits) {
         String significant = digits.replaceFirst("^0+", "");
         return significant.isEmpty() ? "0x0" : "0x" + significant;

@@ -37,9 +37,12 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
     private static final long MAX_EXPECTED_BYTES = 512 << 20;
-    /** Maximum size of the reply to a sent transaction, which holds only a hash or an error. */
+    /** Maximum size of a node's reply when a transaction is submitted; it holds only a hash or an error. */
     private static final long MAX_RELAY_BYTES = 32 << 10;
-    /** Maximum length of a quoted error message; enough for the long messages of a Morphogen gateway. */
+    /**
+     * Maximum length of a node's error message when quoted in an exception. It is generous because the node may be a
+     * Morphogen gateway, whose messages are long.
+     */
     private static final int MAX_REASON_CHARS = 1000;
 
     /**
@@ -60,15 +63,17 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private record Reply(EthereumNodeHttp.Status status, JsonNode json) {}
 
     /**
-     * Creates a client for the node whose JSON-RPC interface has this address; user and password in it are sent as basic
-     * authorization. Fails with SETTINGS_INVALID if that is no http or https URL; the message does not contain it, because it
-     * may be secret.
+     * Creates a client for a JSON-RPC URL; credentials in the URL are sent by HTTP Basic authentication. Fails with
+     * SETTINGS_INVALID unless it is an http or https URL. The error omits the URL, which may be secret.
      */
     public EthereumNodeClient(URI url) {
         this(url, NodeProxy.NONE);
     }
 
-    /** Creates a client that uses the SOCKS proxy, if one applies to this URL, with a Tor circuit of its own. */
+    /**
+     * Creates a client that connects through the SOCKS proxy, on a Tor circuit of its own, unless no proxy is set or
+     * the URL is exempt.
+     */
     public EthereumNodeClient(URI url, NodeProxy proxy) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
             throw FailureReason.SETTINGS_INVALID.because(
@@ -96,7 +101,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
             Set<String> skipped = expectedBytes > MAX_BYTES ? DERIVED_FIELDS : Set.of();
             Reply reply =
                     exchange(memory, skipped, Math.clamp(expectedBytes, MAX_BYTES, MAX_EXPECTED_BYTES), method, params);
-            // Some providers send a null result beside their error.
+            // Check for an error even if there is a result: some RPC providers send "result": null with their error.
             if (!reply.json().has("result") || reply.json().path("error").has("message")) {
                 throw refusal(method, reply.status(), reply.json().path("error"));
             }
@@ -158,7 +163,10 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         }
     }
 
-    /** The parser's exceptions are not kept as causes: they quote the reply, which may quote the request. */
+    /**
+     * Parses a reply. Parser exceptions are not chained as causes: they quote the reply, which may echo the user's
+     * private request.
+     */
     private JsonNode parse(
             ReplyMemory memory, Set<String> skipped, String method, EthereumNodeHttp.Status status, InputStream body)
             throws IOException {

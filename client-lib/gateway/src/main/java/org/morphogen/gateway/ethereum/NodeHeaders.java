@@ -28,7 +28,8 @@ public final class NodeHeaders implements HeaderSource, AutoCloseable {
     /**
      * Reads headers from the execution client at this JSON-RPC URL.
      *
-     * @param timeout how long to wait for a block that it does not have yet, since the PIR servers may be ahead
+     * @param timeout how long to wait for a block that the execution client does not have yet, since the PIR servers
+     *     may be ahead
      */
     public NodeHeaders(URI url, Duration timeout) {
         this(new EthereumNodeClient(url), timeout);

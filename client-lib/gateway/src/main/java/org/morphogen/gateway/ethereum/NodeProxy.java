@@ -11,8 +11,8 @@ import org.morphogen.transport.Route;
 import org.morphogen.transport.SocksProxy;
 
 /**
- * Which Ethereum nodes are called through the SOCKS proxy. The exceptions never apply to a PIR server, whose routing
- * table could point at any address.
+ * Decides which Ethereum nodes are called through the SOCKS proxy. PIR servers are never exempt: they advertise their
+ * own hosts, and could name an exempt one to make the wallet bypass the proxy.
  *
  * @param except the user's own nodes, which are called directly
  */
@@ -27,7 +27,8 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
     }
 
     /**
-     * Reads the values of --proxy-except; fails with SETTINGS_INVALID for one that names none of the nodes.
+     * Parses --proxy-except, the Ethereum nodes that bypass the proxy. Fails with SETTINGS_INVALID if a name matches
+     * none of {@code nodes}.
      *
      * @param names each HOST, HOST:PORT, or a node's URL
      */
@@ -62,7 +63,10 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
         return named;
     }
 
-    /** Returns a new route to a node, which shares its Tor circuit with no other. Fails with SETTINGS_INVALID. */
+    /**
+     * Returns how to connect to an Ethereum node: directly, or through the proxy on a Tor circuit of its own. Fails
+     * with SETTINGS_INVALID for an onion address without a proxy.
+     */
     public Route isolatedRoute(URI node) {
         Endpoint endpoint = endpointOf(node);
         Route route = covers(node) ? Route.isolated(proxy) : Route.DIRECT;
@@ -80,7 +84,7 @@ public record NodeProxy(Optional<SocksProxy> proxy, Set<Endpoint> except) {
         return proxy.isPresent() && (node.getHost() == null || !except.contains(endpointOf(node)));
     }
 
-    /** Returns a sentence for the user on who sees their IP address. */
+    /** Returns a status message that tells the user who sees their IP address. */
     public String description() {
         String direct = except.stream().map(Endpoint::toString).sorted().collect(Collectors.joining(", "));
         return proxy.map(socks -> "Every connection goes through the proxy " + socks

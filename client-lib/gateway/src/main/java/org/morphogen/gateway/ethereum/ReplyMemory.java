@@ -28,10 +28,13 @@ final class ReplyMemory implements AutoCloseable {
     private static final long MAX_BYTES = HEAP_BYTES / 5 * 2;
     /** Worst-case bytes per character: one character outside Latin-1 makes Java store the whole string as UTF-16. */
     private static final int CHAR_BYTES = 2;
-    /** The parser copies a string three times before it is in the tree. */
+    /** Peak bytes per character while a string is parsed: Jackson makes three copies of it. */
     private static final int COPIED_CHAR_BYTES = 3 * CHAR_BYTES;
 
-    /** The token limit is three times what fits in memory, because up to two thirds of the tokens may be skipped. */
+    /**
+     * Allows three times as many JSON tokens as fit in memory, because up to two thirds of a reply may be redundant log
+     * fields, which are dropped while parsing.
+     */
     private static final ObjectMapper JSON = BoundedJson.mapper(3 * MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
 
     private static final Semaphore LARGE_REPLY_PERMIT = new Semaphore(1, true);

@@ -27,7 +27,8 @@ import org.morphogen.server.ethereum.HttpTransport;
 import org.morphogen.transport.SocksProxy;
 
 /**
- * HTTP through a SOCKS proxy, which the JDK's HttpClient would bypass. Instances share no connection or TLS session.
+ * HTTP through a SOCKS proxy, using Jetty because the JDK's HttpClient ignores SOCKS proxies. Instances share no
+ * connection or TLS session, which could link their requests.
  */
 final class SocksHttp implements HttpTransport {
     private final SocksProxy proxy;
@@ -90,7 +91,7 @@ final class SocksHttp implements HttpTransport {
         }
     }
 
-    /** Converts a Jetty failure. Its verbose message is dropped in favour of the exception's class name. */
+    /** Converts a Jetty failure to an IOException with a short message for the user; Jetty's own is verbose. */
     private IOException failure(Request request, boolean hasTunnel, Throwable cause) {
         if (cause instanceof SSLException tls) {
             return tls;
@@ -106,7 +107,7 @@ final class SocksHttp implements HttpTransport {
 
     @Override
     public void close() {
-        // Jetty's stop gives up at once in an interrupted thread, and would leave its own threads behind.
+        // Clear the interrupt flag while stopping Jetty, which would otherwise abort its shutdown and leak threads.
         boolean wasInterrupted = Thread.interrupted();
         try {
             LifeCycle.stop(client);

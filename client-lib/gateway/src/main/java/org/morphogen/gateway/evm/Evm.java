@@ -15,8 +15,8 @@ public interface Evm {
      */
     interface State {
         /**
-         * Fetches missing state: waits for the first {@code needed} entries, and also returns any others available by
-         * then.
+         * Fetches the accounts, slots and code in {@code missing}. Waits for the first {@code needed} of them, and also
+         * returns any others that have arrived by then.
          */
         ObjectNode read(JsonNode missing, int needed) throws InterruptedException;
 
@@ -35,7 +35,8 @@ public interface Evm {
     }
 
     /**
-     * Executes a JSON-RPC method such as eth_call, or the internal method {@code warmUp}.
+     * Executes a JSON-RPC method such as eth_call, or the internal method {@code warmUp}, which finds the state to
+     * prefetch for well-known contracts.
      *
      * @param headers the header of the call's block, then its known ancestors, newest first
      */

@@ -29,7 +29,7 @@ public final class EvmBundle {
      * SETTINGS_INVALID if another user could have changed it. A release's bundle is as safe as the jars beside it, and
      * is not checked.
      *
-     * @param launcher the script that started this program
+     * @param launcher the gateway's start script
      * @param folder where a source checkout caches the bundle, keyed by a hash of its sources
      */
     public static Path find(Path launcher, Path folder, Npm.Source packages) {

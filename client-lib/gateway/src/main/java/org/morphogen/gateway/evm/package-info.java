@@ -1,4 +1,4 @@
-/** The EVM of client-lib/typescript, in a child process. */
+/** Runs the TypeScript EVM of client-lib/typescript in a Node.js subprocess. */
 @NullMarked
 package org.morphogen.gateway.evm;
 

@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the consensus block that Helios trusts to begin with. It must be recent: the validators who signed after an old one
- * may have left since, and can sign anything without loss (weak subjectivity). Helios itself only warns. Thread-safe.
+ * Chooses the weak subjectivity checkpoint from which the Helios light client syncs. Old checkpoints are rejected,
+ * since their validators may have exited and can no longer be slashed; Helios itself only warns. Thread-safe.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
     private static final Duration MAX_AGE = Duration.ofDays(14);
     /**
-     * Appended to checkpoint errors. Consensus clients must serve a light client bootstrap only for checkpoint blocks,
-     * not for every finalized block.
+     * Advice appended to checkpoint errors. It asks for a checkpoint root because consensus clients need not serve a
+     * light client bootstrap for other finalized blocks.
      */
     private static final String ADVICE = " Take a finalized checkpoint root of the last two weeks, as "
             + ConsensusClient.FINALITY_PATH + " gives it, from a source that you trust, and add --checkpoint 0xROOT.";
@@ -49,9 +49,9 @@ final class Checkpoints {
     }
 
     /**
-     * Returns the user's checkpoint, or else the one saved by the last run. Falls back to the consensus client's only
-     * if the user gave none and no recent one is saved; the client cannot force that fallback by withholding a
-     * bootstrap.
+     * Returns the checkpoint root for Helios: the configured one, or else the one saved earlier. Only if none is
+     * configured and no recent one is saved is the consensus client trusted to name one; it cannot force that by
+     * withholding a light client bootstrap.
      *
      * @throws MorphogenException SETTINGS_INVALID if the user's checkpoint is too old; UNAVAILABLE if the consensus
      *     client does not serve the bootstrap

@@ -18,7 +18,7 @@ import org.morphogen.hash.Sha256;
 import org.morphogen.server.ethereum.EthereumNodeHttp;
 import org.morphogen.server.ethereum.EthereumNodeUrl;
 
-/** Asks a consensus client about checkpoints, by the Beacon API. Fails with an IOException without a usable answer. */
+/** A Beacon API client that fetches checkpoints. Its methods throw IOException on a missing or invalid response. */
 record ConsensusClient(EthereumNodeUrl url) {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final long MAX_BYTES = 1 << 20;
@@ -28,7 +28,7 @@ record ConsensusClient(EthereumNodeUrl url) {
     private static final int LEAVES = 8;
     static final String FINALITY_PATH = "/eth/v1/beacon/states/head/finality_checkpoints";
 
-    /** Returns what the client says is the finalized checkpoint's root. Nothing proves that. */
+    /** Returns the finalized checkpoint root that the consensus client reports, unverified. */
     Bytes32 finalized() throws IOException, InterruptedException {
         try {
             return Hex.hash(get(FINALITY_PATH).at("/data/finalized/root"));
@@ -37,7 +37,7 @@ record ConsensusClient(EthereumNodeUrl url) {
         }
     }
 
-    /** Returns the slot in the header that has this root. */
+    /** Returns the slot of the beacon block with this root, after verifying its header against the root. */
     long slotOf(Bytes32 root) throws IOException, InterruptedException {
         JsonNode header = get("/eth/v1/beacon/light_client/bootstrap/" + root).at("/data/header/beacon");
         try {

@@ -31,8 +31,7 @@ final class HeliosInstallation {
     static void install(Path folder, Npm.Source packages) {
         try {
             OwnFiles.requireTree(PrivateFolder.createIfMissing(folder));
-            // Restrict a folder left by an earlier release to its owner: npm's files may be writable by others,
-            // depending on the umask.
+            // Set mode 0700 even on an existing folder: depending on the umask, npm's files may be writable by others.
             PrivateFolder.create(folder);
         } catch (IOException e) {
             throw failed(folder, e, "");

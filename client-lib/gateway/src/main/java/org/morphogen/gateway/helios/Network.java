@@ -7,7 +7,7 @@ import org.morphogen.failure.FailureReason;
 /**
  * A chain that Helios can follow.
  *
- * @param genesis when its consensus chain began
+ * @param genesis the genesis time of its beacon chain
  */
 record Network(String name, Instant genesis) {
     private static final Duration SLOT = Duration.ofSeconds(12);

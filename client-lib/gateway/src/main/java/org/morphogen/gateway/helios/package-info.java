@@ -1,4 +1,4 @@
-/** The light client Helios as a source of headers. */
+/** Runs the Helios light client, which tells the gateway which block headers are canonical. */
 @NullMarked
 package org.morphogen.gateway.helios;
 

@@ -23,11 +23,11 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
     private static final String EXTENSION = "[a-z-]+-extension://.*";
     private static final String FORM = "application/x-www-form-urlencoded";
 
-    /** Who has sent a request. */
+    /** The kind of HTTP client that sent a request. */
     enum Caller {
-        /** A program, an extension, or the user at a browser's address bar. */
+        /** A non-browser program, a browser extension, or the user typing the URL into a browser. */
         PROGRAM,
-        /** The form on the gateway's own status page, whose button resumes paused lookups. */
+        /** The button on the gateway's own status page, which resumes PIR lookups after a corrupt response. */
         BUTTON,
         /** A web page whose origin is allowed by --allow-origin. */
         ALLOWED_PAGE,
@@ -38,7 +38,7 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
         origins = Set.copyOf(origins);
     }
 
-    /** Returns the path of the URL for wallets. */
+    /** Returns the path of the gateway's RPC URL: "/" and the secret, or empty if no secret is set. */
     public String path() {
         return secret.map(one -> "/" + one).orElse("");
     }
@@ -76,7 +76,7 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
         return name.matches(LOCALHOST_OR_IP) || host.equals(name);
     }
 
-    /** Returns the part of a path after the secret, beginning with a slash; empty if the path lacks the secret. */
+    /** Strips the secret first segment from a URL path; returns empty if the path lacks the required secret. */
     Optional<String> afterSecret(String path) {
         if (secret.isEmpty()) {
             return Optional.of(path);

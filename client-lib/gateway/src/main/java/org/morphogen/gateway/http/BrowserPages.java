@@ -42,7 +42,7 @@ public final class BrowserPages {
         return health.pages().containsKey(path);
     }
 
-    /** Handles the status page's button, which ends the backoff after a corrupt PIR response. */
+    /** Resumes PIR lookups that were paused after a corrupt response. Called by the status page's button. */
     public void resume() {
         status.resume();
     }

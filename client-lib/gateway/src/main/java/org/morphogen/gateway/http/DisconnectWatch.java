@@ -8,7 +8,10 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.morphogen.gateway.rpc.Cancellation;
 
-/** Notices that a client has closed its connection while it waits for an answer. Jetty reads nothing in that time. Thread-safe. */
+/**
+ * Polls a connection to detect that the HTTP client has disconnected while awaiting its response. Jetty does not read
+ * from the socket in that time, and so would not notice. Thread-safe.
+ */
 final class DisconnectWatch {
     private static final Duration POLL = Duration.ofMillis(250);
 
@@ -61,8 +64,8 @@ final class DisconnectWatch {
     }
 
     /**
-     * Stops watching, and returns whether the connection is reusable. It is not if polling consumed a byte of a
-     * pipelined request.
+     * Stops watching, and returns whether the connection can be reused: false if a read to detect a disconnect consumed
+     * a byte of the next, pipelined request.
      */
     synchronized boolean stop() {
         isStopped = true;

@@ -5,18 +5,23 @@ import java.util.SequencedMap;
 
 /** The status that a gateway reports on its web page, at /readyz and in its log. Thread-safe. */
 public interface GatewayStatus {
-    /** Returns sentences for the user: which chain is served, who is trusted, and which features are unavailable. */
+    /**
+     * Returns status messages for the user: which chain is served, who is trusted, and which features are unavailable.
+     */
     List<String> description();
 
-    /** Returns a text for the user with the latest block number, and that of each PIR server. */
+    /** Returns a status line with the latest block number of the gateway and of each PIR server. */
     String progress();
 
     /** Returns a message for each current problem, keyed by a topic that is stable while the problem lasts. */
     SequencedMap<String, String> problems();
 
-    /** Returns whether PIR lookups are paused by the backoff that follows a response with a bad checksum. */
+    /** Returns whether PIR lookups are paused (exponential back-off) because a PIR response had a bad checksum. */
     boolean isBackingOff();
 
-    /** Ends the backoff that follows a corrupt PIR response. Call only at the user's request. */
+    /**
+     * Resumes PIR lookups that were paused after a corrupt response. Call only at the user's request: the pause limits
+     * what a malicious PIR server can learn by tampering.
+     */
     void resume();
 }

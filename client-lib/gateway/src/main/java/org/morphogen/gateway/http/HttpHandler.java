@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the HTTP requests that an {@link AccessPolicy} admits. Calls must be JSON, which a browser sends for a page only after a
- * CORS preflight.
+ * Answers the HTTP requests that an {@link AccessPolicy} admits. RPC calls must have a JSON content type, which forces
+ * a CORS preflight for cross-origin web pages.
  */
 public final class HttpHandler extends Handler.Wrapper {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
@@ -30,7 +30,8 @@ public final class HttpHandler extends Handler.Wrapper {
 
     private static final int PIECE_BYTES = 8 << 10;
     /**
-     * Maximum time to receive a request's body. A stalled connection is closed by the server's idle timeout instead.
+     * Maximum time to receive a request's body. It is checked only when bytes arrive; the server's idle timeout covers
+     * a client that sends nothing.
      */
     private static final Duration MAX_TIME = Duration.ofSeconds(10);
 
@@ -51,7 +52,7 @@ public final class HttpHandler extends Handler.Wrapper {
     private final AccessPolicy access;
     private final RequestMemory memory;
 
-    /** @param webSockets handles requests for a WebSocket */
+    /** @param webSockets handles WebSocket upgrade requests */
     public HttpHandler(JsonRpc rpc, BrowserPages pages, AccessPolicy access, RequestMemory memory, Handler webSockets) {
         super(webSockets);
         this.rpc = rpc;
@@ -188,7 +189,7 @@ public final class HttpHandler extends Handler.Wrapper {
                 throw RefusedException.tooSlow(MAX_TIME);
             }
             reservation.add(piece, count);
-            // Time spent waiting for memory does not count against the sender's deadline.
+            // Extend the upload deadline by the time spent waiting for buffer memory, which is not the client's fault.
             deadline += System.nanoTime() - arrived;
         }
         return reservation.request();

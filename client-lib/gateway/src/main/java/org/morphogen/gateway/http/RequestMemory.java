@@ -8,12 +8,14 @@ import org.morphogen.gateway.rpc.BoundedJson;
 import org.morphogen.gateway.rpc.JsonRpc;
 
 /**
- * The memory budget that all connections share for requests and batch responses. A request waits for its reservation.
- * Small requests have a separate pool, so that slow large uploads cannot block them. Responses never wait, since they
- * are already in memory. Thread-safe.
+ * The memory budget that all connections share for JSON-RPC requests and batch responses. A request blocks until its
+ * memory can be reserved. Small requests have a separate pool, so that slow large uploads cannot starve them. Responses
+ * never block, since they are already in memory. Thread-safe.
  */
 public final class RequestMemory {
-    /** Number of bytes of a request, and of a batch's responses, that may be buffered without reserving memory. */
+    /**
+     * Size up to which a JSON-RPC request, or a batch response, is buffered without counting against the memory budget.
+     */
     static final int SMALL_BYTES = 64 << 10;
     /**
      * A request is in memory several times: in the growing receive buffer, as one array, and as parsed JSON strings.
@@ -32,12 +34,14 @@ public final class RequestMemory {
     }
 
     /**
-     * Sizes the pools as fractions of the heap, but always large enough for one request and one batch of maximum size.
+     * Sizes the memory pools as fractions of the heap, with room for at least one JSON-RPC request and one batch
+     * response of maximum size.
      */
     RequestMemory(long heapBytes, Duration maxWait) {
         this.small = pool(heapBytes / 16, estimate(SMALL_BYTES, SMALL_BYTES));
         this.large = pool(heapBytes / 8, estimate(JsonRpc.MAX_REQUEST_BYTES, JsonRpc.MAX_REQUEST_BYTES));
-        // This pool is small because responses are copied up to three times before they are sent.
+        // Keep the budget for responses small: each is copied up to three times before it is sent, so the real memory
+        // use is a multiple of it.
         this.answers = pool(heapBytes / 16, JsonRpc.MAX_BATCH_ANSWER_BYTES);
         this.maxWait = maxWait;
     }
@@ -79,7 +83,7 @@ public final class RequestMemory {
             this.maxBytes = maxBytes;
         }
 
-        /** Adds the request's next bytes. */
+        /** Appends a received chunk to the request's body; throws if the body grows too large. */
         synchronized void add(byte[] piece, int count) throws RefusedException, InterruptedException {
             if (count > maxBytes - received.size()) {
                 throw RefusedException.tooLarge();
@@ -112,7 +116,7 @@ public final class RequestMemory {
             return bytes;
         }
 
-        /** Reserves memory for additional bytes of a batch's responses; returns false if none is available. */
+        /** Reserves memory for additional bytes of a JSON-RPC batch response; returns false if none is available. */
         synchronized boolean tryReserveAnswer(int bytes) {
             int more = Math.clamp(answerBytes + bytes - SMALL_BYTES, 0, bytes);
             if (isClosed || !answers.tryAcquire(more)) {

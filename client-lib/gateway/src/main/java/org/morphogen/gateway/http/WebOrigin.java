@@ -7,7 +7,7 @@ import java.util.Map;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
-/** The origin of a web page, kept as browsers write it in the header {@code Origin} (RFC 6454). */
+/** The origin of a web page, normalised to the form that browsers send in the {@code Origin} header (RFC 6454). */
 public record WebOrigin(String text) {
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("http", 80, "https", 443);
     private static final int MAX_PORT = 65_535;

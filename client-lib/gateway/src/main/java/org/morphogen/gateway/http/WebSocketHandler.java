@@ -17,8 +17,8 @@ import org.morphogen.gateway.rpc.Cancellation;
 import org.morphogen.gateway.rpc.JsonRpc;
 
 /**
- * Answers calls that come over a WebSocket, {@value #MAX_CONCURRENT} of each connection at a time. Answers can come in another
- * order than the calls; each has its call's id. One connection; thread-safe.
+ * Answers the JSON-RPC calls of one WebSocket connection, up to {@value #MAX_CONCURRENT} at a time. Responses may be
+ * sent out of order. Thread-safe.
  */
 public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     private static final int MAX_CONCURRENT = 100;
@@ -80,8 +80,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     /**
-     * Receives a message in fragments, so that a large one waits for memory before it is read. Jetty reads the next
-     * fragment only after this returns, which also applies backpressure to a connection with too many calls.
+     * Receives a message in fragments, so that memory can be reserved before a large one is read in full. Jetty reads
+     * the next fragment only after this returns, which also applies backpressure to a connection with too many calls.
      */
     @Override
     public void onWebSocketPartialText(String piece, boolean isLast) {
@@ -129,8 +129,8 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     /**
-     * Sends the error and closes the WebSocket. The error has no JSON-RPC id, so a client library would otherwise keep
-     * waiting for its response.
+     * Sends the error and closes the WebSocket. The error has no JSON-RPC id to match a request, so a client would keep
+     * waiting for its response if the socket stayed open.
      */
     private void refuse(RefusedException refusal) {
         end();

@@ -25,7 +25,7 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * The JSON-RPC methods for blocks, transactions, logs and fees. Only whole blocks are fetched, so that servers do not
- * learn which transaction or log is wanted. Other methods are delegated. Thread-safe.
+ * learn which transaction or log is wanted. Other methods go to the next handler. Thread-safe.
  */
 public final class ChainMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

@@ -26,7 +26,10 @@ import org.morphogen.gateway.state.WarmUpRunner;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
-/** Runs calls in the local EVM, and fetches the state that it needs from the PIR servers. Thread-safe. */
+/**
+ * Runs eth_call and related methods in the local EVM, fetching the state that they read from the PIR servers.
+ * Thread-safe.
+ */
 public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     /** Number of ancestor blocks that the BLOCKHASH opcode can access. */
@@ -45,8 +48,9 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
     }
 
     /**
-     * Runs fixed calls to find the state that each public contract reads for every user. These reads bypass PIR, so the
-     * EVM gets no ancestor headers: which ones are cached depends on the user's requests.
+     * Runs {@code balanceOf} and {@code decimals} on well-known contracts, to find the state to prefetch without PIR.
+     * The servers see these reads, so they must not depend on the user's activity. The header cache does, so the EVM
+     * gets no ancestor headers.
      */
     @Override
     public Map<Address, List<Leaf>> warmUp(
@@ -63,7 +67,7 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
 
     private static final class CallState implements Evm.State {
         private final Reading reading;
-        /** State to prefetch: the call will probably read it, and has not received it yet. */
+        /** Accounts and slots that the call will probably read, and that have not been passed to the EVM yet. */
         private final Set<Leaf> likely = new LinkedHashSet<>();
 
         CallState(Reading reading) {
@@ -97,8 +101,8 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         }
 
         /**
-         * Encodes state for the EVM. Each public contract's account comes with the state prefetched by its warm-up
-         * calls.
+         * Encodes accounts, slots and code as JSON for the EVM. For a well-known contract, it adds the state that was
+         * prefetched without PIR, such as a proxy's implementation.
          */
         private ObjectNode json(Map<Leaf, Value> found) {
             likely.removeAll(found.keySet());
@@ -138,7 +142,7 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         return json;
     }
 
-    /** Returns an account's fields as eth_getProof names them. */
+    /** Encodes an account as JSON, with the field names of eth_getProof. */
     public static ObjectNode fields(AccountLeaf account) {
         return JSON.objectNode()
                 .put("nonce", Hex.of(account.nonce()))

@@ -17,7 +17,10 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
-/** The JSON-RPC filter methods. As the last handler in the chain, it refuses all other methods. Thread-safe. */
+/**
+ * The JSON-RPC filter methods, such as eth_newFilter. This is the last handler, so it rejects any other method.
+ * Thread-safe.
+ */
 public final class FilterMethods implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MAX_FILTERS = 256;

@@ -10,7 +10,10 @@ import org.morphogen.gateway.rpc.RpcMethods;
 import org.morphogen.hash.Keccak256;
 import org.morphogen.snapshot.BlockInfo;
 
-/** The JSON-RPC methods about the endpoint itself, such as eth_chainId. Other methods are delegated. Thread-safe. */
+/**
+ * The JSON-RPC methods about the endpoint itself, such as eth_chainId. Other methods go to the next handler.
+ * Thread-safe.
+ */
 public record NodeMethods(long chainId, ChainHead head, RpcMethods others) implements RpcMethods {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 

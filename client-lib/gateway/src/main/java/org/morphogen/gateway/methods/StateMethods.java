@@ -33,7 +33,7 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The JSON-RPC methods that read state, which comes only from the PIR servers. Other methods are delegated.
+ * The JSON-RPC methods that read state, which comes only from the PIR servers. Other methods go to the next handler.
  * Thread-safe.
  */
 public final class StateMethods implements RpcMethods {
@@ -97,8 +97,8 @@ public final class StateMethods implements RpcMethods {
     }
 
     /**
-     * Runs a state read at the named block. A read of "latest" is retried if the PIR servers have moved off that block
-     * meanwhile. The retry depends only on the chain, so it reveals nothing about the read.
+     * Runs a state read at the requested block. A read at "latest" is retried at the new head if the PIR servers no
+     * longer serve its block, as after a reorg. Retries depend only on the chain, so they do not reveal what is read.
      */
     private JsonNode at(BlockName name, Reading reading, AtBlock read) throws InterruptedException {
         boolean namesLatest = name == BlockName.Tag.LATEST;
@@ -111,7 +111,8 @@ public final class StateMethods implements RpcMethods {
                     chosen.requireFresh();
                     return result;
                 } catch (RpcError e) {
-                    // A revert is a result too, so it must not be returned from a stale block either.
+                    // An error such as a revert depends on the state, so check that its block is not stale, as for a
+                    // result.
                     chosen.requireFresh();
                     throw e;
                 } catch (MorphogenException e) {
@@ -203,7 +204,7 @@ public final class StateMethods implements RpcMethods {
         return read(leaves, parameters, 2, true, (_, found) -> proof(parameters, found));
     }
 
-    /** @param found the account, then its slots */
+    /** @param found the verified account first, then its requested storage slots */
     private static JsonNode proof(Parameters parameters, List<Value> found) {
         ObjectNode proof = EvmCalls.fields(found.getFirst().account());
         proof.put("address", Hex.of(Parameters.address(parameters.at(0))));

@@ -45,7 +45,7 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     /**
-     * Adds eth_subscribe and eth_unsubscribe to the methods that handle one WebSocket message.
+     * Wraps {@code others} with eth_subscribe and eth_unsubscribe, for the calls in one WebSocket message.
      *
      * @param answered released once the response is sent, so that no notification precedes its subscription's id
      */

@@ -1,4 +1,4 @@
-/** The methods of Ethereum's JSON-RPC, answered from the state, the head and the history. */
+/** The handlers of Ethereum's JSON-RPC methods: state, calls, blocks, transactions, logs and subscriptions. */
 @NullMarked
 package org.morphogen.gateway.methods;
 

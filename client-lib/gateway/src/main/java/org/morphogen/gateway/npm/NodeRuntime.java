@@ -33,7 +33,10 @@ record NodeRuntime(String program, Set<String> flags) {
 
     private static final Pattern NETWORK_VARIABLES = Pattern.compile(
             "(?i:(https?|all|no)_proxy)|NODE_(USE_ENV_PROXY|USE_SYSTEM_CA|EXTRA_CA_CERTS)|SSL_CERT_(FILE|DIR)");
-    /** The part of NODE_OPTIONS that is about proxies and certificates. The rest could load code or widen the permissions. */
+    /**
+     * The NODE_OPTIONS flags that the subprocess may inherit: those for proxies and certificates. Others could load
+     * code or widen its permissions.
+     */
     private static final Pattern NETWORK_OPTIONS = Pattern.compile("--use-(env-proxy|(openssl|system|bundled)-ca)");
 
     /**
@@ -75,14 +78,14 @@ record NodeRuntime(String program, Set<String> flags) {
 
     /** Builds the command that runs a script with minimal permissions and environment variables. */
     ProcessBuilder command(NodeScript.Launch launch, Map<String, String> environment) throws IOException {
-        // Node.js resolves symlinks before it checks permissions.
+        // Use real paths, because Node.js resolves symlinks before it checks file permissions.
         Path script = launch.script().toRealPath();
         List<String> command = new ArrayList<>(List.of(
                 program,
                 flags.contains("--permission") ? "--permission" : "--experimental-permission",
                 "--allow-fs-read=" + launch.readable().toRealPath()));
         if (launch.usesNetwork()) {
-            // Versions without this flag do not restrict the network.
+            // Pass --allow-net only if Node.js supports it; older versions allow network access anyway.
             Stream.of("--allow-net").filter(flags::contains).forEach(command::add);
             Pattern.compile("\\s+")
                     .splitAsStream(environment.getOrDefault("NODE_OPTIONS", ""))

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A script in a Node.js process that is started again when it ends. Both sides write one JSON object on each line. The script
- * reads its settings first, and answers {@code {"ready": true}} or {@code {"failed": "why"}}; all later lines have the
- * {@code id} of an exchange. Thread-safe.
+ * Runs a script in a Node.js subprocess, and restarts it if it exits. The protocol is newline-delimited JSON: the
+ * script reads its settings and replies {@code {"ready": true}} or {@code {"failed": "why"}}; every later message has a
+ * request {@code id}. Thread-safe.
  */
 public final class NodeScript implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeScript.class);
@@ -86,7 +86,10 @@ public final class NodeScript implements AutoCloseable {
         return problem;
     }
 
-    /** Sends a request. Waits for the first start; fails with an RpcError if the script does not run. */
+    /**
+     * Sends a request to the script, waiting for its initial startup if necessary. Throws an RpcError if the script is
+     * not running.
+     */
     public Exchange ask(ObjectNode request) throws InterruptedException {
         var _ = triedOnce.await(FIRST_START.toSeconds(), TimeUnit.SECONDS);
         Exchange exchange = new Exchange();
@@ -112,7 +115,10 @@ public final class NodeScript implements AutoCloseable {
             process.ifPresent(running -> write(running, message.put("id", id)));
         }
 
-        /** Returns the script's next message; fails with an RpcError if none comes. */
+        /**
+         * Waits for the script's next message for this request. On timeout, kills the subprocess and throws an
+         * RpcError.
+         */
         public JsonNode next(Duration timeout) throws InterruptedException {
             Optional<JsonNode> message = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (message == null) {

@@ -12,8 +12,8 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /**
- * Runs npm, or a script that calls it, with a time limit and its output in the folder's {@code npm.log}. Fails with
- * UNAVAILABLE, and a clause that names the cause. One thread runs; any thread may close.
+ * Runs npm, or a script that calls it, with a timeout, logging to {@code npm.log} in the working directory. Failures
+ * have the reason UNAVAILABLE. Run one command at a time; any thread may call {@link #close}.
  */
 public final class Npm implements AutoCloseable {
     private static final int MAX_ERROR_LINES = 3;
@@ -23,14 +23,14 @@ public final class Npm implements AutoCloseable {
     private @Nullable Process running;
     private boolean closed;
 
-    /** Where packages come from. */
+    /** Where npm gets packages from. */
     public enum Source {
         REGISTRY,
         /** Only npm's offline cache, because a connection to the registry would bypass the user's proxy. */
         CACHE;
 
         /**
-         * Returns a hint to append to an installation error: in offline mode, to fill npm's cache with {@code command}.
+         * Returns a hint for a failed offline installation: run {@code command} to fill npm's cache. Empty when online.
          */
         public String advice(String command) {
             return this == REGISTRY
@@ -128,7 +128,7 @@ public final class Npm implements AutoCloseable {
         return FailureReason.UNAVAILABLE.because(why);
     }
 
-    /** Aborts what is running, and makes later runs fail. */
+    /** Kills the running npm process, if any, and prevents new ones from starting. */
     @Override
     public synchronized void close() {
         closed = true;

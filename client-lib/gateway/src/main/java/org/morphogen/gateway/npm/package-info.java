@@ -1,4 +1,4 @@
-/** Runs npm, and scripts in Node.js. */
+/** Installs npm packages, and runs scripts in Node.js subprocesses. */
 @NullMarked
 package org.morphogen.gateway.npm;
 

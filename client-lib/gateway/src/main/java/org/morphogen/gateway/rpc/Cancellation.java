@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Signals to running calls that their RPC client has disconnected. Thread interrupts are not used, since they could
- * abort a shared fetch or the sending of a transaction. Thread-safe.
+ * abort a download that other calls share, or a transaction broadcast. Thread-safe.
  */
 public final class Cancellation {
     private final Set<Runnable> listeners = new HashSet<>();
@@ -31,7 +31,7 @@ public final class Cancellation {
         listeners.remove(listener);
     }
 
-    /** Never blocks: listeners run on threads of their own. */
+    /** Signals cancellation without blocking: each listener runs on its own thread. */
     public synchronized void cancel() {
         isCancelled = true;
         List.copyOf(listeners).forEach(Thread::startVirtualThread);

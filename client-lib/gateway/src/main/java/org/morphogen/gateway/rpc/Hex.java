@@ -33,7 +33,7 @@ public final class Hex {
         return "0x" + HexFormat.of().formatHex(bytes);
     }
 
-    /** Encodes an address in lower case. The result must not be logged. */
+    /** Encodes an address as lower-case hex. Do not log the result, which reveals what the user looks up. */
     public static String of(Address address) {
         return "0x" + address.secretWord().hex().substring(2 * Bytes32.LENGTH - ADDRESS_DIGITS);
     }

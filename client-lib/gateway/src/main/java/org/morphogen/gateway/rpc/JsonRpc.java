@@ -21,14 +21,17 @@ import org.morphogen.failure.MorphogenException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers requests of JSON-RPC 2.0, single ones and batches. Thread-safe. */
+/** Handles single and batch JSON-RPC 2.0 requests. Thread-safe. */
 public final class JsonRpc {
-    /** The limits on a request, a batch and its answers are geth's. */
+    /** Maximum size of a JSON-RPC request. This and the two batch limits below are geth's defaults. */
     public static final int MAX_REQUEST_BYTES = 5 << 20;
 
     public static final int MAX_BATCH_ANSWER_BYTES = 25_000_000;
     private static final int MAX_BATCH_CALLS = 1000;
-    /** Maximum number of JSON tokens in a request: three times those of a maximum-size request full of storage keys. */
+    /**
+     * Maximum number of JSON tokens in a request. A request filled with storage keys up to the size limit needs about a
+     * third of this.
+     */
     public static final int MAX_REQUEST_TOKENS = 250_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonRpc.class);
@@ -93,9 +96,9 @@ public final class JsonRpc {
     }
 
     /**
-     * Answers a batch: state reads run concurrently, all other calls in order. Calls past the time limit or the
-     * response size limit get an error. Those past the size limit still run, because skipping their lookups would leak
-     * the size of earlier results.
+     * Answers a JSON-RPC batch: state reads run concurrently, all other calls in order. Calls past the time limit or
+     * the response size limit get an error. Those past the size limit still run, because skipping their PIR lookups
+     * would leak the size of earlier results.
      */
     private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
@@ -128,8 +131,8 @@ public final class JsonRpc {
     }
 
     /**
-     * Starts the batch's state reads concurrently, up to the next eth_sendRawTransaction, which changes the pending
-     * nonce.
+     * Starts a JSON-RPC batch's state reads concurrently. Stops at the next eth_sendRawTransaction, since reads after
+     * it must see the new pending nonce.
      */
     private void beginReads(
             JsonNode calls, int first, Map<Integer, FutureTask<Optional<byte[]>>> begun, BatchAnswers kept) {
@@ -144,8 +147,8 @@ public final class JsonRpc {
     }
 
     /**
-     * Answers one call of a batch. A response over the size limit is dropped immediately, not in batch order, since a
-     * thousand concurrent reads may finish before the first.
+     * Answers one call of a JSON-RPC batch. The batch's response size limit is applied as each call finishes, not in
+     * request order: otherwise a thousand responses could pile up in memory behind a slow first call.
      */
     private Optional<byte[]> answerInBatch(JsonNode call, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
@@ -194,7 +197,7 @@ public final class JsonRpc {
         return call.has("id") ? Optional.of(JSON.writeValueAsBytes(reply)) : Optional.empty();
     }
 
-    /** Returns the answer to a request whose id is not known. */
+    /** Encodes a JSON-RPC error response with a null id, for a request whose id is unknown. */
     public static byte[] error(RpcError error) throws JsonProcessingException {
         return JSON.writeValueAsBytes(failed(reply(JSON.nullNode()), error));
     }

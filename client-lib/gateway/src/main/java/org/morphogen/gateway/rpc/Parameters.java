@@ -9,8 +9,8 @@ import org.morphogen.client.lookup.Address;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Parses a JSON-RPC call's parameters, with the same rules and messages as the TypeScript provider. The values are
- * private: no error echoes them, and they must not be logged.
+ * Parses a JSON-RPC call's parameters, with the same rules and messages as the TypeScript implementation. Parameters
+ * reveal what the user looks up: no error echoes them, and they must not be logged.
  */
 public record Parameters(JsonNode values, Cancellation cancellation) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
@@ -24,12 +24,12 @@ public record Parameters(JsonNode values, Cancellation cancellation) {
         this(values, new Cancellation());
     }
 
-    /** Returns a parameter; a missing node if there is none. */
+    /** Returns the parameter at this index, or Jackson's MissingNode if it is absent. */
     public JsonNode at(int index) {
         return values.path(index);
     }
 
-    /** Returns the block that a parameter names; the latest if there is none. */
+    /** Parses the block parameter at this index; "latest" if it is absent. */
     public BlockName block(int index) {
         return BlockName.parse(at(index));
     }
@@ -47,7 +47,7 @@ public record Parameters(JsonNode values, Cancellation cancellation) {
                 text(value, HASH, what + ": must be 0x and 64 hex digits.").substring(2));
     }
 
-    /** Returns the number of a slot, which callers may write without leading zeros. */
+    /** Parses a storage slot key, left-padding it with zeros to 32 bytes. */
     public static Bytes32 slot(JsonNode value) {
         String digits =
                 text(value, NUMBER, "slot: must be 0x and up to 64 hex digits.").substring(2);

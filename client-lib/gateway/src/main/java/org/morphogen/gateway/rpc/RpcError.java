@@ -45,8 +45,8 @@ public final class RpcError extends RuntimeException {
     }
 
     /**
-     * Returns a "method not found" error (-32601), in the wording that client libraries match before they try a
-     * fallback.
+     * Returns a "method not found" error (-32601). Client libraries match on this wording to fall back to another
+     * method.
      */
     public static RpcError refused(String method, String why) {
         String name = method.matches("[a-z0-9]{1,16}_\\w{1,48}") ? method : "that was asked for";

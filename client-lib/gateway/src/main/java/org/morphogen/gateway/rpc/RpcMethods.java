@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 @FunctionalInterface
 public interface RpcMethods {
     /**
-     * Answers a call.
+     * Returns the result of a JSON-RPC call.
      *
-     * @throws RpcError if the method is refused, or its parameters cannot be used
+     * @throws RpcError if the method is unsupported, or its parameters are invalid
      */
     JsonNode answer(String method, Parameters parameters) throws InterruptedException;
 }

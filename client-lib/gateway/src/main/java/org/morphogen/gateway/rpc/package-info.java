@@ -1,4 +1,4 @@
-/** The errors and values of Ethereum's JSON-RPC. */
+/** JSON-RPC 2.0 request handling, with Ethereum's parameter encodings and error codes. */
 @NullMarked
 package org.morphogen.gateway.rpc;
 

@@ -24,12 +24,15 @@ import org.morphogen.gateway.rpc.Hex;
 public final class BalanceSearch {
     private static final int MAX_SLOTS = 300;
     private static final int MAX_HOLDERS = 3;
-    /** Number of blocks before the head that are searched for Transfer logs; within a gateway's eth_getLogs limit. */
+    /**
+     * Number of recent blocks whose Transfer logs are searched for token holders. It is small enough for a Morphogen
+     * gateway's eth_getLogs range limit.
+     */
     private static final int BLOCKS = 99;
 
     /**
      * The bit width of a balance whose slot has a flag in its top bit, like USDC's flag for frozen accounts. No other
-     * packing is guessed, since a few sample holders do not show where another packed field begins.
+     * packed layout is tried, since a few sample holders do not show where another packed field begins.
      */
     private static final int FLAGGED_BITS = 255;
 
@@ -88,8 +91,8 @@ public final class BalanceSearch {
     }
 
     /**
-     * Returns the candidate mapping with the bit width (256 or 255) at which it matches the holders' balances; else
-     * empty.
+     * Tests a candidate storage mapping against the holders' {@code balanceOf} results. Returns it with the balance
+     * width that matches (256 bits, or 255 below a flag bit), or empty if neither does.
      */
     private Optional<BalanceMapping> fitted(BalanceMapping mapping, List<String> holders) {
         int bits = BalanceMapping.WORD_BITS;

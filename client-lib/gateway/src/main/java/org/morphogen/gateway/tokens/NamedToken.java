@@ -29,8 +29,8 @@ public record NamedToken(String name, Token token, int decimals) {
             "(?<contract>0x[0-9a-fA-F]{40}):(?<slot>\\d{1,18})(?<vyper>:vyper)?(?::(?<bits>\\d{1,3}))?");
 
     /**
-     * Returns the most used tokens of mainnet. Where USDC and WETH keep balances was checked against the chain's storage; for
-     * the others it was not.
+     * Returns the built-in list of popular mainnet tokens. Only the balance slots of USDC and WETH were checked against
+     * mainnet's storage.
      */
     public static List<NamedToken> known() {
         try (InputStream in = Objects.requireNonNull(NamedToken.class.getResourceAsStream("tokens.csv"))) {
@@ -53,8 +53,8 @@ public record NamedToken(String name, Token token, int decimals) {
     }
 
     /**
-     * Parses a built-in token's symbol, or CONTRACT:SLOT[:vyper][:BITS]. The balance's width BITS defaults to that of
-     * the built-in token with this contract and slot, or else to 256.
+     * Parses a built-in token's symbol, or CONTRACT:SLOT[:vyper][:BITS], where SLOT is the balance mapping's slot and
+     * BITS a balance's bit width. BITS defaults to that of a matching built-in token, or else to 256.
      */
     public static NamedToken parse(String text) {
         Matcher parts = BY_CONTRACT.matcher(text);
@@ -82,8 +82,8 @@ public record NamedToken(String name, Token token, int decimals) {
     }
 
     /**
-     * Returns the balance mapping, with its bit width, of the built-in token that has this contract and slot; else
-     * {@code given}.
+     * Returns the balance mapping of the built-in token with this contract and slot, since that records how many bits a
+     * balance takes. Returns {@code given} for any other token.
      */
     static BalanceMapping withKnownWidth(Address contract, BalanceMapping given) {
         return known().stream()
@@ -102,7 +102,7 @@ public record NamedToken(String name, Token token, int decimals) {
                 + " balance, from 1 to 256.");
     }
 
-    /** Writes a token as {@link #parse} reads it. */
+    /** Formats a token as CONTRACT:SLOT[:vyper][:BITS], the syntax of {@link #parse}. */
     public static String format(String contract, BalanceMapping balances) {
         return contract + ":" + balances.slot()
                 + (balances.language() == Language.VYPER ? ":vyper" : "")
