@@ -1,6 +1,7 @@
 #!/bin/sh
 # ./morphogen test --long [PART...] [MAVEN OPTION...]: finds or installs what the long tier needs, and runs its parts in turn.
 set -eu
+trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 
 required="units parties chains releases gateway-osaka provider-osaka gateway-amsterdam provider-amsterdam bench"
@@ -63,7 +64,7 @@ build_release() {
 }
 
 # "sized" marks tests of the other tiers that take a larger size from the class Tier.
-full_forms='long | sized'
+full_forms='(long | sized) & !soak'
 run() {
     sh .ci/test.sh --long-part "$part" -Dsurefire.failIfNoSpecifiedTests=false "$@"
 }

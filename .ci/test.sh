@@ -2,6 +2,7 @@
 # ./morphogen test: runs a tier of the tests, or one part of the long tier for long.sh, and prints a summary.
 # Expects JAVA_HOME to be a JDK 25.
 set -eu
+trap 'exit 130' INT TERM
 cd "$(dirname -- "$0")/.."
 # shellcheck source=progress.sh
 . .ci/progress.sh
@@ -103,7 +104,7 @@ with_progress "$interval" status all_tests "$@"
 seconds=$(($(date +%s) - start))
 echo "Took $((seconds / 60)) min $((seconds % 60)) s. Each test's output is in its module's target/*-reports."
 if [ "$tier" = quick ]; then
-    echo "Left out for their time: slow tests, the other tests with real processes, Error Prone and Spotless. Add --all for them."
+    echo "Left out for their time: slow tests, most tests with real processes, emulated GPU and GFNI code, and static checks. Add --all for them."
 fi
 [ -z "$no_typescript" ] || echo "$no_typescript"
 "$JAVA_HOME/bin/java" deploy/src/test/java/org/morphogen/deploy/summary/TestSummary.java . >target/summary.txt || failed=1
