@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { build } from 'esbuild';
 import { chromium } from 'playwright-core';
 import type * as morphogen from '../src/index.js';
@@ -17,7 +17,7 @@ const STATE = new FakeState(Random.printed());
 const { parties } = new TwoParties(STATE);
 
 /** Serves an empty page, and the library as a script; returns the page's URL. */
-async function servePage(): Promise<string> {
+async function servePage(t: TestContext): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: ['src/index.ts'],
     bundle: true,
@@ -31,15 +31,16 @@ async function servePage(): Promise<string> {
     response.end(isScript ? outputFiles[0].contents : '<!doctype html><script src="library.js"></script>');
   });
   await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
+  t.after(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-test('a web page reads accounts and code', { skip }, async () => {
+test('a web page reads accounts and code', { skip }, async (t) => {
   const address = STATE.addressWith(3);
   const browser = await chromium.launch({ executablePath: BROWSER });
   try {
     const page = await browser.newPage();
-    await page.goto(await servePage());
+    await page.goto(await servePage(t));
 
     const found = await page.evaluate(
       async ([zero, one, address]) => {

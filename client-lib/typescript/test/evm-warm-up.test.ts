@@ -152,7 +152,7 @@ test('a listed account is remembered with its warm-up, which is only a guess at 
   assert.equal(await evm.answer('eth_call', call, blockOf(6), later), word(7n));
 });
 
-test("code behind a warm-up's account lacks by its address if it is not at hand", async () => {
+test("code behind a warm-up's account lacks by its address if it is not cached", async () => {
   const chain = new TokenChain();
   const proxy = chain.tokens(4)[3];
   const wallet = new Wallet(chain, SHAPE, await chain.listed(await newEvm().warmUp([proxy], BLOCK, chain.read)));

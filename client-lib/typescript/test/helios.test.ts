@@ -10,14 +10,15 @@ import { FakeState } from './party/state.js';
 const STATE = new FakeState(Random.printed());
 const both = new TwoParties(STATE);
 
-test('Helios runs a contract, reads privately, and vouches for headers', { skip }, async () => {
+test('Helios runs a contract, reads privately, and vouches for headers', { skip }, async (t) => {
   let helios: HeliosProvider;
   const client = await both.connect({ headers: { request: (args) => helios.request(args as any) } });
-  const { consensusRpc, checkpoint } = await consensusOn(await (await both.connect()).newest());
+  const { consensusRpc, checkpoint } = await consensusOn(t, await (await both.connect()).newest());
   helios = await createHeliosProvider(
     { executionRpc: urlOf(provider(client)), consensusRpc, checkpoint, network: 'mainnet', dbType: 'config' },
     'ethereum',
   );
+  t.after(() => helios.shutdown());
   await helios.waitSynced();
   const ethereum = provider(client, { contracts: helios as any });
   const contract = STATE.addressWith(200);

@@ -25,6 +25,13 @@ const GIVEN = `declare const parties: string[][];
   declare const address: \`0x\${string}\`, contract: \`0x\${string}\`;
   declare const executionRpc: string, consensusRpc: string, checkpoint: string;`;
 
+function compile(project: string): void {
+  execFileSync('node_modules/.bin/tsc', ['-p', project], { stdio: 'inherit' });
+}
+
+// The examples import dist/.
+compile('.');
+
 /** Compiles an example against the package's own exports, runs it, and returns what it prints. */
 async function printedBy(t: TestContext, index: number, given: object = {}): Promise<unknown[]> {
   const parties = both.parties.map(({ url }) => [url]);
@@ -34,9 +41,7 @@ async function printedBy(t: TestContext, index: number, given: object = {}): Pro
   writeFileSync(`${FOLDER}/given.d.ts`, GIVEN);
   writeFileSync(`${FOLDER}/${index}.ts`, example);
   writeFileSync(`${FOLDER}/tsconfig.json`, JSON.stringify({ compilerOptions, files: ['given.d.ts', `${index}.ts`] }));
-  for (const project of ['.', FOLDER]) {
-    execFileSync('node_modules/.bin/tsc', ['-p', project], { stdio: 'inherit' });
-  }
+  compile(FOLDER);
   const fallback = { request: async () => [] };
   Object.assign(globalThis, { WebSocket, parties, fallback, address: `0x${HOLDER}`, contract: `0x${CONTRACT}` }, given);
   const log = t.mock.method(console, 'log', () => {});
@@ -58,7 +63,7 @@ test('the example for the demo runs as it is pasted', async () => {
 });
 
 test('Helios vouches for blocks', { skip }, async (t) => {
-  const printed = await printedBy(t, 1, await consensusOn(await (await both.connect()).newest()));
+  const printed = await printedBy(t, 1, await consensusOn(t, await (await both.connect()).newest()));
 
   assert.equal(printed.at(-1), `0x${balance.toString(16)}`);
 });

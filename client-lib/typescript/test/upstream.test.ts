@@ -17,6 +17,7 @@ import { requestLarge, requestsOf } from '../src/wallet/rpc/node-requests.js';
 import { quantity, word } from '../src/wallet/rpc/parameters.js';
 import { requireValid } from '../src/wallet/settings.js';
 import { GENESIS_MILLIS, StoryChain } from './story/chain.js';
+import { slowTest } from './slow.js';
 
 /** Returns a clock that only waiting moves, and at once. */
 function hastyClock(): Clock {
@@ -88,7 +89,7 @@ test("an error has no secret of the upstream's URL", async (t) => {
   }
 });
 
-test('a reply may be longer if a header says so', async (t) => {
+slowTest('a reply may be longer if a header says so', async (t) => {
   const url = await urlThatFirstSays(t, 200, `${' '.repeat(65 << 20)}{"result":[]}`);
 
   assert.deepEqual(await requestLarge(requestsOf(url)!, { method: 'eth_getBlockReceipts' }, 66 << 20), []);
@@ -162,14 +163,14 @@ function longChain(named: string, { maxBlocks = Infinity, cutsAt = Infinity, dat
   return { seen, count };
 }
 
-test('the whole chain takes few pages, also if results are cut off silently', async () => {
+slowTest('the whole chain takes few pages, also if results are cut off silently', async () => {
   const { seen, count } = longChain(POOL);
 
   assert.deepEqual([await count(0, LATEST), seen.calls], [11_001, 24]);
   assert.equal(await longChain(POOL, { cutsAt: 1000 }).count(0, LATEST), 11_001);
 });
 
-test('a wallet that asks in its own pages fetches nothing twice', async () => {
+slowTest('a wallet that asks in its own pages fetches nothing twice', async () => {
   const { seen, count } = longChain(`${POOL}@${DEPLOYED}`, { maxBlocks: 10_000 });
   let found = await count(20_000_000, 20_000_999);
   assert.equal(seen.blocks, 1 << 16);
@@ -196,7 +197,7 @@ test('an upstream that hangs soon fails all searches that wait', async () => {
   assert.equal(await count(0, LATEST), 11_001);
 });
 
-test('too many logs must be asked for in ranges', async () => {
+slowTest('too many logs must be asked for in ranges', async () => {
   const { count } = longChain(POOL, { maxBlocks: 10_000, data: `0x${'00'.repeat(1 << 19)}` });
 
   await assert.rejects(count(DEPLOYED, LATEST), /several ranges/);

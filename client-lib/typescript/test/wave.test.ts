@@ -8,6 +8,7 @@ import { keccak } from '../src/trie/keccak.js';
 import { TwoParties } from './party/parties.js';
 import { Random } from './party/random.js';
 import { FakeState } from './party/state.js';
+import { slowTest } from './slow.js';
 
 const STATE = new FakeState(Random.printed());
 const both = new TwoParties(STATE);
@@ -75,7 +76,7 @@ test('a wrong seal spoils all of a wave, and silences nothing', async () => {
   }
 });
 
-test('lanes are used only if all nodes of a table have them', async () => {
+slowTest('lanes are used only if all nodes of a table have them', async () => {
   const client = await withLanes(24);
   assertWhole(await client.wave(BLOCK, FULL));
   assert.ok((await traffic(client, FULL)).every((line) => line.endsWith(' 24 lanes')));
@@ -87,14 +88,14 @@ test('lanes are used only if all nodes of a table have them', async () => {
   }
 });
 
-test('the branches of 256 slots go as eight messages in lanes', async () => {
+slowTest('the branches of 256 slots go as eight messages in lanes', async () => {
   const seen = await traffic(await withLanes(8), { ...FULL, shape: { accounts: 16, slots: 256, codes: 0 }, codes: [] });
   assert.ok(seen.every((line) => line.endsWith(' 8 lanes')));
   // Each party has two shards.
   assert.equal(seen.filter((line) => line.includes(' slot-branches ')).length, 8 * 4);
 });
 
-test('a node that skips the lanes counts as failed', async () => {
+slowTest('a node that skips the lanes counts as failed', async () => {
   for (const node of ['node 0', 'node 1']) {
     parties[1].behaviour.skipsLanes = node;
     assertWhole(await (await withLanes(24)).wave(BLOCK, FULL));
@@ -116,7 +117,7 @@ test('more leaves than places are refused', async () => {
   }
 });
 
-test('a list that both parties falsify alike is refused', async () => {
+slowTest('a list that both parties falsify alike is refused', async () => {
   const client = await both.connect();
   const header = {
     hash: `0x${'00'.repeat(32)}`,

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
+import type { TestContext } from 'node:test';
 import type { Block } from '../../src/index.js';
 
 const CONSENSUS = resolve('../../deploy/src/test/javascript');
@@ -11,18 +12,20 @@ const isInstalled = existsSync(`${CONSENSUS}/node_modules`);
 export const skip =
   !isInstalled && !process.env.CI && 'run npm ci --ignore-scripts --prefix deploy/src/test/javascript first';
 
-/** Starts a consensus client that has signed this block, and an execution client that knows it. */
+/** Starts a consensus client that has signed this block, and an execution client that knows it, until the test ends. */
 export async function consensusOn(
+  t: TestContext,
   block: Block,
 ): Promise<{ executionRpc: string; consensusRpc: string; checkpoint: string }> {
   const { startConsensus } = await import(`${CONSENSUS}/consensus.mjs`);
-  const executionRpc = await nodeWith(block);
-  const { url, checkpoint } = await startConsensus(executionRpc);
+  const executionRpc = await nodeWith(t, block);
+  const { url, checkpoint, stop } = await startConsensus(executionRpc);
+  t.after(() => stop());
   return { executionRpc, consensusRpc: url, checkpoint };
 }
 
 /** Returns the URL of an Ethereum node that knows one block, from which the consensus is made. */
-async function nodeWith({ number, hash, stateRoot }: Block): Promise<string> {
+async function nodeWith(t: TestContext, { number, hash, stateRoot }: Block): Promise<string> {
   const zeros = (bytes: number) => `0x${'00'.repeat(bytes)}`;
   const result = {
     number: `0x${number.toString(16)}`,
@@ -42,5 +45,6 @@ async function nodeWith({ number, hash, stateRoot }: Block): Promise<string> {
     response.end(JSON.stringify({ jsonrpc: '2.0', id: 1, result }));
   });
   await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
+  t.after(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }

@@ -24,11 +24,15 @@ export function expand(key: Uint8Array): Uint8Array {
     );
   }
   const leaves = level.map(({ seed, control }) => xor(hash(VALUE, seed), key.subarray(-16), control));
-  return Uint8Array.from(leaves.flatMap((leaf) => [...leaf]));
+  return new Uint8Array(Buffer.concat(leaves));
 }
 
 function hash(key: Uint32Array, b: Uint8Array): Uint8Array {
-  const sigma = Uint8Array.from({ length: 16 }, (_, i) => (i < 8 ? b[i + 8] : b[i] ^ b[i - 8]));
+  const sigma = new Uint8Array(16);
+  for (let i = 0; i < 8; i++) {
+    sigma[i] = b[i + 8];
+    sigma[i + 8] = b[i + 8] ^ b[i];
+  }
   return xor(encryptBlock(key, sigma.slice()), sigma, 1);
 }
 

@@ -199,20 +199,18 @@ export class FakeParty {
     // Each table is one stripe.
     const lanes = { lanes: way.lanes, keysPerLane: way.keys.length / (way.lanes || 1) };
     const scanning = keysOf(lanes, table.seedOf(way.way), table.rowBytes, 0);
-    const words = new Int32Array(table.ways[way.way].buffer);
-    const rowWords = table.rowBytes / Int32Array.BYTES_PER_ELEMENT;
+    const words = new BigInt64Array(table.ways[way.way].buffer);
+    const rowWords = table.rowBytes / BigInt64Array.BYTES_PER_ELEMENT;
     const sums = way.keys.map((key, index) => {
       if (key[1] !== this.party) {
         throw new Error('a key of the other party');
       }
       const leaves = expand(key);
-      const sum = new Int32Array(rowWords);
+      const sum = new BigInt64Array(rowWords);
       for (const [first, end] of way.lanes === 0 || scanning.includes(index) ? spans : []) {
         for (let row = first * CHUNK_ROWS; row < Math.min(end * CHUNK_ROWS, table.rowsPerWay); row++) {
           if ((leaves[row >> 3] >> (row & 7)) & 1) {
-            for (let i = 0; i < rowWords; i++) {
-              sum[i] ^= words[row * rowWords + i];
-            }
+            xorRow(sum, words, row);
           }
         }
       }
@@ -274,6 +272,12 @@ export class FakeParty {
       lanes: `node ${2 * shard + i}` !== this.behaviour.withoutLanes,
       webEndpoint,
     }));
+  }
+}
+
+function xorRow(sum: BigInt64Array, words: BigInt64Array, row: number): void {
+  for (let i = 0, at = row * sum.length; i < sum.length; i++) {
+    sum[i] ^= words[at + i];
   }
 }
 

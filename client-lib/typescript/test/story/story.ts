@@ -209,7 +209,7 @@ export class Story {
     }
   }
 
-  /** Lets so many ticks pass, in which the calls must be answered. The waves that hang end afterwards. */
+  /** Lets the given number of ticks pass, in which the calls must be answered. The waves that hang end afterwards. */
   private async sendCover(ticks: number, calls: Promise<void>): Promise<void> {
     let areAnswered = false;
     void Promise.allSettled([calls]).then(() => (areAnswered = true));
