@@ -19,8 +19,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Ends {@code ./morphogen test}: reads Maven's reports, and prints what failed, what was skipped and why, and the counts.
- * The launcher runs this file from source, so it uses the JDK alone.
+ * Ends {@code ./morphogen test}: reads the reports of Maven and Node.js, and prints what failed, what was skipped and why,
+ * and the counts. The launcher runs this file from source, so it uses the JDK alone.
  */
 public final class TestSummary {
     private static final double SLOW_SECONDS = 5;
@@ -29,18 +29,23 @@ public final class TestSummary {
 
     private final List<Case> cases = new ArrayList<>();
 
-    private record Case(String type, String name, double seconds, Optional<String> failure, Optional<String> skip) {}
+    private record Case(String type, String title, double seconds, Optional<String> failure, Optional<String> skip) {}
 
-    /** Takes the folder of the checkout, and {@code quick} if cases that belong into the slow tier are to be named. */
+    /** Takes the folder of the checkout, and {@code slowest} if cases that belong into the slow tier are to be named. */
     public static void main(String[] args) throws Exception {
-        TestSummary summary = read(Path.of(args[0]));
-        if (args.length > 1 && args[1].equals("quick")) {
-            summary.printSlow(System.out);
-        }
-        System.exit(summary.print(System.out, "true".equals(System.getenv("CI"))) ? 0 : 1);
+        System.exit(run(System.out, "true".equals(System.getenv("CI")), args) ? 0 : 1);
     }
 
-    static TestSummary read(Path root) throws IOException, ParserConfigurationException, SAXException {
+    static boolean run(PrintStream out, boolean isCi, String... args)
+            throws IOException, ParserConfigurationException, SAXException {
+        TestSummary summary = read(Path.of(args[0]));
+        if (args.length > 1 && args[1].equals("slowest")) {
+            summary.printSlow(out);
+        }
+        return summary.print(out, isCi);
+    }
+
+    private static TestSummary read(Path root) throws IOException, ParserConfigurationException, SAXException {
         TestSummary summary = new TestSummary();
         try (Stream<Path> reports = Files.find(root, 5, (file, _) -> isReport(file))) {
             for (Path report : reports.sorted().toList()) {
@@ -48,8 +53,9 @@ public final class TestSummary {
                         .newDocumentBuilder()
                         .parse(report.toFile())
                         .getElementsByTagName("testcase");
+                boolean isNode = report.toString().contains("/target/node-reports/");
                 for (int i = 0; i < all.getLength(); i++) {
-                    summary.cases.add(parse((Element) all.item(i)));
+                    summary.cases.add(parse((Element) all.item(i), isNode));
                 }
             }
         }
@@ -57,13 +63,16 @@ public final class TestSummary {
     }
 
     private static boolean isReport(Path file) {
-        return file.toString().matches(".*/target/(surefire|failsafe)-reports/TEST-[^/]*\\.xml");
+        return file.toString().matches(".*/target/(surefire|failsafe|node)-reports/TEST-[^/]*\\.xml");
     }
 
-    private static Case parse(Element test) {
+    /** In a report of Node.js, the class name is a file or a run of the wallet cases, and the name may be a sentence. */
+    private static Case parse(Element test, boolean isNode) {
+        String className = test.getAttribute("classname");
+        String type = isNode ? className : className.replaceFirst(".*\\.", "");
         return new Case(
-                test.getAttribute("classname").replaceFirst(".*\\.", ""),
-                test.getAttribute("name"),
+                type,
+                type + (isNode ? " > " : ".") + test.getAttribute("name"),
                 Double.parseDouble(test.getAttribute("time")),
                 message(test, "failure").or(() -> message(test, "error")),
                 message(test, "skipped"));
@@ -80,7 +89,7 @@ public final class TestSummary {
     }
 
     /** Times depend on the machine, so they are only shown. */
-    void printSlow(PrintStream out) {
+    private void printSlow(PrintStream out) {
         List<Case> slow =
                 cases.stream().filter(test -> test.seconds() > SLOW_SECONDS).toList();
         if (!slow.isEmpty()) {
@@ -89,12 +98,12 @@ public final class TestSummary {
             slow.stream()
                     .sorted((one, other) -> Double.compare(other.seconds(), one.seconds()))
                     .limit(MAX_LISTED)
-                    .forEach(test -> out.printf("  %3.0f s  %s.%s%n", test.seconds(), test.type(), test.name()));
+                    .forEach(test -> out.printf("  %3.0f s  %s%n", test.seconds(), test.title()));
         }
     }
 
     /** Returns whether the run has passed: some test ran, none failed, and in CI none was skipped. */
-    boolean print(PrintStream out, boolean isCi) {
+    private boolean print(PrintStream out, boolean isCi) {
         List<Case> skipped =
                 cases.stream().filter(test -> test.skip().isPresent()).toList();
         Map<String, TreeSet<String>> byReason = skipped.stream()
@@ -105,8 +114,9 @@ public final class TestSummary {
         byReason.forEach((why, types) -> out.println("Skipped " + String.join(", ", types) + ": " + why));
         List<Case> failed =
                 cases.stream().filter(test -> test.failure().isPresent()).toList();
-        failed.forEach(test -> out.println("FAILED " + test.type() + "." + test.name() + ": "
-                + test.failure().orElseThrow()));
+        for (Case test : failed) {
+            out.println("FAILED " + test.title() + ": " + test.failure().orElseThrow());
+        }
         boolean skipFails = isCi && !skipped.isEmpty();
         if (skipFails) {
             out.println("With CI=true a skip is a failure.");

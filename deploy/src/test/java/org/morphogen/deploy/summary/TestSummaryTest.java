@@ -45,10 +45,44 @@ class TestSummaryTest {
         assertThat(passes("", false)).isFalse();
     }
 
+    @Test
+    void casesOfNodeAreCountedAndNamedWithTheirFile() throws Exception {
+        write("client-lib/typescript/target/node-reports", """
+                <testcase classname='evm.test.ts' name='it adds' time='0'/>
+                <testcase classname='evm.test.ts' name='it reverts' time='0'><failure message='no gas'/></testcase>
+                <testcase classname='page.test.ts' name='it loads' time='0'><skipped message='no browser'/></testcase>""");
+        write("deploy/target/node-reports", "<testcase classname='wallets-osaka' name='gateway reorg' time='9'/>");
+
+        assertThat(passes(PASSED, false)).isFalse();
+        assertThat(printed().lines())
+                .containsExactly(
+                        "Skipped page.test.ts: no browser",
+                        "FAILED evm.test.ts > it reverts: no gas",
+                        "3 passed, 1 failed, 1 skipped");
+    }
+
+    @Test
+    void slowCasesAreListedOnlyOnRequest() throws Exception {
+        write("module/target/surefire-reports", "<testcase classname='a.SlowTest' name='crawls' time='9'/>");
+
+        assertThat(summarize(false, root.toString(), "quick")).isTrue();
+        assertThat(printed()).doesNotContain("SlowTest");
+        assertThat(summarize(false, root.toString(), "slowest")).isTrue();
+        assertThat(printed()).contains("9 s  SlowTest.crawls");
+    }
+
     private boolean passes(String cases, boolean isCi) throws Exception {
-        Path reports = Files.createDirectories(root.resolve("module/part/target/surefire-reports"));
+        write("module/part/target/surefire-reports", cases);
+        return summarize(isCi, root.toString());
+    }
+
+    private void write(String folder, String cases) throws Exception {
+        Path reports = Files.createDirectories(root.resolve(folder));
         Files.writeString(reports.resolve("TEST-a.xml"), "<testsuite>" + cases + "</testsuite>");
-        return TestSummary.read(root).print(new PrintStream(out, true, StandardCharsets.UTF_8), isCi);
+    }
+
+    private boolean summarize(boolean isCi, String... args) throws Exception {
+        return TestSummary.run(new PrintStream(out, true, StandardCharsets.UTF_8), isCi, args);
     }
 
     private String printed() {
