@@ -3,6 +3,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { refusedNames } from './names.mjs';
 
 const HERE = '.ci/lint';
 const EXEMPT = `${HERE}/exempt.txt`;
@@ -14,7 +15,8 @@ const JAVASCRIPT = /\.[cm]?js$/;
 const NOT_SHIPPED = /(^|\/)(test|bench)\//;
 const C_FAMILY = /\.(c|h|cc|cpp|hpp|cu|cuh)$/;
 const CPP = /\.(cc|cpp|hpp|cu|cuh)$/;
-const MISNAMED_LIMIT = /\bMOST(_\w*)?\b/;
+/** The rules and their test have to spell the refused words. */
+const QUOTING_NAMES = [`${HERE}/names.mjs`, `${HERE}/test.sh`];
 
 const options = process.argv.slice(2);
 if (options.some((option) => option !== '--fix')) {
@@ -79,18 +81,12 @@ async function checkExemptions() {
   return stale.map((entry) => `${EXEMPT}: ${entry} names no file\n`).join('');
 }
 
-/** Searches the text, comments and strings too, since no one tool parses all these languages. */
 async function checkNames() {
-  const sources = linted.filter(
-    (file) => file.endsWith('.java') || SCRIPT.test(file) || C_FAMILY.test(file) || isShell(file),
-  );
-  const faults = sources.flatMap((file) =>
-    linesOf(file).flatMap((line, index) => {
-      const name = MISNAMED_LIMIT.exec(line)?.[0];
-      return name === undefined ? [] : [`${file}:${index + 1}: ${name}: begin the name of an upper limit with MAX_\n`];
-    }),
-  );
-  return faults.join('');
+  return linted
+    .filter((file) => /\.(java|proto|md)$/.test(file) || SCRIPT.test(file) || C_FAMILY.test(file) || isShell(file))
+    .filter((file) => !QUOTING_NAMES.includes(file))
+    .flatMap((file) => refusedNames(file, readFileSync(file, 'utf8')))
+    .join('');
 }
 
 function checkScripts() {

@@ -43,16 +43,15 @@ reported() {
     grep -Eq -- "$1" report || fail "the report lacks $1"
 }
 
-# In two parts, or the lint would refuse this file.
-most=$(printf 'MO%s' ST)
-
 plant .gitignore report ignored/
 plant .ci/lint/exempt.txt old.sh old.mjs c/old.c
 plant old.sh '#!/bin/sh' 'cd nowhere'
-plant old.mjs 'debugger' "const ${most}_KEYS = 1"
+plant old.mjs 'debugger' '// so many at hand' "const MOST_KEYS = 1"
 plant c/old.c 'int old(int unused) { return 0; }'
 plant ignored/script.sh '#!/bin/sh' 'cd nowhere'
-plant java/Sound.java "enum Sound { AT_$most, AL$most, ${most}LY }"
+plant java/Sound.java "enum Sound { AT_MOST, ALMOST, MOSTLY }"
+plant java/Words.java '// atMost, atMostBytes, mostly, that handles, thatHand, also many, ALSO_MANY, at handover'
+plant java/Public.java '// mostSigBits'
 plant $client/src/sound.ts 'export const sound = 1;'
 plant $client/test/sound.test.ts "import { test } from 'node:test';" '' "test('nothing', () => {});"
 cp "$root/$client/test/tsconfig.json" $client/test
@@ -75,11 +74,19 @@ plant c/warning.c 'int warning(int unused) { return 0; }'
 plant c/warning.cpp 'int warning(int unused) { return 0; }'
 plant c/warning.h 'int header(int unused) { return 0; }'
 plant c/old.c '#include "warning.h"'
-plant java/Limit.java "class Limit { static final int $most = 1; }"
-plant $client/src/limit.ts "export const ${most}_KEYS = 1;"
-plant tools/limit.mjs "export const ${most}_KEYS = 1;"
-plant tools/limit '#!/bin/sh' "export ${most}_KEYS=1"
-plant c/limit.c "const int ${most}_KEYS = 1;"
+plant java/Limit.java "class Limit { static final int MOST = 1; }"
+plant $client/src/limit.ts "export const MOST_KEYS = 1;"
+plant tools/limit.mjs "export const MOST_KEYS = 1;"
+plant tools/limit '#!/bin/sh' "export MOST_KEYS=1"
+plant c/limit.c "const int MOST_KEYS = 1;"
+plant java/Paraphrases.java '/** So many blocks are at' ' * hand. */' 'int isAtHand;' 'int WORLD_TRIE_ROOT;' \
+    'int startPatienceMillis;' 'int mostBytes;' 'int mostSigBitsSeen;'
+plant proto/words.proto '// of the world' '// tries' 'uint32 most_bytes = 1;'
+plant docs/words.md 'It waits for so' 'many blocks.'
+plant $client/src/hen.ts "import type { Egg } from './egg.js';" 'export type Hen = { egg: Egg };'
+plant $client/src/egg.ts "import type { Hen } from './hen.js';" 'export type Egg = { hen: Hen };'
+plant $client/src/ping.ts "import { pong } from './pong.js';" 'export const ping = (): void => pong();'
+plant $client/src/pong.ts "import { ping } from './ping.js';" 'export const pong = (): void => ping();'
 plant docs/faults.md '[a](gone.md)' '[b](page.md#no-heading)' '[c](../README.md)'
 echo moved.sh >>.ci/lint/exempt.txt
 if sh .ci/lint/run.sh >report 2>&1; then
@@ -102,6 +109,18 @@ reported 'limit\.ts:1:.*MAX_'
 reported 'limit\.mjs:1:.*MAX_'
 reported 'tools/limit:2:.*MAX_'
 reported 'limit\.c:1:.*MAX_'
+reported 'Paraphrases\.java:1: So many:.*the number of'
+reported 'Paraphrases\.java:1: at hand:.*cached'
+reported 'Paraphrases\.java:3: AtHand:.*cached'
+reported 'Paraphrases\.java:4: WORLD_TRIE:.*state trie'
+reported 'Paraphrases\.java:5: Patience:.*timeout'
+reported 'Paraphrases\.java:6: mostBytes:.*max'
+reported 'Paraphrases\.java:7: mostSigBitsSeen:'
+reported 'words\.proto:1: world tries:'
+reported 'words\.proto:3: most_bytes:'
+reported 'words\.md:1: so many:'
+reported 'hen\.ts:1:.*no-cycle'
+reported 'ping\.ts:1:.*no-cycle'
 reported 'gone\.md.*missing-file'
 reported 'no-heading.*missing-heading-in-file'
 reported 'README\.md. leaves docs/'
