@@ -13,12 +13,6 @@ for tool in git node npm; do
 done
 
 # The type check needs the declarations of the client's dependencies.
-for folder in .ci/lint client-lib/typescript; do
-    installed=$folder/node_modules/.package-lock.json
-    if [ ! -f "$installed" ] || [ -n "$(find "$folder/package-lock.json" -newer "$installed")" ]; then
-        echo "lint: installing the packages of $folder" >&2
-        (cd "$folder" && npm ci --include=dev --ignore-scripts --no-audit --no-fund --prefer-offline --loglevel=error) >&2
-    fi
-done
+sh .ci/npm.sh .ci/lint client-lib/typescript
 
 exec node .ci/lint/lint.mjs "$@"

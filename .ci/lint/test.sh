@@ -9,7 +9,7 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 
 for folder in .ci/lint $client; do
-    # As in run.sh, which must install nothing in the copy: npm would empty the folder behind the link.
+    # As in npm.sh, which must install nothing in the copy: npm would empty the folder behind the link.
     installed=$folder/node_modules/.package-lock.json
     if [ ! -f "$installed" ] || [ -n "$(find "$folder/package-lock.json" -newer "$installed")" ]; then
         echo "Run ./morphogen lint first." >&2
@@ -20,6 +20,7 @@ for folder in .ci/lint $client; do
     find "$folder" -maxdepth 1 -type f -exec cp -p {} "$copy/$folder" \;
     ln -s "$root/$folder/node_modules" "$copy/$folder"
 done
+cp .ci/npm.sh "$copy/.ci"
 cd "$copy"
 rm $client/README.md
 git init -q

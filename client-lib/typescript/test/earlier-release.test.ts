@@ -3,7 +3,11 @@ import { test } from 'node:test';
 import { Story } from './story/story.js';
 import { vectors } from './vectors.js';
 
-for (const [release, name] of [['0.4.0', 'earlier-release'], ['0.5.0', 'earlier-release'], ['0.5.0', 'earlier-public-code']]) {
+for (const [release, name] of [
+  ['0.4.0', 'earlier-release'],
+  ['0.5.0', 'earlier-release'],
+  ['0.5.0', 'earlier-public-code'],
+]) {
   test(`the notes of ${release} tell what was read and sent: ${name}`, () => {
     const { provider: record } = vectors(`../releases/${release}-wallets.json`);
     const text = JSON.stringify(vectors(`wallet/${name}.json`)).replace(/"\$([\w/]+)"/g, (_, path: string) =>

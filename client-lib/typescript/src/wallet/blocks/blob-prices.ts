@@ -39,7 +39,10 @@ export class BlobPrices {
 
   /** Returns blobGasUsed divided by the block's blob gas limit; undefined if that limit is unknown on this chain. */
   usedRatio(header: BlockHeader): number | undefined {
-    return this.ifSchedulesAgree(header, ({ max }) => Number(header.fields.blobGasUsed ?? 0) / Number(max * GAS_PER_BLOB));
+    return this.ifSchedulesAgree(
+      header,
+      ({ max }) => Number(header.fields.blobGasUsed ?? 0) / Number(max * GAS_PER_BLOB),
+    );
   }
 
   /**

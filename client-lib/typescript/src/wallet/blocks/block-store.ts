@@ -172,7 +172,8 @@ export class BlockStore {
    */
   private async outcomes<T>(newest: Block, wanted: Range, fetcher: BlockFetcher<T>): Promise<Outcome<T>[]> {
     const wantedHeaders = await this.chain.headers(newest, wanted);
-    const isCached = this.upstream.isRecent(wanted.first) && wantedHeaders.every((header) => fetcher.cached(header) !== undefined);
+    const isCached =
+      this.upstream.isRecent(wanted.first) && wantedHeaders.every((header) => fetcher.cached(header) !== undefined);
     if (isCached || wanted.first > newest.number - SINGLY_FETCHED_BLOCKS) {
       return forAll(wantedHeaders, (header) => outcomeOf(header, fetcher));
     }

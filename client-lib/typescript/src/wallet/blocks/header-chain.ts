@@ -130,7 +130,8 @@ export class HeaderChain {
   /** Returns the headers of a range on the chain that ends in `newest`, oldest first. */
   async headers(newest: Link, range: Range): Promise<BlockHeader[]> {
     const found: BlockHeader[] = [];
-    let at = (newest.number - range.last > MAX_UNANCHORED_DEPTH ? await this.anchor(newest, range.last) : undefined) ?? newest;
+    let at =
+      (newest.number - range.last > MAX_UNANCHORED_DEPTH ? await this.anchor(newest, range.last) : undefined) ?? newest;
     let rangeEnd = at;
     while (at.number >= range.first) {
       if ((at.number + 1) % ALIGNED === 0) {

@@ -14,7 +14,14 @@ import { VerifiedBlock } from './verified-block.js';
 import { BlockReceipts } from './block-receipts.js';
 import { Pacer, RANK } from './pacer.js';
 import { SharedFetches } from './shared-fetches.js';
-import { failureOf, isCausedBy, rateLimitTimeout, pauseMillisOf, refusalOf, upstreamError } from './upstream-failure.js';
+import {
+  failureOf,
+  isCausedBy,
+  rateLimitTimeout,
+  pauseMillisOf,
+  refusalOf,
+  upstreamError,
+} from './upstream-failure.js';
 import type { WaitingRequests } from './waiting-requests.js';
 
 const DEADLINE_MILLIS = 30_000;
@@ -110,7 +117,10 @@ export class Upstream {
       if (known !== undefined) {
         return known[1];
       }
-      const sent = await this.find({ rank: RANK.urgent, method: 'eth_getBlockByHash', params: [hash, false] }, retryIfNull);
+      const sent = await this.find(
+        { rank: RANK.urgent, method: 'eth_getBlockByHash', params: [hash, false] },
+        retryIfNull,
+      );
       const header = HeaderJson.parse(sent);
       if (!isAbsent(sent) && header?.hash !== hash) {
         throw unusable('a header', new RangeError('it has another hash than was asked for'));

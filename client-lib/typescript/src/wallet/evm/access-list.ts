@@ -85,7 +85,9 @@ function listOf(accessed: ReadonlyMap<Hex, Set<Hex>>): AccessList {
 /** Returns the accounts that are warm without an access list entry: sender, recipient and EIP-7702 authorities. */
 function alwaysWarm(machine: Machine, { from, to, nonce, authorizations = [] }: Message, chainId: number): Set<Hex> {
   const created = (): Hex =>
-    bytesToHex(generateAddress(hexToBytes(from), bigIntToBytes(nonce ?? machine.state().loadAccount(from)?.nonce ?? 0n)));
+    bytesToHex(
+      generateAddress(hexToBytes(from), bigIntToBytes(nonce ?? machine.state().loadAccount(from)?.nonce ?? 0n)),
+    );
   const ofThisChain = authorizations.filter((one) => [0, chainId].includes(Number(one.chainId)));
   return new Set([from, to ?? created(), ...ofThisChain.flatMap(authorityOf)]);
 }

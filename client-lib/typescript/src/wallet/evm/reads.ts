@@ -69,7 +69,13 @@ export class Reads implements ChainState {
   /** All state read so far, except the accounts and slots prefetched without PIR for well-known contracts. */
   readonly all = new Set<Leaf>();
   readonly missing = new MissingLeaves();
-  private path: FrameSpeculation = { isDoubtful: false, isDelegated: false, isCreation: false, warmUps: [], ...untouched() };
+  private path: FrameSpeculation = {
+    isDoubtful: false,
+    isDelegated: false,
+    isCreation: false,
+    warmUps: [],
+    ...untouched(),
+  };
   private readonly codes = new Set<Uint8Array>();
   private codeBytes = 0;
   private provenUntil = 0;
@@ -180,7 +186,10 @@ export class Reads implements ChainState {
   requireProgress(instructions: number): void {
     if (this.isProven) {
       this.provenUntil = instructions;
-    } else if (instructions - this.provenUntil > SPECULATION_BUDGET.base + SPECULATION_BUDGET.perMissing * this.missing.size) {
+    } else if (
+      instructions - this.provenUntil >
+      SPECULATION_BUDGET.base + SPECULATION_BUDGET.perMissing * this.missing.size
+    ) {
       throw new SpeculationStopped();
     }
   }

@@ -58,7 +58,10 @@ export class WarmUps {
   ) {}
 
   /** Returns, by contract, the accounts, slots and code that its `balanceOf` and `decimals` read. */
-  async run(contracts: readonly Hex[], read: (missing: readonly Leaf[]) => Promise<Found>): Promise<Record<Hex, Leaf[]>> {
+  async run(
+    contracts: readonly Hex[],
+    read: (missing: readonly Leaf[]) => Promise<Found>,
+  ): Promise<Record<Hex, Leaf[]>> {
     const all = [...new Set(contracts)].map((contract) => ({ contract, leaves: new Set<Leaf>([contract]) }));
     let open: Call[] = all.flatMap((one) => CALLS.map((data) => ({ ...one, data })));
     all.forEach(({ contract }) => this.addMissingAccount(contract));

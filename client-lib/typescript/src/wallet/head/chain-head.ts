@@ -225,7 +225,8 @@ export class ChainHead {
   }
 
   private isReorgedOrExpired(block: Block, { latest }: Head): boolean {
-    const isOnChain = isSame(block, latest) || this.chain.descendsFrom(latest, block) || this.chain.descendsFrom(block, latest);
+    const isOnChain =
+      isSame(block, latest) || this.chain.descendsFrom(latest, block) || this.chain.descendsFrom(block, latest);
     return !isOnChain || latest.number - block.number >= STATE_WINDOW_BLOCKS;
   }
 

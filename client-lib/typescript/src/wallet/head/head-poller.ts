@@ -61,7 +61,9 @@ export class HeadPoller {
       return this.recordFailure([], error);
     }
     this.checkedWindow = window.blocks;
-    return this.confirmHead(window).catch((error: unknown) => this.recordFailure(isConflict(error) ? [] : window.blocks, error));
+    return this.confirmHead(window).catch((error: unknown) =>
+      this.recordFailure(isConflict(error) ? [] : window.blocks, error),
+    );
   }
 
   /**
@@ -73,7 +75,9 @@ export class HeadPoller {
   }
 
   private wasChecked(blocks: readonly Block[]): boolean {
-    return blocks.length === this.checkedWindow.length && blocks.every((block, i) => isSame(block, this.checkedWindow[i]));
+    return (
+      blocks.length === this.checkedWindow.length && blocks.every((block, i) => isSame(block, this.checkedWindow[i]))
+    );
   }
 
   private async confirmHead({ blocks, headSince }: Window): Promise<PollResult> {

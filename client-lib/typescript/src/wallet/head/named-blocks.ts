@@ -52,7 +52,10 @@ export class NamedBlocks {
     const { block: latest, staleness } = await this.head.latestToRead();
     const number = await this.number(name, latest);
     const now = await this.head.await(() => true);
-    return { block: await this.findInWindow(now, (one) => one.number === number, `The ${name} block, ${number},`), staleness };
+    return {
+      block: await this.findInWindow(now, (one) => one.number === number, `The ${name} block, ${number},`),
+      staleness,
+    };
   }
 
   /**
@@ -89,7 +92,11 @@ export class NamedBlocks {
     return (this.chain.known(hash)?.number ?? Infinity) < oldest.number;
   }
 
-  private async findInWindow({ window, latest }: Head, matches: (block: Block) => boolean, what: string): Promise<Block> {
+  private async findInWindow(
+    { window, latest }: Head,
+    matches: (block: Block) => boolean,
+    what: string,
+  ): Promise<Block> {
     const block = window.find(matches);
     if (block === undefined) {
       throw failed(

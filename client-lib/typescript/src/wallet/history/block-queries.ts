@@ -40,7 +40,9 @@ export class BlockQueries {
     const resolved = await this.find(name);
     return (
       resolved &&
-      (resolved.taggedHeader ? this.store.tagged(resolved.latest, resolved.taggedHeader) : this.store.block(resolved.latest, resolved.number))
+      (resolved.taggedHeader
+        ? this.store.tagged(resolved.latest, resolved.taggedHeader)
+        : this.store.block(resolved.latest, resolved.number))
     );
   }
 

@@ -92,7 +92,7 @@ export class Filter {
       }
       const kept = [...this.delivered];
       let changes: unknown[] = [];
-      while (kept.length > 0 && !(await this.isOnChain(kept[kept.length - 1].block, latest))) {
+      while (kept.length > 0 && !(await this.verifyCanonical(kept[kept.length - 1].block, latest))) {
         changes = [
           ...kept
             .pop()!
@@ -118,7 +118,7 @@ export class Filter {
     });
   }
 
-  private async isOnChain({ number, hash }: Block, latest: Block): Promise<boolean> {
+  private async verifyCanonical({ number, hash }: Block, latest: Block): Promise<boolean> {
     const next = number < latest.number ? await this.names.chain.header(latest, number + 1) : undefined;
     return hash === (next?.parentHash ?? latest.hash);
   }

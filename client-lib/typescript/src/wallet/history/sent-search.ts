@@ -95,7 +95,7 @@ export class SentSearch {
       return this.searchAfterGap(one, latest);
     }
     let first = Math.max(0, Math.min(sentAt, latest.number) - LOOKBACK_BLOCKS);
-    if (searched !== undefined && (await this.isOnChain(one, searched, latest))) {
+    if (searched !== undefined && (await this.verifyCanonical(one, searched, latest))) {
       first = searched.number + 1;
     } else if (searched !== undefined) {
       first = Math.max(first, Math.min(searched.number, latest.number) - ALIGNED);
@@ -123,7 +123,7 @@ export class SentSearch {
     throw notCachedError('The blocks since the transaction was sent are not all cached, and it is in none that is.');
   }
 
-  private async isOnChain(
+  private async verifyCanonical(
     one: SentTransaction,
     { number, hash }: NonNullable<SentTransaction['searched']>,
     latest: Block,

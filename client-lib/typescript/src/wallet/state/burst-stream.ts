@@ -17,7 +17,15 @@ import type { ScheduledCall } from './scheduled-call.js';
 import { hasCode } from './shape.js';
 import type { StateCache } from './state-cache.js';
 import { type TrackKind, TRACKS } from './track.js';
-import { isBlockUnavailable, MAX_CALLS, MAX_SILENCE, MAX_WAIT, TIMEOUT_MESSAGE, tooManyReads, WaveStream } from './wave-stream.js';
+import {
+  isBlockUnavailable,
+  MAX_CALLS,
+  MAX_SILENCE,
+  MAX_WAIT,
+  TIMEOUT_MESSAGE,
+  tooManyReads,
+  WaveStream,
+} from './wave-stream.js';
 import type { FilledWave, Waves } from './waves.js';
 import { unproven, wrongSeal } from './wrong-answers.js';
 

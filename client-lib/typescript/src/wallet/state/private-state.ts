@@ -66,7 +66,8 @@ export class PrivateState {
     wrongAnswer: (problem: MorphogenError) => void,
     suspects: SuspectContracts,
   ) {
-    const secret = <T>(key: string): PersistedJson<T> => (remembers ? new PersistedJson(notes, key) : PersistedJson.erase(notes, key));
+    const secret = <T>(key: string): PersistedJson<T> =>
+      remembers ? new PersistedJson(notes, key) : PersistedJson.erase(notes, key);
     this.remembered = new ReadHistory(secret(`morphogen-reads-${chainId}`));
     // Bytecode that is downloaded without PIR is kept apart from code fetched by PIR: in a shared cache, a skipped
     // download would tell the servers that the user had read that code.

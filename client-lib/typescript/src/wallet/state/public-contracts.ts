@@ -169,7 +169,9 @@ export class PublicContracts {
     const tell = (): void => (known ? undefined : this.setup.tell({ read: warmUps.length, total: contracts.length }));
     while (warmUps.length < contracts.length) {
       tell();
-      warmUps.push(...(await this.warmUps(contracts.slice(warmUps.length, warmUps.length + BATCH_SIZE), block, reading)));
+      warmUps.push(
+        ...(await this.warmUps(contracts.slice(warmUps.length, warmUps.length + BATCH_SIZE), block, reading)),
+      );
     }
     tell();
     return known?.replacing(warmUps) ?? new PublicLeaves(warmUps);

@@ -115,7 +115,8 @@ export class Schedule {
       return step;
     }
     const small = this.ordinary.burst;
-    const goesFirst = small && isSmall(small.shape) && small.sent < MAX_WAVES_AHEAD && (this.yieldingTo ?? small) === small;
+    const goesFirst =
+      small && isSmall(small.shape) && small.sent < MAX_WAVES_AHEAD && (this.yieldingTo ?? small) === small;
     this.yieldingTo = goesFirst ? small : undefined;
     return goesFirst ? Infinity : step;
   }

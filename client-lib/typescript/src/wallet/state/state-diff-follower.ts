@@ -72,7 +72,9 @@ export class StateDiffFollower {
    * one.
    */
   private async tryApplyAll(headers: readonly BlockHeader[]): Promise<boolean> {
-    const stateDiffs = await Promise.all(headers.map((header) => this.fetch(header).catch(() => 'unreadable' as const)));
+    const stateDiffs = await Promise.all(
+      headers.map((header) => this.fetch(header).catch(() => 'unreadable' as const)),
+    );
     for (const [i, list] of stateDiffs.entries()) {
       if (typeof list === 'string') {
         this.reportMiss(list, headers[i].number);
@@ -87,7 +89,9 @@ export class StateDiffFollower {
     const { parties, cache } = this;
     const isCommitted = this.hasCompleteAccessList(header);
     const digestProblem = isCommitted ? undefined : outcomeOfDigests(parties.changeListDigests(header));
-    const rlp = digestProblem ? undefined : await (isCommitted ? parties.accessList(header) : parties.changeList(header));
+    const rlp = digestProblem
+      ? undefined
+      : await (isCommitted ? parties.accessList(header) : parties.changeList(header));
     if (rlp === undefined) {
       return digestProblem ?? 'not sent';
     }

@@ -39,7 +39,8 @@ export class WaveFiller {
       const fits = isCode(leaf) || (slot ? this.slotCount < shape.slots : this.hasRoomForAccount);
       const isMissing = () =>
         !(withProofs ? cache.proof(block, leaf) : cache.find(block, leaf)) && !cache.failure(block, leaf);
-      const slots = fits && !this.excluded.has(leaf) && isMissing() ? this.tryReserveAccount(account, leaf === account) : undefined;
+      const slots =
+        fits && !this.excluded.has(leaf) && isMissing() ? this.tryReserveAccount(account, leaf === account) : undefined;
       if (slots && isCode(leaf)) {
         this.codes.add(account);
       } else if (slots && slot && !slots.has(slot)) {

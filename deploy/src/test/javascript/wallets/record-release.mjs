@@ -52,7 +52,8 @@ async function use(kind, endpoint) {
 }
 
 function filesIn(folder) {
-  const isKept = (name) => /^(private|code|public-code|helios\/checkpoint)/.test(name) && statSync(join(folder, name)).isFile();
+  const isKept = (name) =>
+    /^(private|code|public-code|helios\/checkpoint)/.test(name) && statSync(join(folder, name)).isFile();
   const names = readdirSync(folder, { recursive: true }).filter(isKept);
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'latin1')]));
 }

@@ -21,7 +21,12 @@ final class InstalledCommands {
     private static List<Class<?>> all() {
         List<Class<?>> commands = new ArrayList<>();
         find("org.morphogen.deploy.demo.DemoCommand").ifPresent(commands::add);
-        commands.addAll(List.of(QueryCommand.class, GatewayCommand.class, TokensCommand.class, RoundCommand.class));
+        commands.addAll(List.of(
+                QueryCommand.class,
+                GatewayCommand.class,
+                TokensCommand.class,
+                RoundCommand.class,
+                SettingsCommand.class));
         if (HAS_SERVERS) {
             commands.addAll(List.of(
                     ProbeCommand.class,
@@ -31,7 +36,6 @@ final class InstalledCommands {
                     NodeCommand.class,
                     ZooKeeperCommand.class,
                     AdminCommand.class,
-                    SettingsCommand.class,
                     CheckCommand.class,
                     CertificatesCommand.class,
                     WarmUpCommand.class,

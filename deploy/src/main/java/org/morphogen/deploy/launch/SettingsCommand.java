@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import org.morphogen.client.ClientSettings;
 import org.morphogen.coordinator.CoordinatorSettings;
 import org.morphogen.coordinator.cli.admin.AdminSettings;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.node.NodeSettings;
 import org.morphogen.settings.SettingsDocumentation;
 import picocli.CommandLine.Command;
@@ -24,27 +25,31 @@ final class SettingsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (kind != Kind.CLIENT && !InstalledCommands.HAS_SERVERS) {
+            throw FailureReason.SETTINGS_INVALID.because(
+                    "The archive for wallets has only 'settings client'. Install the full release for the others.");
+        }
         PrintWriter out = spec.commandLine().getOut();
-        out.print(SettingsDocumentation.markdown(kind.type));
+        out.print(SettingsDocumentation.markdown(kind.type()));
         out.flush();
         return 0;
     }
 
     /** The program whose settings are printed. */
     enum Kind {
-        COORDINATOR(CoordinatorSettings.class),
-        NODE(NodeSettings.class),
-        CLIENT(ClientSettings.class),
-        ADMIN(AdminSettings.class);
+        COORDINATOR,
+        NODE,
+        CLIENT,
+        ADMIN;
 
-        private final Class<? extends Record> type;
-
-        Kind(Class<? extends Record> type) {
-            this.type = type;
-        }
-
+        /** Loads only this kind's class, since the archive for wallets lacks the others. */
         Class<? extends Record> type() {
-            return type;
+            return switch (this) {
+                case COORDINATOR -> CoordinatorSettings.class;
+                case NODE -> NodeSettings.class;
+                case CLIENT -> ClientSettings.class;
+                case ADMIN -> AdminSettings.class;
+            };
         }
 
         /** Returns the name as one types it; help and completion show it. */

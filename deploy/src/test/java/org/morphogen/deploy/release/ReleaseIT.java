@@ -109,6 +109,7 @@ class ReleaseIT {
             Done read =
                     sh(wallet, """
                     set -e
+                    bin/morphogen settings client | grep party0
                     bin/morphogen query --config %1$s %2$s
                     bin/morphogen gateway --config %1$s --listen %3$s --folder data --max-age 0 --exit-with $$ >log 2>&1 &
                     trap 'cat log; kill $!; wait' EXIT

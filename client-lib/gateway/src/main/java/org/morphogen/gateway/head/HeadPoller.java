@@ -164,7 +164,7 @@ final class HeadPoller {
     }
 
     private void choose(Head newest) throws InterruptedException {
-        if (chosen.isPresent() && mayStay(chosen.get(), newest)) {
+        if (chosen.isPresent() && revalidate(chosen.get(), newest)) {
             chosen = Optional.of(chosen.get().within(newest.window()));
             return;
         }
@@ -178,7 +178,7 @@ final class HeadPoller {
      * Returns whether {@code latest} may stay at its block despite a newer one: the user's update interval (--refresh)
      * has not expired, and the block is canonical and stays fresh until the next poll.
      */
-    private boolean mayStay(Head before, Head newest) throws InterruptedException {
+    private boolean revalidate(Head before, Head newest) throws InterruptedException {
         Instant now = clock.instant();
         if (!now.isBefore(refreshDue)
                 || !newest.window().contains(before.latest())

@@ -135,7 +135,7 @@ public final class Filter {
     List<JsonNode> changes(BlockInfo latest) throws InterruptedException {
         List<Delivered> kept = new ArrayList<>(delivered);
         List<JsonNode> changes = new ArrayList<>();
-        while (!kept.isEmpty() && !isOnChain(kept.getLast().block(), latest)) {
+        while (!kept.isEmpty() && !verifyCanonical(kept.getLast().block(), latest)) {
             changes.addAll(
                     0,
                     kept.removeLast().items().make().stream()
@@ -159,7 +159,7 @@ public final class Filter {
         return changes;
     }
 
-    private boolean isOnChain(BlockInfo block, BlockInfo latest) throws InterruptedException {
+    private boolean verifyCanonical(BlockInfo block, BlockInfo latest) throws InterruptedException {
         return block.equals(latest)
                 || (block.number() < latest.number()
                         && chain.header(latest, block.number() + 1).parentHash().equals(block.hash()));

@@ -120,7 +120,7 @@ final class SentSearch {
             return searchAfterGap(one, latest);
         }
         long first = Math.max(0, Math.min(one.sentAt().orElseThrow(), latest.number()) - LOOKBACK_BLOCKS);
-        if (one.searched().isPresent() && isOnChain(one, one.searched().get(), latest)) {
+        if (one.searched().isPresent() && verifyCanonical(one, one.searched().get(), latest)) {
             first = one.searched().get().number() + 1;
         } else if (one.searched().isPresent()) {
             first = Math.max(first, Math.min(one.searched().get().number(), latest.number()) - BlockRange.ALIGNED);
@@ -157,7 +157,8 @@ final class SentSearch {
         return search(one, new BlockRange(number, number), latest);
     }
 
-    private boolean isOnChain(SentTransaction one, BlockInfo block, BlockInfo latest) throws InterruptedException {
+    private boolean verifyCanonical(SentTransaction one, BlockInfo block, BlockInfo latest)
+            throws InterruptedException {
         if (block.number() > latest.number()) {
             return false;
         }
