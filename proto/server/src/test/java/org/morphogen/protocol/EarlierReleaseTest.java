@@ -54,9 +54,9 @@ class EarlierReleaseTest {
 
     @Test
     void aRecordCoversEveryFileOfTheProtocol() throws IOException {
-        try (Stream<Path> sources = Stream.concat(
-                Files.list(Path.of("src/main/protobuf/morphogen/v1")),
-                Files.list(Path.of("../src/main/protobuf/morphogen/v1")))) {
+        try (Stream<Path> own = Files.list(Path.of("src/main/protobuf/morphogen/v1"));
+                Stream<Path> shared = Files.list(Path.of("../src/main/protobuf/morphogen/v1"))) {
+            Stream<Path> sources = Stream.concat(own, shared);
             assertThat(files().stream().map(FileDescriptorProto::getName))
                     .containsExactlyInAnyOrderElementsOf(sources.map(file -> "morphogen/v1/" + file.getFileName())
                             .toList());
