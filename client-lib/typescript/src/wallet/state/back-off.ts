@@ -20,8 +20,8 @@ export class BackOff {
   ) {}
 
   /**
-   * Returns the back-off after another corrupt PIR answer: twice as long, up to an hour, or 1 s after a day without
-   * one.
+   * Returns the back-off for a new corrupt PIR answer. The duration starts at 1 s and doubles each time, up to an hour.
+   * A day without corrupt answers resets the duration.
    */
   next(now: number): BackOff {
     const isFirst = this.millis === 0 || now - this.until > RESET_AFTER_MILLIS;
@@ -30,8 +30,9 @@ export class BackOff {
   }
 
   /**
-   * Converts the back-off's end time between the monotonic clock and the wall clock, given the current time on both.
-   * The remaining time is capped at the back-off's duration, in case a clock was set back.
+   * Converts the back-off's end time from the monotonic clock to the wall clock, or back. `ownNow` is the current time
+   * on the source clock, and `otherNow` on the target clock. The remaining time is capped at the back-off's duration,
+   * in case a clock was set back.
    */
   toClock(ownNow: number, otherNow: number): BackOff {
     const length = Math.min(this.millis, MAX_MILLIS);

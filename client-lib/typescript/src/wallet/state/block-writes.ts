@@ -24,14 +24,14 @@ const NO_ACCOUNT: AccountLeaf = {
 const MAX_KEYS = 1 << 15;
 
 /**
- * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. It only updates accounts and
- * slots that are already cached. If it added others, a server could send dust to an address and see whether the wallet
- * skips a PIR lookup.
+ * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. The wallet applies the diff
+ * only to accounts and slots that are already cached. If diffs added cache entries, a server could send dust to an
+ * address and learn from a skipped PIR lookup that the wallet reads that address.
  */
 export interface BlockWrites {
   /**
-   * True for a change list: a state diff trusted only because both PIR servers agree on it. False for a block access
-   * list (EIP-7928), to which the block header commits.
+   * True if the PIR servers computed this state diff; the wallet then relies on both servers agreeing. False if the
+   * diff is a block access list (EIP-7928), to which the block header commits.
    */
   readonly isChangeList: boolean;
   /** The approximate memory use of this state diff, in units of one cached account or slot. */

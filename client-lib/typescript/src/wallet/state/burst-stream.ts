@@ -42,8 +42,8 @@ export interface StreamListener {
 }
 
 /**
- * Sends PIR lookups when RPC calls need state, in bursts (series of padded batches). `Schedule` decides their timing
- * and size. Holds private data.
+ * Sends PIR lookups when RPC calls need state. The lookups travel in a series of padded batches, called a burst.
+ * `Schedule` decides the timing and size of each burst. Holds private data.
  */
 export class BurstStream extends WaveStream {
   readonly maxAttempts = 3;
@@ -87,8 +87,8 @@ export class BurstStream extends WaveStream {
   }
 
   protected override onAdded(call: ScheduledCall): void {
-    // Limiting open RPC calls is not enough: the schedule also keeps finished ones until the dummy PIR lookups that
-    // hide their cache hits are scheduled.
+    // The limit on open RPC calls does not bound the schedule's size. A call answered from the cache can stay in the
+    // schedule, waiting for the dummy PIR lookups that hide the cache hit from the servers.
     if (this.schedule.size >= MAX_CALLS) {
       throw tooManyReads();
     }
@@ -118,16 +118,19 @@ export class BurstStream extends WaveStream {
   }
 
   /**
-   * Counts the accounts, slots and code that an RPC request still needs from listed contracts (well-known ones,
-   * preloaded without PIR). A high count selects PIR batches with room for many slots but few accounts. So if the
-   * request needs Merkle proofs, which take a PIR lookup per account, only slots count.
+   * Counts the accounts, slots and bytecodes that an RPC request still needs from well-known contracts, such as popular
+   * tokens. A high count makes the scheduler choose PIR batches with room for many slots but few accounts. Such batches
+   * are a poor fit for account proofs, so a request for Merkle proofs counts only its slots.
    */
   private listedNeeds({ needs, withProofs }: PendingRead): number {
     const isListed = (leaf: Leaf): boolean => this.contracts.isLoaded && this.contracts.has(accountOf(leaf));
     return needs.filter((leaf) => isListed(leaf) && (!withProofs || slotOf(leaf))).length;
   }
 
-  /** Returns the error for RPC calls if the back-off after a corrupt PIR answer has too long left to wait out. */
+  /**
+   * PIR lookups pause after a corrupt answer. Returns an error if the remaining pause is too long for an RPC call to
+   * wait.
+   */
   private backOffError(): Error | undefined {
     const left = this.schedule.backOff.until - this.clock.now();
     return left > MAX_AWAITED_BACK_OFF ? wrongSeal(left) : undefined;
@@ -135,7 +138,8 @@ export class BurstStream extends WaveStream {
 
   private hold(): void {
     this.head.hold();
-    // Fetch state diffs now. Leaving that to the next RPC call would show the servers when it arrives.
+    // Fetch state diffs now. If the next RPC call triggered the download, the servers would learn that call's arrival
+    // time.
     void this.stateDiffs.follow(this.head.last);
     void this.contracts.update();
   }
@@ -144,7 +148,7 @@ export class BurstStream extends WaveStream {
     this.hasBurstEnded = true;
     if (burst.hasWrongSeal) {
       // Switch server replicas only now that the whole series of PIR batches is over. Switching right after a checksum
-      // failure would tell a malicious server which batch had read the row that it corrupted.
+      // failure would tell a malicious server which batch had read the corrupted database row.
       this.replica++;
       this.listener.backOffChanged(this.schedule.backOff);
       this.serveAll();
@@ -158,8 +162,7 @@ export class BurstStream extends WaveStream {
       return;
     }
     let due: number;
-    // Poll again whenever a burst (series of PIR batches) ends, since another queue of RPC calls may be waiting for
-    // that.
+    // Poll again whenever a series of PIR batches ends: another queue of RPC calls may now be free to send.
     do {
       this.hasBurstEnded = false;
       due = Math.min(...TRACKS.map((track) => this.advanceOn(track)));
@@ -169,7 +172,7 @@ export class BurstStream extends WaveStream {
     }
   }
 
-  /** Sends the next batch of PIR lookups for a track (queue of RPC calls) if it is due. Returns when to poll again. */
+  /** Sends a batch of PIR lookups if one is due for `track`, a queue of RPC calls. Returns when to poll again. */
   private advanceOn(track: TrackKind): number {
     const next = this.sending.has(track) ? Infinity : this.schedule.poll(track, this.clock.now());
     if (typeof next === 'number') {
@@ -193,8 +196,9 @@ export class BurstStream extends WaveStream {
     return this.waves.fill(
       this.waves.filler(burst.shape.capacity, burst.block),
       this.readsOf(burst).filter(({ block }) => isSame(block, burst.block)),
-      // Do not prefetch in PIR batches that can fetch bytecode, which serve the first call to a contract. Prefetches
-      // use the capacity that the call leaves, so later cache hits would reveal how much it read.
+      // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a contract, and
+      // prefetches would fill the room that this call leaves. From the lookups saved later, the servers could infer how
+      // much state the call read.
       !hasCode(burst.shape),
       this.replica,
     );
@@ -234,7 +238,8 @@ export class BurstStream extends WaveStream {
 
   /**
    * Restarts a burst (series of PIR batches) at the latest block, after a server reported the burst's block as reorged
-   * out or too old. Returns false if the block headers do not confirm that, or the restart limit is reached.
+   * out or too old. Returns false if the block headers do not confirm the server's report, or if the restart limit is
+   * reached.
    */
   private async tryMoveToLatest(burst: Burst, why: MorphogenError): Promise<boolean> {
     await this.head.poll();
@@ -242,8 +247,8 @@ export class BurstStream extends WaveStream {
     if (target === undefined || !burst.mayMoveTo(target.latest)) {
       return false;
     }
-    // Fetch the new block's state diffs before PIR lookups resume. Otherwise a server could delay a diff to cause cache
-    // misses, and learn from the extra lookups that an RPC call was still open.
+    // Fetch the new block's state diffs before PIR lookups resume. If lookups resumed first, a server could delay a
+    // diff to cause cache misses. The extra lookups would tell that server that an RPC call was still open.
     await this.stateDiffs.follow(target.latest);
     this.head.hold(target);
     burst.moveTo(target.latest, this.clock.now());
@@ -264,7 +269,7 @@ export class BurstStream extends WaveStream {
     }
   }
 
-  /** Records an error on all RPC calls that a burst (series of PIR batches) serves. Each throws it on a cache miss. */
+  /** Records an error on every RPC call in a series of PIR batches. A call throws the error on a cache miss. */
   private fail(burst: Burst, why: Error): void {
     this.readsOf(burst).forEach((read) => read.fail('wave', why));
   }

@@ -47,8 +47,8 @@ export class Burst {
   sent = 0;
   phase: Phase = 'sending';
   /**
-   * Whether the storage roots of the well-known contracts (preloaded without PIR) must be loaded before the next PIR
-   * batch, whose storage proofs are verified against them.
+   * Whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before the next PIR
+   * batch. The batch's storage proofs are verified against these roots.
    */
   needsStorageRoots: boolean;
   private readonly maxLength: number;
@@ -96,7 +96,7 @@ export class Burst {
     return [...this.calls].some(({ isExecuting }) => isExecuting);
   }
 
-  /** Whether RPC calls still need PIR lookups that suit the current batch size, which justifies more batches. */
+  /** Whether more PIR batches of the current size would suit the RPC calls that still lack state. */
   private get hasMatchingDemand(): boolean {
     const calls = [...this.calls];
     const areMany = needPortfolioWave(calls);
@@ -104,9 +104,9 @@ export class Burst {
   }
 
   /**
-   * Returns whether an RPC call can stay in this burst (series of PIR batches). It must leave if it waits for state at
-   * another block, or for bytecode that these batches cannot fetch. The exception is `PORTFOLIO`, the batch size for
-   * hundreds of slots: there a call that lacks bytecode stays to get its slots first.
+   * Returns whether an RPC call can stay in this series of PIR batches. A call must leave if it waits for state at
+   * another block, or for bytecode that the batches have no room for. Exception: if the batches hold 256 slots each
+   * (`PORTFOLIO`), a call that lacks bytecode stays to fetch its slots first.
    */
   canServe({ isWaiting, block, needsCode }: ScheduledCall): boolean {
     return !isWaiting || (isSame(block, this.block) && (hasCode(this.shape) || this.shape === PORTFOLIO || !needsCode));
@@ -118,8 +118,8 @@ export class Burst {
   }
 
   /**
-   * Adds RPC calls to this burst (series of PIR batches), and reserves as many more batches as they would get on their
-   * own. The total, which the servers see, thus does not reveal how soon earlier calls were answered.
+   * Adds RPC calls to this series of PIR batches. Reserves extra batches for the new calls even if the planned batches
+   * have spare room. The servers thus cannot infer from the batch count how soon earlier calls were answered.
    */
   add(more: readonly ScheduledCall[], demand: Demand): void {
     more.forEach((call) => this.calls.add(call));
@@ -129,8 +129,8 @@ export class Burst {
   }
 
   /**
-   * Sets `phase`: send another batch of PIR lookups, wait for EVM execution, or end. If all planned batches are sent
-   * and RPC calls still lack state, first raises the planned count (`length`) to the next allowed one.
+   * Decides whether to send another batch of PIR lookups, wait for EVM execution, or end. If RPC calls still lack state
+   * after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
    */
   advance(): void {
     if (this.sent === this.length && this.canGrow && this.hasMatchingDemand) {
@@ -145,10 +145,10 @@ export class Burst {
   }
 
   /**
-   * Records that the storage roots of the well-known contracts (preloaded without PIR) are loaded.
+   * Records that the wallet has the storage roots of the well-known contracts, such as popular tokens.
    *
-   * @param wasFetched whether they had to be downloaded. If so, the next PIR batch is delayed while RPC calls
-   *   re-execute with the downloaded state
+   * @param wasFetched whether the roots had to be downloaded. After a download, the next PIR batch is delayed while RPC
+   *   calls re-execute with the downloaded state
    */
   recordStorageRoots(wasFetched: boolean, now: number): void {
     this.needsStorageRoots = false;
@@ -160,8 +160,8 @@ export class Burst {
   }
 
   /**
-   * Extends the head start, a delay of the next PIR batch that lets RPC calls execute in the EVM and find the slots
-   * they need. The delay ends once no call is executing, or at a time limit.
+   * Keeps postponing the next PIR batch while RPC calls execute in the EVM to find the slots they need. This head start
+   * ends once no call is executing, or at a time limit.
    */
   advanceHeadStart(): void {
     if (this.phase !== 'head start') {
@@ -176,8 +176,8 @@ export class Burst {
   }
 
   /**
-   * After the last planned PIR batch, waits another `gap` milliseconds if an RPC call is still executing in the EVM and
-   * may need more state. Otherwise ends this series of batches.
+   * Runs after the last planned PIR batch. Ends this series of batches, or postpones the end by `gap` milliseconds
+   * because an RPC call is still executing in the EVM and may need more state.
    */
   private lingerOrEnd(): void {
     this.due += this.gap;

@@ -33,8 +33,8 @@ export function innerCalls(data: string): Target[] {
   if (layout === undefined) {
     return [];
   }
-  // Reads an ABI word as a number. Gives NaN if it is out of bounds or too large for an offset or a length, so that
-  // offsets computed from it are invalid too.
+  // Reads an ABI word as a number. Returns NaN if the word is out of bounds, or too large for an offset or a length.
+  // The NaN propagates to all derived offsets.
   const number = (at: number): number => {
     const word = at >= 0 ? data.slice(at, at + WORD) : '';
     return /^0{58}[0-9a-f]{6}$/.test(word) ? parseInt(word, 16) : NaN;
@@ -52,8 +52,8 @@ export function innerCalls(data: string): Target[] {
 
 /**
  * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more zero
- * bytes. Scans every byte offset, since arguments may follow creation code. An address that starts with a zero byte is
- * found only if it is listed, meaning that it is one of the configured well-known contracts.
+ * bytes. Scans every byte offset, since arguments may follow creation code. Skips addresses that start with a zero
+ * byte, except those on the configured list of well-known contracts.
  */
 export function addressesIn(data: string, isListed: (address: string) => boolean): Set<string> {
   const found = new Set<string>();
@@ -71,8 +71,8 @@ export function addressesIn(data: string, isListed: (address: string) => boolean
 }
 
 /**
- * Returns the likely address that starts at hex digit `at` of the calldata. The address of a listed (configured,
- * well-known) contract may start up to `maxBefore` digits earlier, since it may have leading zeros.
+ * Returns the likely address that starts at hex digit `at` of the calldata. To allow for leading zeros, also looks up
+ * to `maxBefore` digits earlier for an address on the configured list of well-known contracts.
  */
 function addressAround(
   data: string,

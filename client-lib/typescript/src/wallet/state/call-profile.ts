@@ -11,7 +11,8 @@ export interface CallProfile {
   /** A hash that is equal for RPC requests that probably read the same state. */
   readonly key: string;
   /**
-   * Hashes of the (contract, selector) pairs called. A pair never called before forces PIR traffic, to hide cache hits.
+   * Hashes of the (contract, selector) pairs called. The first call to a pair always causes PIR traffic, so the servers
+   * cannot tell whether the call's state was cached.
    */
   readonly targets: readonly string[];
   /** The addresses of the called contracts, outermost first. */
@@ -37,7 +38,7 @@ const itemsOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : [
 
 /**
  * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode of
- * each address is padded with dummy lookups, like the first call to a contract.
+ * each address always causes PIR traffic, so the servers cannot tell whether the code was cached.
  */
 export function profileOf(leaves: readonly Leaf[], listed: Listed): CallProfile {
   const ofListed = (leaf: Leaf): boolean => listed.has(accountOf(leaf));

@@ -1,6 +1,6 @@
 /**
- * Maximum number of subcalls, addresses or slots in an ordinary RPC request. A larger one, such as a scan of token
- * balances, is called a portfolio and is queued separately.
+ * Maximum number of subcalls, addresses or slots in an ordinary RPC request. A request above this limit, such as a scan
+ * of token balances, is called a portfolio and is queued separately.
  */
 export const MAX_ORDINARY = 64;
 
@@ -8,12 +8,13 @@ export const MAX_ORDINARY = 64;
 export interface CallSize {
   readonly dataBytes: number;
   /**
-   * The number of calls (a Multicall3 counts as its subcalls) or of addresses in the calldata, whichever is greater.
-   * For an RPC request that needs no EVM, the number of slots and bytecodes read.
+   * The greater of two counts: the EVM calls in the RPC request, and the addresses in their calldata. Each Multicall3
+   * subcall counts as one call. For a request that needs no EVM, the number of slots and bytecodes read.
    */
   readonly targets: number;
   /**
-   * How many of the RPC request's subcalls, addresses or slots belong to well-known contracts (preloaded without PIR).
+   * How many of the RPC request's subcalls, addresses or slots refer to well-known contracts, whose code the wallet
+   * preloads.
    */
   readonly listed: number;
 }

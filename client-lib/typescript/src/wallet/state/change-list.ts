@@ -17,7 +17,10 @@ export interface ChangedAccount {
 /** A block's state diff: the accounts and slots that differ from the parent block, indexed by truncated trie key. */
 export interface ChangeList {
   readonly blockHash: Hex;
-  /** The changed accounts by truncated trie key. Null means that the account and its storage were deleted. */
+  /**
+   * The changed accounts, keyed by the first 20 bytes of keccak(address). Null means that the account and its storage
+   * were deleted.
+   */
   readonly accounts: ReadonlyMap<Hex, ChangedAccount | null>;
 }
 

@@ -17,8 +17,8 @@ import { unproven, wrongSeal } from './wrong-answers.js';
 
 const SHAPE: WaveShape = { accounts: 8, slots: 16, codes: 2 };
 /**
- * How long before its send time a batch of PIR lookups is assembled. Assembly takes longer in a busy wallet, which must
- * not show in the send time.
+ * The time between assembling a batch of PIR lookups and sending the batch. A busy wallet assembles slowly; without
+ * this margin, a late batch would tell the servers that the wallet is busy.
  */
 const FILL_LEAD_MILLIS = 200;
 /** Maximum number of batches of PIR lookups in flight. More would only congest a slow connection. */
@@ -27,13 +27,16 @@ const MAX_SILENT_TICKS = 16;
 const MAX_TICKS_OF_A_CALL = 128;
 
 /**
- * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per fixed interval (tick), whether or
- * not the wallet needs anything. A wave's time, block and server replica depend only on the clock and on what the
- * servers announce, never on RPC requests or PIR answers. A malicious server thus learns nothing by corrupting an
- * answer, and no back-off is needed. Times are in milliseconds. Holds private data.
+ * Sends PIR lookups as constant-rate cover traffic: one fixed-size batch per timer tick, even if the wallet is idle.
+ * RPC requests and PIR answers never affect a batch's send time, block or server replica; only the clock and the
+ * servers' announcements do. A malicious server thus learns nothing by corrupting an answer, so lookups need not pause
+ * after a corrupt answer. Times are in milliseconds. Holds private data.
  */
 export class CoverStream extends WaveStream {
-  /** No limit: with constant-rate cover traffic, an RPC call restarts whenever "latest" moves, until it times out. */
+  /**
+   * With constant-rate cover traffic, an RPC call restarts whenever "latest" moves. Only the call's timeout limits the
+   * number of attempts.
+   */
   readonly maxAttempts = Infinity;
   /** The newest chain head for which state diff downloads have finished. PIR lookups never use a newer block. */
   private followed: Head | undefined;
@@ -84,8 +87,8 @@ export class CoverStream extends WaveStream {
   }
 
   /**
-   * Updates the cached state of the public contracts (well-known ones, preloaded without PIR). Also loads their storage
-   * roots whenever PIR lookups move to a new block.
+   * Updates the preloaded state of well-known contracts, such as popular tokens, without using PIR. Also loads the
+   * contracts' storage roots whenever PIR lookups move to a new block.
    */
   async readPublicContracts(): Promise<void> {
     if (this.isReadingContracts) {
@@ -95,8 +98,8 @@ export class CoverStream extends WaveStream {
     try {
       await this.contracts.update();
       const { last } = this.head;
-      // Load the preloaded contracts' storage roots only if their other state is cached at this block. Otherwise
-      // `loadStorageRoots` would download all of that state again.
+      // Load the storage roots of the preloaded contracts only if the contracts' accounts and slots are cached at this
+      // block. On a cache miss, `loadStorageRoots` would repeat the whole preload.
       if (last && this.cache.publicLeaves(last) && last.hash !== this.rootsReadAt?.hash && this.contracts.isLoaded) {
         this.rootsReadAt = last;
         await this.contracts.loadStorageRoots(last);
@@ -107,7 +110,8 @@ export class CoverStream extends WaveStream {
   }
 
   /**
-   * Does nothing: with constant-rate cover traffic, a download triggered by an RPC request would reveal user activity.
+   * Does nothing. Cover traffic must keep a constant rate: a download triggered by an RPC request would tell the
+   * servers that the user is active.
    */
   async prepare(): Promise<void> {}
 
@@ -166,8 +170,8 @@ export class CoverStream extends WaveStream {
     );
     const filled = this.waves.fill(
       this.waves.filler(SHAPE, block, new Set(asked)),
-      // Include RPC requests for "latest" that began at an older block: they are about to restart at this one, and will
-      // mostly need the same state.
+      // Also fetch state for RPC requests that target "latest" but began at an older block. These requests are about to
+      // restart at `block`, and will mostly need the same accounts and slots.
       [...this.reads.values()].filter((read) => read.call.followsLatest || isSame(read.block, block)),
       true,
       // Rotate server replicas with every PIR batch. Switching only after a corrupt answer would tell a malicious
@@ -206,7 +210,7 @@ export class CoverStream extends WaveStream {
         ),
       );
     }
-    // This batch of PIR lookups is finished, so later ones can retry whatever it failed to fetch.
+    // This batch of PIR lookups is finished, so later batches can retry any failed lookups.
     this.unanswered.delete(filled);
     this.serveAll();
   }
@@ -221,8 +225,8 @@ export class CoverStream extends WaveStream {
       }
       if (proven.isIntact) {
         this.answeredAt = this.clock.now();
-        // Caching the results must not re-add an evicted block. That would change which state diffs are fetched later,
-        // and so tell a server that this PIR answer passed its checksums.
+        // Do not cache a PIR answer for an evicted block. Restoring the block would change which state diffs the wallet
+        // fetches later, and a server could infer that the answer passed its checksums.
         if (this.cache.has(filled.block.hash)) {
           this.waves.cacheResults(filled, proven);
         }

@@ -5,10 +5,7 @@ import { hasCode, PORTFOLIO, type Shape, shapeOf } from './shape.js';
 const MAX_SMALL_CALLS = 8;
 const MAX_SMALL_BYTES = 1024;
 
-/**
- * The PIR traffic to schedule for a group of RPC calls: the size (`shape`) and number (`waves`) of the batches of
- * lookups.
- */
+/** The batches of PIR lookups that a group of RPC calls needs. `shape` is the size of each batch. */
 export interface Demand {
   readonly shape: Shape;
   /** The minimum number of waves (batches of PIR lookups) to send. */
@@ -32,16 +29,16 @@ export function demandOf(calls: readonly ScheduledCall[]): Demand {
 }
 
 /**
- * Returns whether to use the PIR batch size with 256 slots. It pays off when portfolios (RPC requests for many token
- * balances or the like) still need many accounts or slots of well-known, preloaded contracts.
+ * Returns whether to use the largest PIR batches, which hold 256 slots. These batches pay off when bulk reads, such as
+ * token balance scans, still lack many accounts or slots of well-known contracts.
  */
 export function needPortfolioWave(calls: readonly ScheduledCall[]): boolean {
   return sum(calls, (call) => (call.isInPortfolio ? call.listedNeeds : 0)) > MAX_ORDINARY;
 }
 
 /**
- * Returns how many waves (batches of PIR lookups) to reserve for RPC calls that join an ongoing series of batches of
- * size `running`.
+ * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. `running` is the size
+ * of each batch in that series.
  */
 export function wavesIn(running: Shape, { shape, waves }: Demand): number {
   return hasCode(shape) ? running.minLength : waves;

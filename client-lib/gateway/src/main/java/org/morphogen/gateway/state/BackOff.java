@@ -14,8 +14,8 @@ record BackOff(long millis, long until) {
     private static final long RESET_AFTER_MILLIS = 86_400_000;
 
     /**
-     * Returns the back-off after another corrupt PIR answer: twice as long, up to an hour, or 1 s after a day without
-     * one.
+     * Returns the back-off for a new corrupt PIR answer. The duration starts at 1 s and doubles each time, up to an
+     * hour. A day without corrupt answers resets the duration.
      */
     BackOff next(long now) {
         boolean isFirst = millis == 0 || now - until > RESET_AFTER_MILLIS;
@@ -24,8 +24,9 @@ record BackOff(long millis, long until) {
     }
 
     /**
-     * Converts the back-off's end time between the monotonic clock and the wall clock, given the current time on both.
-     * The remaining time is capped at the back-off's duration, in case a clock was set back.
+     * Converts the back-off's end time from the monotonic clock to the wall clock, or back. {@code ownNow} is the
+     * current time on the source clock, and {@code otherNow} on the target clock. The remaining time is capped at the
+     * back-off's duration, in case a clock was set back.
      */
     BackOff toClock(long ownNow, long otherNow) {
         if (millis <= 0) {

@@ -15,9 +15,9 @@ import org.morphogen.trie.ChangeList;
 import org.morphogen.trie.TrieKind;
 
 /**
- * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. It only updates accounts and
- * slots that are already cached. If it added others, a server could send dust to an address and see whether the wallet
- * skips a PIR lookup.
+ * A block's state diff, from its access list (EIP-7928) or computed by the PIR servers. The wallet applies the diff
+ * only to accounts and slots that are already cached. If diffs added cache entries, a server could send dust to an
+ * address and learn from a skipped PIR lookup that the wallet reads that address.
  */
 sealed interface BlockWrites {
     /**
@@ -104,8 +104,8 @@ sealed interface BlockWrites {
     }
 
     /**
-     * A change list: a state diff computed by the PIR servers. No block header commits to it, so it is trusted only
-     * because both servers announce the same hash for it.
+     * A change list: a state diff computed by the PIR servers. No block header commits to the diff, so the wallet
+     * relies on both servers announcing the same hash.
      */
     record OfChangeList(ChangeList list, Keys keys, int weight) implements BlockWrites {
         @Override

@@ -122,9 +122,9 @@ final class Burst {
     }
 
     /**
-     * Returns whether an RPC call can stay in this burst (series of PIR batches). It must leave if it waits for state
-     * at another block, or for bytecode that these batches cannot fetch. The exception is {@code PORTFOLIO}, the batch
-     * size for hundreds of slots: there a call that lacks bytecode stays to get its slots first.
+     * Returns whether an RPC call can stay in this series of PIR batches. A call must leave if it waits for state at
+     * another block, or for bytecode that the batches have no room for. Exception: if the batches hold 256 slots each
+     * ({@code PORTFOLIO}), a call that lacks bytecode stays to fetch its slots first.
      */
     boolean canServe(ScheduledCall call) {
         return !call.isWaiting
@@ -137,8 +137,8 @@ final class Burst {
     }
 
     /**
-     * Adds RPC calls to this burst (series of PIR batches), and reserves as many more batches as they would get on
-     * their own. The total, which the servers see, thus does not reveal how soon earlier calls were answered.
+     * Adds RPC calls to this series of PIR batches. Reserves extra batches for the new calls even if the planned
+     * batches have spare room. The servers thus cannot infer from the batch count how soon earlier calls were answered.
      */
     void add(List<ScheduledCall> more, Demand demand) {
         calls.addAll(more);
@@ -151,8 +151,8 @@ final class Burst {
     }
 
     /**
-     * Sets {@code phase}: send another batch of PIR lookups, wait for EVM execution, or end. If all planned batches are
-     * sent and RPC calls still lack state, first raises the planned count ({@code length}) to the next allowed one.
+     * Decides whether to send another batch of PIR lookups, wait for EVM execution, or end. If RPC calls still lack
+     * state after the last planned batch, raises the planned batch count by one step of a fixed scale (1, 2, 4, ...).
      */
     void advance() {
         if (sent == length && canGrow() && hasMatchingDemand()) {
@@ -166,9 +166,7 @@ final class Burst {
         }
     }
 
-    /**
-     * Returns whether RPC calls still need PIR lookups that suit the current batch size, which justifies more batches.
-     */
+    /** Returns whether more PIR batches of the current size would suit the RPC calls that still lack state. */
     private boolean hasMatchingDemand() {
         boolean needPortfolioWave = Demand.needPortfolioWave(calls);
         if (shape == Shape.PORTFOLIO) {
@@ -178,18 +176,18 @@ final class Burst {
     }
 
     /**
-     * Returns whether the storage roots of the well-known contracts (preloaded without PIR) must be loaded before the
-     * next PIR batch, whose storage proofs are verified against them.
+     * Returns whether the wallet must load the storage roots of well-known contracts, such as popular tokens, before
+     * the next PIR batch. The batch's storage proofs are verified against these roots.
      */
     boolean needsStorageRoots() {
         return needsStorageRoots;
     }
 
     /**
-     * Records that the storage roots of the well-known contracts (preloaded without PIR) are loaded.
+     * Records that the wallet has the storage roots of the well-known contracts, such as popular tokens.
      *
-     * @param wasFetched whether they had to be downloaded. If so, the next PIR batch is delayed while RPC calls
-     *     re-execute with the downloaded state
+     * @param wasFetched whether the roots had to be downloaded. After a download, the next PIR batch is delayed while
+     *     RPC calls re-execute with the downloaded state
      */
     void recordStorageRoots(boolean wasFetched, long now) {
         needsStorageRoots = false;
@@ -201,8 +199,8 @@ final class Burst {
     }
 
     /**
-     * Extends the head start, a delay of the next PIR batch that lets RPC calls execute in the EVM and find the slots
-     * they need. The delay ends once no call is executing, or at a time limit.
+     * Keeps postponing the next PIR batch while RPC calls execute in the EVM to find the slots they need. This head
+     * start ends once no call is executing, or at a time limit.
      */
     void advanceHeadStart() {
         if (phase != Phase.HEAD_START) {
@@ -217,8 +215,8 @@ final class Burst {
     }
 
     /**
-     * After the last planned PIR batch, waits another {@code gap} milliseconds if an RPC call is still executing in the
-     * EVM and may need more state. Otherwise ends this series of batches.
+     * Runs after the last planned PIR batch. Ends this series of batches, or postpones the end by {@code gap}
+     * milliseconds because an RPC call is still executing in the EVM and may need more state.
      */
     private void lingerOrEnd() {
         due += gap;

@@ -21,8 +21,8 @@ import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Sends PIR lookups when RPC calls need state, in bursts (series of padded batches). {@code Schedule} decides their
- * timing and size. Holds private data. Thread-safe.
+ * Sends PIR lookups when RPC calls need state. The lookups travel in a series of padded batches, called a burst.
+ * {@code Schedule} decides the timing and size of each burst. Holds private data. Thread-safe.
  */
 public final class BurstStream extends WaveStream {
     private static final int MAX_ATTEMPTS = 3;
@@ -41,9 +41,7 @@ public final class BurstStream extends WaveStream {
     private final Condition changed = lock.newCondition();
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
-    /**
-     * The tracks (queues of RPC calls) whose sender threads must poll the PIR schedule again because it has changed.
-     */
+    /** The queues of RPC calls whose sender threads have not yet seen the latest change to the PIR schedule. */
     private final Set<Track.Kind> tracksToPoll = EnumSet.noneOf(Track.Kind.class);
 
     BurstStream(
@@ -72,13 +70,13 @@ public final class BurstStream extends WaveStream {
 
             @Override
             public void onBurstEnded(Burst burst) {
-                // The empty change wakes both threads that send PIR batches: one may be waiting for the other to
-                // finish.
+                // Call change() only to wake both threads that send PIR batches: one thread may be waiting for the
+                // other to finish.
                 change(() -> {});
                 if (burst.hasWrongSeal()) {
                     // Switch server replicas only now that the whole series of PIR batches is over. Switching right
-                    // after a checksum failure would tell a malicious server which batch had read the row that it
-                    // corrupted.
+                    // after a checksum failure would tell a malicious server which batch had read the corrupted
+                    // database row.
                     replica++;
                     serveAll();
                 }
@@ -105,8 +103,8 @@ public final class BurstStream extends WaveStream {
 
     @Override
     void onAdded(ScheduledCall call) {
-        // Limiting open RPC calls is not enough: the schedule also keeps finished ones until the dummy PIR lookups that
-        // hide their cache hits are scheduled.
+        // The limit on open RPC calls does not bound the schedule's size. A call answered from the cache can stay in
+        // the schedule, waiting for the dummy PIR lookups that hide the cache hit from the servers.
         if (schedule.size() >= MAX_CALLS) {
             throw tooManyReads();
         }
@@ -137,9 +135,9 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Counts the accounts, slots and code that an RPC request still needs from listed contracts (well-known ones,
-     * preloaded without PIR). A high count selects PIR batches with room for many slots but few accounts. So if the
-     * request needs Merkle proofs, which take a PIR lookup per account, only slots count.
+     * Counts the accounts, slots and bytecodes that an RPC request still needs from well-known contracts, such as
+     * popular tokens. A high count makes the scheduler choose PIR batches with room for many slots but few accounts.
+     * Such batches are a poor fit for account proofs, so a request for Merkle proofs counts only its slots.
      */
     private int listedNeeds(PendingRead read) {
         return (int) read.needs.stream()
@@ -148,7 +146,10 @@ public final class BurstStream extends WaveStream {
                 .count();
     }
 
-    /** Returns the error for RPC calls if the back-off after a corrupt PIR answer has too long left to wait out. */
+    /**
+     * PIR lookups pause after a corrupt answer. Returns an error if the remaining pause is too long for an RPC call to
+     * wait.
+     */
     private Optional<RuntimeException> backOffError() {
         long left = schedule.backOff().until() - clock.getAsLong();
         return left > MAX_AWAITED_BACK_OFF
@@ -157,16 +158,17 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends the next wave (batch of PIR lookups) if it is due, or else blocks until it may be. Serves all RPC calls
-     * except those of {@link #sendNextPortfolioWave}. One thread calls this in a loop.
+     * Sends a batch of PIR lookups if one is due. If none is due, waits for the next send time or a schedule change.
+     * One thread calls this method in a loop. Bulk reads, such as token balance scans, are left to
+     * {@link #sendNextPortfolioWave}.
      */
     public void sendNextWave() throws InterruptedException {
         sendNextWave(Track.Kind.ORDINARY);
     }
 
     /**
-     * Like {@link #sendNextWave()}, but sends the PIR lookups of portfolios (RPC requests for many token balances or
-     * the like). Runs on its own thread.
+     * Like {@link #sendNextWave()}, but sends the PIR lookups for bulk reads, such as token balance scans. Runs on its
+     * own thread.
      */
     public void sendNextPortfolioWave() throws InterruptedException {
         sendNextWave(Track.Kind.PORTFOLIOS);
@@ -200,7 +202,7 @@ public final class BurstStream extends WaveStream {
     }
 
     /**
-     * Sends the next batch of PIR lookups for a track (queue of RPC calls) if it is due. Returns when to poll again;
+     * Sends a batch of PIR lookups if one is due for {@code track}, a queue of RPC calls. Returns when to poll again;
      * empty if nothing is scheduled.
      */
     private OptionalLong sendDueWave(Track.Kind track) throws InterruptedException {
@@ -232,8 +234,9 @@ public final class BurstStream extends WaveStream {
         return waves.fill(
                 waves.filler(burst.shape().capacity, burst.block(), Set.of()),
                 readsOf(burst).filter(read -> read.block.equals(burst.block())),
-                // Do not prefetch in PIR batches that can fetch bytecode, which serve the first call to a contract.
-                // Prefetches use the capacity that the call leaves, so later cache hits would reveal how much it read.
+                // Do not prefetch if the PIR batch has room for bytecode. Such a batch serves the first call to a
+                // contract, and prefetches would fill the room that this call leaves. From the lookups saved later, the
+                // servers could infer how much state the call read.
                 !burst.shape().hasCode(),
                 replica);
     }
@@ -275,7 +278,8 @@ public final class BurstStream extends WaveStream {
 
     /**
      * Restarts a burst (series of PIR batches) at the latest block, after a server reported the burst's block as
-     * reorged out or too old. Returns false if the block headers do not confirm that, or the restart limit is reached.
+     * reorged out or too old. Returns false if the block headers do not confirm the server's report, or if the restart
+     * limit is reached.
      */
     private boolean tryMoveToLatest(Burst burst, MorphogenException why) throws InterruptedException {
         Optional<Head> target = head.replacementOf(burst.block()).filter(next -> burst.mayMoveTo(next.latest()));
@@ -283,8 +287,8 @@ public final class BurstStream extends WaveStream {
             return false;
         }
         BlockInfo latest = target.get().latest();
-        // Fetch the new block's state diffs before PIR lookups resume. Otherwise a server could delay a diff to cause
-        // cache misses, and learn from the extra lookups that an RPC call was still open.
+        // Fetch the new block's state diffs before PIR lookups resume. If lookups resumed first, a server could delay a
+        // diff to cause cache misses. The extra lookups would tell that server that an RPC call was still open.
         stateDiffs.follow(latest);
         change(() -> {
             head.hold(target.get());
@@ -307,9 +311,7 @@ public final class BurstStream extends WaveStream {
         }
     }
 
-    /**
-     * Records an error on all RPC calls that a burst (series of PIR batches) serves. Each throws it on a cache miss.
-     */
+    /** Records an error on every RPC call in a series of PIR batches. A call throws the error on a cache miss. */
     private void fail(Burst burst, MorphogenException why) {
         readsOf(burst).forEach(read -> read.fail(PendingRead.Origin.WAVE, why));
     }

@@ -90,8 +90,8 @@ final class CallData {
 
     /**
      * Finds likely addresses in calldata: 20 bytes with fewer than half their hex digits zero, right after 12 or more
-     * zero bytes. Scans every byte offset, since arguments may follow creation code. An address that starts with a zero
-     * byte is found only if it is listed, meaning that it is one of the configured well-known contracts.
+     * zero bytes. Scans every byte offset, since arguments may follow creation code. Skips addresses that start with a
+     * zero byte, except those on the configured list of well-known contracts.
      */
     SequencedSet<String> addresses(Predicate<String> listed) {
         SequencedSet<String> found = new LinkedHashSet<>();
@@ -108,9 +108,8 @@ final class CallData {
     }
 
     /**
-     * Returns the likely address that starts at hex digit {@code at} of the calldata. The address of a listed
-     * (configured, well-known) contract may start up to {@code maxBefore} digits earlier, since it may have leading
-     * zeros.
+     * Returns the likely address that starts at hex digit {@code at} of the calldata. To allow for leading zeros, also
+     * looks up to {@code maxBefore} digits earlier for an address on the configured list of well-known contracts.
      */
     private Optional<String> addressAround(int at, int maxBefore, Predicate<String> listed) {
         for (int begin = at - maxBefore; begin <= at && begin + Hex.ADDRESS_DIGITS <= digits.length(); begin += 2) {
@@ -127,7 +126,7 @@ final class CallData {
         return number(at).map(bytes -> 2 * bytes);
     }
 
-    /** Reads an ABI word as a number; empty if it is out of bounds, or too large for an offset or a length. */
+    /** Reads an ABI word as a number; empty if the word is out of bounds, or too large for an offset or a length. */
     private Optional<Integer> number(int at) {
         return Optional.of(at + WORD_DIGITS)
                 .filter(end -> end <= digits.length())

@@ -22,8 +22,8 @@ import org.morphogen.hash.Keccak256;
  * The properties of an RPC request that determine how its PIR lookups are scheduled and padded. Holds private data.
  *
  * @param key a hash that is equal for requests that probably read the same state
- * @param targets hashes of the (contract, selector) pairs called. A pair never called before forces PIR traffic, to
- *     hide cache hits
+ * @param targets hashes of the (contract, selector) pairs called. The first call to a pair always causes PIR traffic,
+ *     so the servers cannot tell whether the call's state was cached
  * @param called the addresses of the called contracts, outermost first
  * @param named the accounts and code that the parameters mention, to prefetch before the EVM has run the call
  * @param isListed whether every called contract is a well-known one, preloaded without PIR, or has its code in the
@@ -35,7 +35,7 @@ record CallProfile(
 
     /**
      * Describes an RPC request that needs no EVM, such as eth_getBalance, for the PIR scheduler. The first eth_getCode
-     * of each address is padded with dummy lookups, like the first call to a contract.
+     * of each address always causes PIR traffic, so the servers cannot tell whether the code was cached.
      */
     static CallProfile of(List<Leaf> leaves, Predicate<Address> listed) {
         List<Leaf> codes =

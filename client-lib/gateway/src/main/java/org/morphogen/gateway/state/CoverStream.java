@@ -24,16 +24,16 @@ import org.morphogen.gateway.state.Waves.FilledWave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Constant-rate cover traffic: sends one wave (fixed-size batch of PIR lookups) per fixed interval (tick), whether or
- * not the wallet needs anything. A wave's time, block and server replica depend only on the clock and on what the
- * servers announce, never on RPC requests or PIR answers. A malicious server thus learns nothing by corrupting an
- * answer, and no back-off is needed. Times are in milliseconds. Holds private data. Thread-safe.
+ * Sends PIR lookups as constant-rate cover traffic: one fixed-size batch per timer tick, even if the wallet is idle.
+ * RPC requests and PIR answers never affect a batch's send time, block or server replica; only the clock and the
+ * servers' announcements do. A malicious server thus learns nothing by corrupting an answer, so lookups need not pause
+ * after a corrupt answer. Times are in milliseconds. Holds private data. Thread-safe.
  */
 public final class CoverStream extends WaveStream {
     private static final WaveShape SHAPE = new WaveShape(8, 16, 2);
     /**
-     * How long before its send time a batch of PIR lookups is assembled. Assembly takes longer in a busy wallet, which
-     * must not show in the send time.
+     * The time between assembling a batch of PIR lookups and sending the batch. A busy wallet assembles slowly; without
+     * this margin, a late batch would tell the servers that the wallet is busy.
      */
     private static final long FILL_LEAD_MILLIS = 200;
     /** Maximum number of batches of PIR lookups in flight. More would only congest a slow connection. */
@@ -57,8 +57,8 @@ public final class CoverStream extends WaveStream {
 
     private volatile Optional<Fault> fault = Optional.empty();
     /**
-     * The block at which storage roots were last loaded for the well-known contracts (preloaded without PIR). Confined
-     * to the thread of {@link #readPublicContracts}.
+     * The block at which the wallet last loaded the storage roots of well-known contracts, such as popular tokens.
+     * Confined to the thread of {@link #readPublicContracts}.
      */
     private Optional<BlockInfo> rootsReadAt = Optional.empty();
 
@@ -101,14 +101,14 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Updates the cached state of the public contracts (well-known ones, preloaded without PIR). Also loads their
-     * storage roots whenever PIR lookups move to a new block. Called by one thread only.
+     * Updates the preloaded state of well-known contracts, such as popular tokens, without using PIR. Also loads the
+     * contracts' storage roots whenever PIR lookups move to a new block. Called by one thread only.
      */
     public void readPublicContracts() throws InterruptedException {
         contracts.update();
         Optional<BlockInfo> latest = head.last();
-        // Load the preloaded contracts' storage roots only if their other state is cached at this block. Otherwise
-        // `loadStorageRoots` would download all of that state again.
+        // Load the storage roots of the preloaded contracts only if the contracts' accounts and slots are cached at
+        // this block. On a cache miss, `loadStorageRoots` would repeat the whole preload.
         if (latest.flatMap(cache::publicLeaves).isPresent() && !latest.equals(rootsReadAt) && contracts.isLoaded()) {
             rootsReadAt = latest;
             var _ = contracts.loadStorageRoots(latest.get());
@@ -116,8 +116,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Assembles the next batch of PIR lookups, or hands it to {@code sender}, whichever is due. Returns the delay until
-     * the next step. Called by one thread only.
+     * Assembles the next batch of PIR lookups, or hands the assembled batch to {@code sender}, whichever is due.
+     * Returns the delay until the next step. Called by one thread only.
      */
     public Duration step(Executor sender) {
         long now = clock.getAsLong();
@@ -143,8 +143,8 @@ public final class CoverStream extends WaveStream {
                 .flatMap(wave -> wave.leaves().stream()
                         .filter(leaf -> !wave.spotChecked().contains(leaf)))
                 .collect(Collectors.toSet());
-        // Include RPC requests for "latest" that began at an older block: they are about to restart at this one, and
-        // will mostly need the same state.
+        // Also fetch state for RPC requests that target "latest" but began at an older block. These requests are about
+        // to restart at `block`, and will mostly need the same accounts and slots.
         FilledWave filled = waves.fill(
                 waves.filler(SHAPE, block, asked),
                 reads().filter(read -> read.call.followsLatest || read.block.equals(block)),
@@ -169,8 +169,8 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Sends a batch of PIR lookups, or drops it if too many are in flight. Takes no lock, since contention would let
-     * the send time reveal that the wallet is busy.
+     * Sends a batch of PIR lookups, or drops it if too many are in flight. Takes no lock: contention would delay the
+     * batch, and the delay would tell the servers that the wallet is busy.
      */
     private void dispatch(FilledWave filled, long begin, Executor sender) {
         if (flights.tryAcquire()) {
@@ -193,8 +193,8 @@ public final class CoverStream extends WaveStream {
             if (proven.intact()) {
                 change(() -> {
                     answeredAt = clock.getAsLong();
-                    // Caching the results must not re-add an evicted block. That would change which state diffs are
-                    // fetched later, and so tell a server that this PIR answer passed its checksums.
+                    // Do not cache a PIR answer for an evicted block. Restoring the block would change which state
+                    // diffs the wallet fetches later, and a server could infer that the answer passed its checksums.
                     if (cache.has(filled.block().hash())) {
                         waves.cacheResults(filled, proven);
                     }
@@ -220,7 +220,7 @@ public final class CoverStream extends WaveStream {
         }
     }
 
-    /** Marks a wave (batch of PIR lookups) as finished, so that later ones can retry whatever it failed to fetch. */
+    /** Marks a batch of PIR lookups as finished, so that later batches can retry any failed lookups. */
     private void finish(FilledWave filled) {
         change(() -> unanswered.remove(filled));
         serveAll();
@@ -231,13 +231,16 @@ public final class CoverStream extends WaveStream {
     }
 
     /**
-     * Does nothing: with constant-rate cover traffic, a download triggered by an RPC request would reveal user
-     * activity.
+     * Does nothing. Cover traffic must keep a constant rate: a download triggered by an RPC request would tell the
+     * servers that the user is active.
      */
     @Override
     void prepare(BlockInfo block) {}
 
-    /** No limit: with constant-rate cover traffic, an RPC call restarts whenever "latest" moves, until it times out. */
+    /**
+     * With constant-rate cover traffic, an RPC call restarts whenever "latest" moves. Only the call's timeout limits
+     * the number of attempts.
+     */
     @Override
     int maxAttempts() {
         return Integer.MAX_VALUE;

@@ -5,10 +5,9 @@ import java.util.function.ToIntFunction;
 import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 
 /**
- * The PIR traffic to schedule for a group of RPC calls: the size ({@code shape}) and number ({@code waves}) of the
- * batches of lookups.
+ * The batches of PIR lookups that a group of RPC calls needs. {@code shape} is the size of each batch.
  *
- * @param waves the minimum number of waves
+ * @param waves the minimum number of batches
  */
 record Demand(Shape shape, int waves) {
     private static final int MAX_SMALL_CALLS = 8;
@@ -30,8 +29,8 @@ record Demand(Shape shape, int waves) {
     }
 
     /**
-     * Returns whether to use the PIR batch size with 256 slots. It pays off when portfolios (RPC requests for many
-     * token balances or the like) still need many accounts or slots of well-known, preloaded contracts.
+     * Returns whether to use the largest PIR batches, which hold 256 slots. These batches pay off when bulk reads, such
+     * as token balance scans, still lack many accounts or slots of well-known contracts.
      */
     static boolean needPortfolioWave(Collection<ScheduledCall> calls) {
         return sum(calls, call -> call.isInPortfolio ? call.listedNeeds : 0) > CallSize.MAX_ORDINARY;
@@ -42,8 +41,8 @@ record Demand(Shape shape, int waves) {
     }
 
     /**
-     * Returns how many waves (batches of PIR lookups) to reserve for RPC calls that join an ongoing series of batches
-     * of size {@code running}.
+     * Returns how many PIR batches to reserve for RPC calls that join an ongoing series of batches. {@code running} is
+     * the size of each batch in that series.
      */
     int wavesIn(Shape running) {
         return shape.hasCode() ? running.minLength : waves;
