@@ -6,12 +6,13 @@ import type { Proof, StateCache } from './state-cache.js';
 import type { Value } from './value.js';
 
 /**
- * What a failure concerns. Tracked apart from the error code, which an untrusted server can choose.
+ * The scope of a failure. The scope is not inferred from the error code, because an untrusted server can choose that
+ * code.
  *
- * `leaf`: the proof of one account, slot or bytecode failed although the PIR answers passed their checksums. A visible
- * reaction would reveal that the wallet reads that item.
+ * `leaf`: the proof of one account, slot or bytecode failed although the PIR answers passed their checksums. Any change
+ * in traffic, such as a retry, would tell a malicious server that the wallet reads that item.
  *
- * `wave`: a whole batch of PIR lookups was refused, corrupt or late, regardless of what it asked for.
+ * `wave`: a whole batch of PIR lookups was refused, corrupt or late, regardless of what the batch asked for.
  */
 export type Origin = 'leaf' | 'wave';
 
@@ -27,8 +28,8 @@ export interface Failure {
 export class PendingRead {
   readonly openedAt: number;
   /**
-   * The block whose state is read. After a reorg, `call.block` changes first and this field only when the RPC request
-   * restarts, so one execution never mixes the state of two blocks.
+   * The block whose state the RPC request reads. A reorg may change the scheduler's copy, `call.block`, mid-execution.
+   * This field changes only when the request restarts, so one execution never mixes the state of two blocks.
    */
   block: Block;
   needs: readonly Leaf[] = [];
@@ -76,8 +77,8 @@ export class PendingRead {
   }
 
   /**
-   * Returns whether the RPC request is waiting for bytecode whose account, and thus code hash, is already cached. If
-   * so, it needs a PIR batch with room for bytecode, which not all batches have.
+   * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs the
+   * kind of PIR batch that includes bytecode lookups.
    */
   needsCode(cache: StateCache): boolean {
     return this.needs.some((leaf) => isCode(leaf) && cache.find(this.block, accountOf(leaf)) !== undefined);

@@ -7,8 +7,8 @@ import { leavesOf } from './state-cache.js';
 import type { Value } from './value.js';
 
 /**
- * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. It
- * never uses the cache of PIR results: a skipped download would reveal what the user had read privately.
+ * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. This
+ * reader never uses cached PIR results: a skipped download would tell the servers what the user had read privately.
  */
 export class PlainReading {
   /**
@@ -22,7 +22,7 @@ export class PlainReading {
     private readonly values = new Map<Leaf, Value>(),
   ) {}
 
-  /** Returns the values of all given accounts, slots and code. Throws if neither server supplies one. */
+  /** Returns the values of the given accounts, slots and code. Throws if any value is unavailable from both servers. */
   async read(leaves: readonly Leaf[]): Promise<Map<Leaf, Value>> {
     await this.fetchAccounts(leaves);
     const hashOf = (leaf: Leaf): Hex => (this.values.get(accountOf(leaf)) as AccountLeaf).codeHash;

@@ -21,7 +21,8 @@ import type { SuspectContracts } from './suspect-contracts.js';
 import { Waves } from './waves.js';
 
 /**
- * Storage settings for the wallet's code cache, record of what the user read, and back-off after corrupt PIR answers.
+ * Settings for storing cached bytecode, the user's read history, and the back-off timer that suspends lookups after a
+ * corrupt PIR answer.
  */
 export interface StateNotes {
   readonly notes: Notes;
@@ -88,8 +89,8 @@ export class PrivateState {
           })
         : new CoverStream(waves, head, stateDiffs, contracts, cache, 1000 * coverSeconds, clock, wrongAnswer);
     this.sources = { stream: this.stream, contracts, cache, remembered: this.remembered, suspects };
-    // Persist the back-off that follows a corrupt PIR answer. It limits how often a malicious server can probe what the
-    // wallet reads, so reloading the page must not reset it.
+    // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
+    // probe what the wallet reads, and so must survive a page reload.
     this.backOffStore = new PersistedJson(notes, 'morphogen-pause');
     this.backOffStore.load(({ millis, until }) => {
       const stored = new BackOff(Number(millis) || 0, Number(until) || 0);
@@ -97,7 +98,7 @@ export class PrivateState {
     });
   }
 
-  /** Whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
+  /** Whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered. */
   get isAsking(): boolean {
     return this.stream.isRunning;
   }

@@ -17,8 +17,8 @@ import type { WarmUpRunner } from './warm-up-runner.js';
 /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
 const BATCH_SIZE = 512;
 /**
- * Maximum number of blocks to wait before preloading the well-known contracts again, after a failed attempt or a missed
- * state diff.
+ * Maximum delay, in blocks, before the well-known contracts are preloaded again. The delay applies after a preload
+ * fails or a block's state diff is unavailable.
  */
 const MAX_RETRY_BLOCKS = 64;
 
@@ -36,8 +36,8 @@ export interface ListProgress {
 }
 
 /**
- * The well-known contracts to preload without PIR, a runner that finds their state to preload by calling them, and a
- * progress callback.
+ * Settings for preloading well-known contracts without PIR. The runner calls each contract to find the state to
+ * preload.
  */
 export interface ListSetup {
   readonly contracts: readonly Hex[];
@@ -53,10 +53,11 @@ interface Attempt {
 }
 
 /**
- * Preloads the "public contracts", a configured set of well-known ones such as popular tokens, without PIR. Keeps their
- * code and user-independent state current. The servers see these reads, so they depend only on that set, the chain,
- * whether the user is active and the blocks at which many slots are looked up at once; never on an RPC call's arguments
- * or results.
+ * Preloads the "public contracts" without PIR, and keeps their code and user-independent state current. Public
+ * contracts are a configured list of well-known contracts, such as popular tokens.
+ *
+ * The servers see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
+ * only on the list, the chain, whether the user is active, and the blocks at which the wallet looks up slots in bulk.
  */
 export class PublicContracts {
   private readonly listed: ReadonlySet<Hex>;
@@ -87,8 +88,9 @@ export class PublicContracts {
   }
 
   /**
-   * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls do
-   * this first: during a preload, their PIR traffic would reveal whether the contracts they call were loaded yet.
+   * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls wait
+   * for this method before reading state. If a call ran during a preload, its PIR traffic would tell the servers
+   * whether the called contract is among those loaded so far.
    */
   async update(): Promise<void> {
     if ((await this.catchUpAndFindDueBlock()) !== undefined) {
@@ -136,8 +138,8 @@ export class PublicContracts {
     if (known !== undefined) {
       return known.outdated.length > 0 || !this.isLoaded;
     }
-    // If the contracts' preloaded state is missing at this block, download it again only rarely, and only once state
-    // diffs can keep it current. Downloading it at every block would cost more than it saves.
+    // A missed state diff leaves this block without the contracts' preloaded state. Preloading at every block would
+    // cost more than it saves, so wait until enough blocks have passed and state diffs are arriving again.
     return before === undefined || (blocks >= MAX_RETRY_BLOCKS && this.cache.isLinkedToParent(latest));
   }
 
@@ -158,8 +160,8 @@ export class PublicContracts {
   }
 
   /**
-   * Returns the well-known contracts' preloaded state at a block. Where it is missing or outdated, runs sample calls
-   * such as `decimals()` to find and download it.
+   * Returns the well-known contracts' preloaded state at a block. If a contract's state is missing or outdated, runs
+   * sample calls such as `decimals()` and downloads the state that the calls read.
    */
   private async refresh(block: Block): Promise<PublicLeaves> {
     const known = this.cache.publicLeaves(block);

@@ -4,8 +4,8 @@ import { UNKNOWN_ROOT } from './block-writes.js';
 import type { Value } from './value.js';
 
 /**
- * The state preloaded for one well-known contract: its account, and the accounts and slots that sample calls to it (the
- * warm-up) read, such as a proxy's implementation slot.
+ * The state preloaded for one well-known contract. Holds the contract's account and every account and slot that sample
+ * calls (the warm-up) read, such as a proxy's implementation slot.
  */
 export interface WarmUp {
   readonly contract: Hex;

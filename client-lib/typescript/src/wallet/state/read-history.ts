@@ -38,8 +38,9 @@ export class ReadHistory {
   }
 
   /**
-   * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode:
-   * fetching it could add a PIR lookup of an account that was only ever preloaded without PIR.
+   * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode: a
+   * bytecode lookup also needs the account, and so could add a PIR lookup for an account that the wallet has only read
+   * without PIR.
    */
   newest(maxCount: number): Leaf[] {
     return [...this.reads]

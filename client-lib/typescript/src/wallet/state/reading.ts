@@ -36,8 +36,8 @@ export class Reading {
   private readonly abandon = (): void => {
     const read = this.pending!;
     this.sources.stream.abandon(read);
-    // Add a cancelled RPC request for many preloaded contracts to the read history. Client libraries retry after a
-    // timeout, and each retry would otherwise get all the dummy PIR lookups that pad a never-seen request.
+    // Client libraries cancel and retry a slow RPC request, such as a scan of many well-known tokens. Record the
+    // request as finished, so that retries skip the dummy PIR lookups that pad every first-time request.
     if (this.profile.isListed && read.call.size.listed > MAX_ORDINARY) {
       this.done(this.remembered);
     }
@@ -52,7 +52,7 @@ export class Reading {
   }
 
   /**
-   * The maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a newer block.
+   * How many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer block.
    */
   get maxAttempts(): number {
     return this.sources.stream.maxAttempts;
@@ -87,16 +87,18 @@ export class Reading {
 
   /**
    * Returns the accounts and slots preloaded without PIR for a well-known contract. Only calls into that contract may
-   * use them. Otherwise it could have an address preloaded, and a skipped PIR lookup would reveal that the user reads
-   * that address.
+   * use these values. A malicious contract can get any address preloaded. If unrelated calls then skipped a PIR lookup,
+   * the servers would learn that the user reads that address.
    */
   warmUpOf(contract: Hex): ReadonlyMap<Leaf, Value> | undefined {
     return this.sources.cache.publicLeaves(this.pending!.block)?.warmUpOf(contract)?.values;
   }
 
   /**
-   * Waits for the accounts, slots and code in `needs`, and returns their values. `guesses` is state that the RPC
-   * request may need later: it is prefetched where PIR batches have room, and returned too if cached by then.
+   * Waits for the accounts, slots and code in `needs`, and returns their values.
+   *
+   * @param guesses state to prefetch if PIR batches have spare room; the items that are cached when the wait ends are
+   *   returned too
    */
   read(needs: readonly Leaf[], guesses: readonly Leaf[] = []): Promise<Map<Leaf, Value>> {
     return this.await(needs, guesses, false) as Promise<Map<Leaf, Value>>;
@@ -108,8 +110,8 @@ export class Reading {
   }
 
   /**
-   * Records that the RPC request has finished, successfully or not, and which state it read. Repeats then skip the
-   * dummy PIR lookups that pad a never-seen request.
+   * Adds a finished or failed RPC request, and the state that it read, to the read history. A first-time request
+   * triggers PIR traffic even on a cache hit; a request in the history does not.
    */
   done(read: readonly Leaf[]): void {
     this.sources.suspects.note(this.profile, this.remembered, read);
@@ -133,8 +135,8 @@ export class Reading {
     if (failure === undefined) {
       return read.found;
     }
-    // A server can make one chosen account's or slot's proof fail. Record the RPC request as finished, so that a retry
-    // causes no PIR traffic, which would reveal that the wallet reads that item.
+    // A malicious server can corrupt the proof of a chosen account or slot. PIR traffic from a retry would tell that
+    // server that the wallet reads the item. Record the RPC request as finished, so that a retry sends nothing.
     if (failure.origin === 'leaf') {
       this.done(this.remembered);
     }

@@ -21,28 +21,30 @@ export interface ScheduleListener {
 }
 
 /**
- * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. To
- * limit what that leaks, it knows an RPC call only by its parameters and the kind of state that it lacks. The Java
- * gateway has the same scheduler; both are tested against burst-traces.json. Times are in milliseconds.
+ * Decides the timing and size of waves (padded batches of PIR lookups). The servers see both, so the scheduler is told
+ * little about an RPC call: only facts about the parameters, and the kind of state that the call lacks.
+ *
+ * The Java gateway has the same scheduler; the two share the test vectors in burst-traces.json. Times are in
+ * milliseconds.
  */
 export class Schedule {
   backOff = BackOff.NONE;
   private readonly ordinary: Track;
   private readonly portfolios: Track;
   /**
-   * Whether the PIR batches for a portfolio (RPC request for many token balances or the like) ended while those for
-   * ordinary RPC calls were still being sent. The next portfolio then waits for those too, since "latest" only advances
-   * when both have ended.
+   * Whether the queue for portfolios (bulk reads, such as scans of token balances) finished a series of PIR batches
+   * while the queue for ordinary RPC calls was still sending. The next portfolio must then wait, because "latest"
+   * advances only when both queues are idle.
    */
   private hasPortfolioEnded = false;
-  /** The burst (series of small PIR batches) for which large RPC requests are pausing, to leave it the bandwidth. */
+  /** The burst (series of PIR batches) for small RPC requests that has priority now. Large requests wait meanwhile. */
   private yieldingTo: Burst | undefined;
 
   /**
    * Creates an empty schedule of PIR lookups.
    *
-   * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches of lookups are spaced by
-   *   multiples of it
+   * @param roundPause the PIR client's pause after each round trip, in milliseconds; also the unit of the delays
+   *   between PIR batches
    */
   constructor(
     roundPause: number,
@@ -70,8 +72,8 @@ export class Schedule {
   }
 
   /**
-   * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for it,
-   * as dummies, so that the servers cannot tell that the cache answered it.
+   * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
+   * the servers cannot tell that the cache answered the call.
    */
   close(call: ScheduledCall): void {
     this.trackOf(call).close(call);
@@ -107,8 +109,8 @@ export class Schedule {
   }
 
   /**
-   * Delays the next PIR batch of large RPC requests so that a burst (series) of small batches gets the bandwidth first.
-   * Each batch yields to one burst at most, so large requests do not starve.
+   * Delays a large RPC request's next PIR batch while a burst (series of batches) for small requests is using the
+   * bandwidth. The delayed batch waits for at most one burst, so large requests do not starve.
    */
   private yieldToSmallBurst(step: Step): Step {
     if (typeof step === 'number') {
@@ -123,9 +125,9 @@ export class Schedule {
 
   private tryStart(kind: TrackKind, now: number): Step {
     const other = this.ordinary.burst ?? this.portfolios.burst;
-    // Wait until the other queue of RPC calls ends its series of PIR batches. If the two queues could overlap forever,
-    // "latest" would never advance, and the back-off after a corrupt answer would not stop a malicious server from
-    // probing again.
+    // Wait for the other queue of RPC calls to finish its series of PIR batches. "latest" advances only when both
+    // queues are idle. And if that series got a corrupt answer, starting now would bypass the back-off, which limits
+    // how often a malicious server can probe what the wallet reads.
     if ((kind === 'portfolios' && this.hasPortfolioEnded) || other?.hasWrongSeal) {
       return Infinity;
     }

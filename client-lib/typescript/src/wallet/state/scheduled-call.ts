@@ -2,9 +2,13 @@ import type { Block } from '../../read/account.js';
 import { type CallSize, MAX_ORDINARY } from './call-size.js';
 
 /**
- * The burst (series of PIR batches) that must be sent for an RPC call even if all its state is cached, so that traffic
- * does not reveal cache hits. The first call to a contract function needs one: `without code` if its bytecode is
- * preloaded, or else `with code`. Any call that misses the code cache also needs one `with code`.
+ * The burst (series of PIR batches) that an RPC call must trigger even if the cache can answer the call. The burst
+ * hides cache hits from the servers.
+ *
+ * `without code`: no bytecode lookups. For the user's first call to each function of a preloaded contract.
+ *
+ * `with code`: includes bytecode lookups. For the user's first call to any other function, and for any call that misses
+ * the code cache.
  */
 export type RequiredBurst = 'none' | 'without code' | 'with code';
 

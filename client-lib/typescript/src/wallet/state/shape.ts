@@ -1,12 +1,12 @@
 import type { WaveShape } from '../../read/wave.js';
 
-/**
- * A fixed size to which waves (batches of PIR lookups) are padded, with its timing. The servers can see which one is
- * used.
- */
+/** The padded size and the timing of waves (batches of PIR lookups). The servers can see a wave's shape. */
 export interface Shape {
   readonly capacity: WaveShape;
-  /** Minimum number of PIR batches sent for the first call to a contract function, to hide how many it really needs. */
+  /**
+   * Minimum number of PIR batches for the user's first call to a contract function. The minimum hides from the servers
+   * how many batches the call really needs.
+   */
   readonly minLength: number;
   /**
    * Pause between two PIR batches, in which the EVM finds the state to fetch next. In multiples of `roundPause`, the
@@ -24,8 +24,9 @@ const SMALL_WITH_CODE: Shape = { capacity: { accounts: 4, slots: 4, codes: 1 }, 
 const LARGE: Shape = { capacity: { accounts: 16, slots: 32, codes: 0 }, minLength: 1, gap: 6, lengths };
 const LARGE_WITH_CODE: Shape = { capacity: { accounts: 16, slots: 32, codes: 8 }, minLength: 4, gap: 12, lengths };
 /**
- * For portfolios (RPC requests for many token balances or the like), the number of PIR batches is rounded up in finer
- * steps. A batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would cost too much.
+ * The allowed numbers of PIR batches for a portfolio (a bulk read, such as a scan of token balances). The steps are
+ * finer than for other reads: a batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would
+ * cost too much.
  */
 export const PORTFOLIO: Shape = {
   capacity: { accounts: 16, slots: 256, codes: 0 },
@@ -44,9 +45,7 @@ export function shapeOf(isLarge: boolean, withCode: boolean): Shape {
 export const hasCode = (shape: Shape): boolean => shape.capacity.codes > 0;
 export const isSmall = (shape: Shape): boolean => shape === SMALL || shape === SMALL_WITH_CODE;
 
-/**
- * Returns whether RPC calls that need PIR batches of size `other` may join an ongoing series of batches of this size.
- */
+/** Returns whether PIR batches of size `shape` can also serve RPC calls that need batches of size `other`. */
 export function covers(shape: Shape, other: Shape): boolean {
   if (shape === PORTFOLIO || other === PORTFOLIO) {
     return shape === other;

@@ -8,9 +8,9 @@ import type { Value } from './value.js';
 import type { WaveFiller } from './wave-filler.js';
 
 /**
- * Audits the PIR servers' unproven state diffs by fetching Merkle proofs of cached accounts and slots in place of dummy
- * lookups. The results are compared but not cached: otherwise later cache hits would reveal how much of a batch was
- * padding. Holds private data.
+ * Audits the PIR servers' unproven state diffs. Lookups that would only pad a PIR batch fetch Merkle proofs of cached
+ * accounts and slots instead. The proofs are compared with the cache and then discarded: reusing them would skip later
+ * lookups, and so tell the servers how much of the batch was padding. Holds private data.
  */
 export class SpotChecks {
   /** The cached accounts and slots already picked for an audit by Merkle proof. Cleared once all have had a turn. */

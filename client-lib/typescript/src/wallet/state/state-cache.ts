@@ -29,8 +29,8 @@ interface CachedBlock {
   /** Whether cached state at this block may derive from a change list (an unproven state diff from the PIR servers). */
   dependsOnChangeList?: boolean;
   /**
-   * The accounts and slots preloaded without PIR for well-known contracts. The servers see those downloads, so they are
-   * stored apart from PIR results, which must not influence them.
+   * The accounts and slots preloaded without PIR for well-known contracts. Stored apart from PIR results: if a PIR
+   * result let the preload skip a download, the servers would learn what the user had read.
    */
   publicLeaves?: PublicLeaves | undefined;
 }
@@ -55,8 +55,8 @@ export function leavesOf(address: Hex, account: Account): Proven[] {
 }
 
 /**
- * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. Omits cached accounts
- * that only supplied a storage root.
+ * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. If an account came from
+ * the cache, returns only its fetched slots.
  */
 export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven[] {
   const given = new Set<Leaf>(known.map(({ address }) => address));
@@ -68,8 +68,8 @@ export function provenBy({ known = [] }: Wave, { accounts }: ProvenWave): Proven
 const cacheKeyOf = ({ hash, stateRoot }: Block, leaf: Leaf): string => hash + stateRoot + leaf;
 
 /**
- * Caches state by block: accounts and slots proven at one block, and the state diffs from which their values at later
- * blocks follow. Holds private data.
+ * Caches proven accounts and slots by block. Also caches each block's state diff, to derive the values at later blocks.
+ * Holds private data.
  */
 export class StateCache {
   private readonly blocks = new Map<Hex, CachedBlock>();
@@ -83,9 +83,9 @@ export class StateCache {
   /**
    * Creates an empty state cache.
    *
-   * @param countsValues whether cached accounts and slots count towards the size limit that evicts blocks. False with
-   *   constant-rate cover traffic, which already bounds their number and must hide user activity: a server could detect
-   *   evictions by announcing an older head and watching which state diffs are fetched again
+   * @param countsValues whether accounts and slots count towards the cache's size limit. Pass false with constant-rate
+   *   cover traffic: the rate already bounds the cache's growth, and evictions must not reveal user activity. A server
+   *   can detect evicted blocks by announcing an old head and watching which state diffs the wallet fetches again.
    */
   constructor(
     readonly codes: CodeStore,
@@ -121,7 +121,7 @@ export class StateCache {
     return added;
   }
 
-  /** Adds a block and links it to its parent by its state diff, which the caller must have verified. */
+  /** Caches a block and the state diff from its parent. The caller must have verified the diff. */
   follow(header: BlockHeader, writes: BlockWrites): void {
     const known = this.addBlock(header);
     const parent = this.blocks.get(header.parentHash);
@@ -130,7 +130,7 @@ export class StateCache {
     known.publicLeaves ??= parent?.publicLeaves?.with(writes.after);
   }
 
-  /** Returns whether the block's parent and state diff are both cached, so that its state can be derived from them. */
+  /** Returns whether the cache can derive a block's state from the parent block and a state diff. */
   isLinkedToParent(block: Block): boolean {
     return this.known(block)?.link !== undefined;
   }
@@ -143,8 +143,8 @@ export class StateCache {
   }
 
   /**
-   * Caches the state preloaded without PIR for well-known contracts at a block. Also derives it, through state diffs,
-   * for descendant blocks that arrived during the download.
+   * Caches the well-known contracts' preloaded state at a block. If descendant blocks arrived during the preload,
+   * applies their state diffs to cache the contracts' state at those blocks too.
    */
   setPublicLeaves(block: Block, leaves: PublicLeaves): void {
     const known = this.addBlock(block);
@@ -206,9 +206,9 @@ export class StateCache {
   find(block: Block, leaf: Leaf): Value | undefined {
     if (isCode(leaf)) {
       const account = this.find(block, accountOf(leaf)) as AccountLeaf | undefined;
-      // Uses preloaded bytecode only for listed (configured, well-known) contracts. Otherwise a malicious one could
-      // have any address's code preloaded by calling it, and a skipped PIR lookup would reveal that the user reads that
-      // address.
+      // Returns cached bytecode. Uses code preloaded without PIR only if `account` is on the list of well-known
+      // contracts. A malicious contract on that list can get any address's code preloaded by calling the address. A
+      // skipped PIR lookup would then tell the servers that the user reads that address.
       const listed = account && this.listed.has(accountOf(leaf)) ? this.publicCodes.find(account.codeHash) : undefined;
       return listed ?? (account && this.codes.find(account.codeHash));
     }
@@ -217,8 +217,9 @@ export class StateCache {
   }
 
   /**
-   * Returns the account that `leaf` names, if it is a listed contract (a well-known one, preloaded without PIR). Other
-   * preloaded state is not returned: for privacy, only calls into the contract that it was preloaded for may use it.
+   * Returns the account of a listed contract (a well-known contract, preloaded without PIR). Never returns other
+   * preloaded state: a malicious contract can get any address preloaded, and a skipped PIR lookup would then tell the
+   * servers that the user reads that address.
    */
   listedAccount(block: Block, leaf: Leaf): AccountLeaf | undefined {
     return this.publicLeaves(block)

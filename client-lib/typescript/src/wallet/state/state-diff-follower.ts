@@ -44,8 +44,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Clears the cache and stops using the state diffs that the PIR servers compute, after a Merkle proof has
-   * contradicted one.
+   * Clears the cache and stops using state diffs computed by the PIR servers. Called when a Merkle proof contradicts
+   * such a diff.
    */
   distrust(): void {
     this.takesChangeLists = false;
@@ -111,8 +111,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Returns the headers after the nearest cached ancestor up to `block`, oldest first; empty if state diffs cannot
-   * bridge the gap.
+   * Returns the headers that lead to `block` from its nearest cached ancestor (exclusive), oldest first. Returns an
+   * empty list if state diffs cannot bring the ancestor's state up to `block`.
    */
   private pathTo(block: Block): BlockHeader[] {
     const headers = this.chain.cachedAncestry(block.hash, MAX_BLOCKS);
@@ -124,9 +124,9 @@ export class StateDiffFollower {
   }
 
   /**
-   * Returns whether a block has an access list (EIP-7928) that can be taken as its complete state diff. A hard fork may
-   * change state without recording it there. So this is false where the header suggests a fork: its field count differs
-   * from its parent's, or it has unknown fields.
+   * Returns whether a block has an access list (EIP-7928) that covers all of the block's state changes. A hard fork may
+   * change state outside the access list. So the result is false if the header suggests a fork, by having unknown
+   * fields or a different field count than the parent header.
    */
   private hasCompleteAccessList({ fields, fieldCount, parentHash }: BlockHeader): boolean {
     return (

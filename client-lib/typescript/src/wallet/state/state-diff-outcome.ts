@@ -10,7 +10,8 @@ const CAUSES = {
 } as const;
 
 /**
- * Why a block's state diff could not be applied. It does not depend on what the user reads, so it is safe to display.
+ * The reason why a block's state diff could not be applied. The reason is safe to display, since it does not depend on
+ * what the user reads.
  */
 export type StateDiffOutcome = keyof typeof CAUSES;
 

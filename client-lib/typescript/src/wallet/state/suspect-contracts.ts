@@ -14,10 +14,11 @@ export interface SuspectContract {
 }
 
 /**
- * The score at which the user is warned that a contract may be signalling to a PIR server through cache misses. A
- * contract scores two whenever a repeated eth_call reads state of it that was not read before, so one upgrade stays
- * below the limit. The call's `to` contract scores at least one, since a token in a multicall could spread such reads
- * over the other tokens.
+ * The score at which the wallet warns that a contract may be signalling to a PIR server through cache misses.
+ *
+ * A contract gets two points whenever a repeated eth_call reads a new part of that contract's state, so a single proxy
+ * upgrade triggers no warning. Each time, the call's `to` contract gets at least one point, because a malicious token
+ * in a multicall could spread the blame by reading the other tokens' state.
  */
 const MAX_POINTS = 6;
 const MAX_CONTRACTS = 256;
@@ -31,8 +32,8 @@ const MAX_LEAVES = 4096;
 export class SuspectContracts {
   private readonly points = new Recent<Hex, number>(MAX_CONTRACTS);
   /**
-   * State that a repeated eth_call once read but no longer does. It is still cached, so reading it again causes no PIR
-   * traffic and cannot signal anything to a server.
+   * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
+   * contract that reads it again causes no PIR traffic and cannot signal to a server.
    */
   private readonly dropped = new Recent<Leaf, true>(MAX_LEAVES);
 
@@ -40,8 +41,10 @@ export class SuspectContracts {
   constructor(private readonly report: (suspect: SuspectContract) => void) {}
 
   /**
-   * Raises the suspicion score of contracts if a repeated RPC request has read new state, since cache misses can signal
-   * to a PIR server. `before` is what the request read last time; empty if it is no repeat.
+   * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause PIR
+   * traffic, which a contract can use to signal to a server.
+   *
+   * @param before the state that the same request read last time; empty on the first run
    */
   note(profile: CallProfile, before: readonly Leaf[], now: readonly Leaf[]): void {
     if (before.length === 0 || profile.called.length === 0) {
@@ -52,8 +55,8 @@ export class SuspectContracts {
     const [outermost] = profile.called;
     const readers = now
       .filter((leaf) => !unread.has(leaf) && !this.dropped.get(leaf))
-      // Attribute reads of accounts that the RPC request does not call to its `to` contract. That contract could
-      // otherwise keep every suspicion score low by reading a different account each time.
+      // If the RPC request does not name this account as a call target, blame the request's `to` contract. A malicious
+      // contract then cannot avoid suspicion by reading a different account each time.
       .map((leaf) => (called.has(accountOf(leaf)) ? accountOf(leaf) : outermost));
     new Set(readers).forEach((contract) => this.addPoints(contract, 2));
     if (readers.length > 0 && !readers.includes(outermost)) {

@@ -9,12 +9,14 @@ import type { ScheduledCall } from './scheduled-call.js';
 const BATCH_WINDOW_MILLIS = 20;
 
 /**
- * Limits of the two queues of RPC calls. Portfolios (requests for many token balances or the like) have their own, so
- * that they never block ordinary calls. It sends fewer PIR batches in a row (`maxLength`), since each is slow and
- * "latest" cannot advance until the series ends.
+ * Limits of the two queues of RPC calls. Portfolios (bulk reads, such as scans of token balances) have a separate
+ * queue, so they never block ordinary calls.
  *
- * While the EVM is still finding the slots to fetch, the first batch is postponed in up to `maxHeadStartGaps` steps.
- * Each lasts `headStartGap` times the PIR client's pause after a round trip.
+ * `maxLength` caps the number of PIR batches in a series. The cap is lower for portfolios than for ordinary calls,
+ * because portfolio batches are slow and "latest" cannot advance during a series.
+ *
+ * While the EVM is still finding the slots to fetch, the queue postpones the first batch up to `maxHeadStartGaps`
+ * times. `headStartGap` is the length of each delay, as a multiple of the PIR client's pause between round trips.
  */
 const KINDS = {
   ordinary: { maxLength: 64, headStartGap: 2, maxHeadStartGaps: 16 },
@@ -26,14 +28,14 @@ export type TrackKind = keyof typeof KINDS;
 export const TRACKS: readonly TrackKind[] = ['ordinary', 'portfolios'];
 
 /**
- * The scheduler's instruction: either a burst (series of PIR batches) whose next batch to send now, or the time until
- * which to wait unless the schedule changes.
+ * The scheduler's instruction to the sender of PIR lookups. A `Burst` (series of batches) means: send its next batch
+ * now. A number means: wait until that time, or until the schedule changes.
  */
 export type Step = Burst | number;
 
 /**
- * Whether to delay the first PIR batch until this RPC call has run once in the EVM. With its bytecode cached, that run
- * finds the slots to fetch; a batch sent earlier would hold only dummy lookups.
+ * Returns whether to delay the first PIR batch until this RPC call has run once in the EVM. If the contract's bytecode
+ * is cached, that run finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
  */
 const needsHeadStart = ({ isExecuting, requiredBurst, isInPortfolio }: ScheduledCall): boolean =>
   isExecuting && (requiredBurst === 'without code' || (isInPortfolio && requiredBurst === 'none'));
@@ -66,8 +68,8 @@ export class Track {
       }
       this.burst.calls.delete(call);
     }
-    // An RPC call that misses the code cache gets as many padded PIR batches as a never-seen call. Otherwise their
-    // number would reveal how deep in the execution the bytecode was needed.
+    // After a miss in the code cache, send a full padded series of PIR batches, as for a first-time RPC call. An
+    // unpadded batch count would tell the servers how far the call ran before it needed the bytecode.
     if (call.needsCode) {
       call.requiredBurst = 'with code';
     }
@@ -75,8 +77,8 @@ export class Track {
   }
 
   /**
-   * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for it,
-   * as dummies, so that the servers cannot tell that the cache answered it.
+   * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
+   * the servers cannot tell that the cache answered the call.
    */
   close(call: ScheduledCall): void {
     call.setWaiting(false, false, 0, call.since);
@@ -92,8 +94,8 @@ export class Track {
   }
 
   /**
-   * Removes and returns the queued RPC calls if there are enough to treat as one portfolio (a large read, such as a
-   * scan of token balances, which is queued separately). Reads of nonces and ether balances stay.
+   * Removes and returns the queued RPC calls if they are numerous enough to count as a portfolio (a bulk read, such as
+   * a scan of token balances). Reads of nonces and ether balances always stay in this queue.
    */
   drainPortfolio(): ScheduledCall[] {
     const open =
@@ -168,8 +170,8 @@ export class Track {
   }
 
   /**
-   * Moves the queued RPC calls into the current burst (series of PIR batches) if all fit its block and batch size.
-   * Otherwise all wait for the next burst, so that none overtakes another.
+   * Moves the queued RPC calls into the current burst (series of PIR batches). If any call needs another block or does
+   * not fit the burst, moves none, so that no call overtakes another.
    */
   private admitQueued(burst: Burst): void {
     const [calls, pending] = [this.queuedAt(burst.block), this.pending()];

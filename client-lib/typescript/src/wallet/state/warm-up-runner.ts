@@ -9,7 +9,7 @@ import type { Value } from './value.js';
  */
 export interface WarmUpRunner {
   /**
-   * Runs sample calls, such as `decimals()`, against each contract, and returns the accounts, slots and code that they
+   * Runs sample calls, such as `decimals()`, against each contract. Returns the accounts, slots and code that the calls
    * read.
    *
    * @param read fetches the values of the given state, without PIR

@@ -28,7 +28,7 @@ export class WaveFiller {
     return this.slots.size - this.known.size < this.shape.accounts;
   }
 
-  /** Adds PIR lookups for those of the given accounts, slots and code that are not cached, while the batch has room. */
+  /** Adds a PIR lookup for each uncached account, slot or bytecode in `leaves`, while the batch has room. */
   offer(leaves: readonly Leaf[], withProofs = false): void {
     const { shape, block, cache } = this;
     for (const wanted of leaves) {
@@ -73,8 +73,9 @@ export class WaveFiller {
   }
 
   /**
-   * Reserves room in the PIR batch for an account lookup, if any is left. Slots and code are verified against their
-   * account, so they need that lookup too, unless the account and its storage root are cached at this block.
+   * Reserves a lookup of the leaf's account in the PIR batch; returns false if there is no room. A slot or bytecode is
+   * verified against its account, so it needs the account lookup unless the account and storage root are cached at this
+   * block.
    */
   private tryReserveAccount(account: Hex, isWantedItself: boolean): Set<Hex> | undefined {
     if (!this.slots.has(account) || (isWantedItself && this.known.has(account))) {
@@ -92,8 +93,8 @@ export class WaveFiller {
   }
 
   /**
-   * Returns the cached account if its storage root at this block is known. A preloaded contract's account is returned
-   * with an empty Merkle proof, since verifying its slots takes only the root.
+   * Returns the cached account if its storage root at this block is known. For a preloaded contract, the result has an
+   * empty account proof: the storage root alone is enough to verify slots.
    */
   private cachedAccountWithRoot(address: Hex): Account | undefined {
     const { block, cache } = this;

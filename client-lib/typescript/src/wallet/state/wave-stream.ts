@@ -31,12 +31,12 @@ function closed(): Error {
 }
 
 /**
- * Holds the RPC requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send
- * waves (batches of PIR lookups). Holds private data.
+ * Holds the RPC requests that are waiting for state, and wakes each request when its state arrives. A subclass decides
+ * when to send waves (batches of PIR lookups). Holds private data.
  */
 export abstract class WaveStream {
   /**
-   * The maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a newer block.
+   * How many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer block.
    */
   abstract readonly maxAttempts: number;
   /** The open RPC requests, oldest first. */
@@ -49,7 +49,7 @@ export abstract class WaveStream {
     protected readonly clock: Clock,
   ) {}
 
-  /** Whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
+  /** Whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered. */
   abstract get isRunning(): boolean;
 
   /** Fetches the public data, such as state diffs, that must be cached before an RPC request starts at a block. */
@@ -107,8 +107,9 @@ export abstract class WaveStream {
   }
 
   /**
-   * Waits until `read.found` holds all accounts, slots and code in `needs`. Also adds those `guesses` (state to
-   * prefetch) that are cached by then. Returns the failure, if any.
+   * Waits until `read.found` holds all accounts, slots and code in `needs`. Returns the failure, if any.
+   *
+   * @param guesses state to prefetch; the items that are cached when the wait ends also go into `read.found`
    */
   async await(
     read: PendingRead,
@@ -150,7 +151,7 @@ export abstract class WaveStream {
     [...this.reads.values()].filter(({ call }) => call.isWaiting).forEach((read) => this.serve(read));
   }
 
-  /** Gives an RPC request the cached state that it is waiting for, and wakes it if it has everything or has failed. */
+  /** Passes cached state to a waiting RPC request. Wakes the request once nothing is missing, or on failure. */
   private serve(read: PendingRead): void {
     const now = this.clock.now();
     read.resolveFrom(this.cache, now);

@@ -40,8 +40,8 @@ export class Waves {
   }
 
   /**
-   * Fills a wave (batch of PIR lookups) by priority. First comes state that RPC requests are waiting for (smallest
-   * request first), then state they may need later, then recently read state, then cached state to audit.
+   * Fills a wave (batch of PIR lookups) in this order: state that RPC requests are waiting for, state that the requests
+   * may need later, recently read state, and cached state to audit. The request that lacks the fewest items goes first.
    *
    * @param prefetches whether to include the recently read state
    */
@@ -60,8 +60,8 @@ export class Waves {
   /** Sends a wave (batch of PIR lookups) to both servers. Throws if an answer is missing. */
   async send(block: Block, wave: Wave): Promise<ProvenWave> {
     const proven = await this.parties.wave(block, wave);
-    // The proofs were checked against the state root that the servers claim for this block hash. Make sure that it is
-    // the root which the wallet already knows.
+    // The proofs were checked against a state root that the servers supplied. That root must match the root that the
+    // wallet already knows for this block.
     if (!isSame(proven.block, block)) {
       throw contradicted(block.number);
     }
@@ -69,8 +69,8 @@ export class Waves {
   }
 
   /**
-   * Audits the cache against the Merkle proofs from a wave (batch of PIR lookups), then caches the results. The PIR
-   * answers must have passed their checksums.
+   * Checks the cache against the Merkle proofs that a wave (batch of PIR lookups) fetched, then caches the fetched
+   * state. The caller must have verified the checksums of the PIR answers.
    */
   cacheResults({ wave, spotChecked }: FilledWave, proven: ProvenWave): void {
     if (this.spotChecks.contradictsCache(wave, proven)) {

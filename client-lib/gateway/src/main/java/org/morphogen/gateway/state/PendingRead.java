@@ -18,8 +18,9 @@ final class PendingRead {
     final long openedAt;
 
     /**
-     * The block whose state is read. After a reorg, {@code call.block} changes first and this field only when the RPC
-     * request restarts, so one execution never mixes the state of two blocks.
+     * The block whose state the RPC request reads. A reorg may change the scheduler's copy, {@code call.block},
+     * mid-execution. This field changes only when the request restarts, so one execution never mixes the state of two
+     * blocks.
      */
     volatile BlockInfo block;
 
@@ -32,13 +33,13 @@ final class PendingRead {
     boolean isAbandoned;
 
     /**
-     * Whether a failure concerns one account, slot or bytecode, or a whole batch of PIR lookups. Tracked apart from the
-     * error code, which an untrusted server can choose.
+     * The scope of a failure: a single item of state, or a whole batch of PIR lookups. The scope is not inferred from
+     * the error code, because an untrusted server can choose that code.
      */
     enum Origin {
         /**
-         * The proof of one account, slot or bytecode failed although the PIR answers passed their checksums. A visible
-         * reaction would reveal that the wallet reads that item.
+         * The proof of one account, slot or bytecode failed although the PIR answers passed their checksums. Any change
+         * in traffic, such as a retry, would tell a malicious server that the wallet reads that item.
          */
         LEAF,
         /** A whole batch of PIR lookups was refused, corrupt or late, regardless of what it asked for. */
@@ -87,8 +88,8 @@ final class PendingRead {
     }
 
     /**
-     * Returns whether the RPC request is waiting for bytecode whose account, and thus code hash, is already cached. If
-     * so, it needs a PIR batch with room for bytecode, which not all batches have.
+     * Returns whether the RPC request is waiting for bytecode whose code hash is already known. Such a request needs
+     * the kind of PIR batch that includes bytecode lookups.
      */
     boolean needsCode(StateCache cache) {
         return needs.stream()

@@ -15,8 +15,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. It
- * never uses the cache of PIR results: a skipped download would reveal what the user had read privately. Not
+ * Reads the state of well-known contracts at one block without PIR, so the servers see the addresses and slots. This
+ * reader never uses cached PIR results: a skipped download would tell the servers what the user had read privately. Not
  * thread-safe.
  */
 final class PlainReading {
@@ -38,8 +38,8 @@ final class PlainReading {
     }
 
     /**
-     * Returns the values of all given accounts, slots and code. Throws MorphogenException if neither server supplies
-     * one.
+     * Returns the values of the given accounts, slots and code. Throws MorphogenException if any value is unavailable
+     * from both servers.
      */
     Map<Leaf, Value> read(List<Leaf> leaves) {
         fetchAccounts(leaves);
@@ -80,8 +80,8 @@ final class PlainReading {
     }
 
     private void put(Address address, ProvenAccount account) {
-        // The proofs were checked against the state root that the servers claim for this block hash. Make sure that it
-        // is the root which the wallet already knows.
+        // The proofs were checked against a state root that the servers supplied. That root must match the root that
+        // the wallet already knows for this block.
         if (!account.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     "Both parties state another state root for block " + block.number() + " than before.");

@@ -40,7 +40,7 @@ public final class PrivateState implements AutoCloseable {
     /**
      * Wires up the state cache and the sender of PIR lookups.
      *
-     * @param roundPause the PIR client's pause after each round trip; batches of lookups are spaced by multiples of it
+     * @param roundPause the PIR client's pause after each round trip; also the unit of the delays between PIR batches
      * @param cover the interval of constant-rate cover traffic; empty to send lookups only when RPC calls need them
      */
     public PrivateState(
@@ -72,8 +72,8 @@ public final class PrivateState implements AutoCloseable {
                 ? new CoverStream(waves, head, stateDiffs, contracts, cache, cover.get(), clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
         this.sources = new Reading.Sources(stream, contracts, cache, remembered, new SuspectContracts());
-        // Persist the back-off that follows a corrupt PIR answer. It limits how often a malicious server can probe what
-        // the wallet reads, so restarting the program must not reset it.
+        // Persist the back-off that follows a corrupt PIR answer. The back-off limits how often a malicious server can
+        // probe what the wallet reads, and so must survive a restart.
         this.backOffStore = files.backOff();
         backOffStore.load(this::loadBackOff);
         this.savedBackOff = backOff();
@@ -161,7 +161,9 @@ public final class PrivateState implements AutoCloseable {
                 .put("until", Math.max(0, stored.until())));
     }
 
-    /** Returns whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
+    /**
+     * Returns whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered.
+     */
     public boolean isAsking() {
         return stream.isRunning();
     }

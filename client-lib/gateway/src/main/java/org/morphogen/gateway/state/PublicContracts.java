@@ -20,18 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Preloads the "public contracts", a configured set of well-known ones such as popular tokens, without PIR. Keeps their
- * code and user-independent state current. The servers see these reads, so they depend only on that set, the chain,
- * whether the user is active and the blocks at which many slots are looked up at once; never on an RPC call's arguments
- * or results. Thread-safe.
+ * Preloads the "public contracts" without PIR, and keeps their code and user-independent state current. Public
+ * contracts are a configured list of well-known contracts, such as popular tokens.
+ *
+ * <p>The servers see these downloads, so the downloads never depend on an RPC call's arguments or results. They depend
+ * only on the list, the chain, whether the user is active, and the blocks at which the wallet looks up slots in bulk.
+ * Thread-safe.
  */
 public final class PublicContracts {
     private static final Logger LOG = LoggerFactory.getLogger(PublicContracts.class);
     /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
     private static final int BATCH_SIZE = 512;
     /**
-     * Maximum number of blocks to wait before preloading the well-known contracts again, after a failed attempt or a
-     * missed state diff.
+     * Maximum delay, in blocks, before the well-known contracts are preloaded again. The delay applies after a preload
+     * fails or a block's state diff is unavailable.
      */
     private static final int MAX_RETRY_BLOCKS = 64;
 
@@ -47,9 +49,7 @@ public final class PublicContracts {
     private volatile Optional<Attempt> last = Optional.empty();
     private volatile String status = "is read when a wallet first asks for something.";
 
-    /**
-     * The well-known contracts to preload without PIR, and a runner that finds their state to preload by calling them.
-     */
+    /** The well-known contracts to preload without PIR. The runner calls each contract to find the state to preload. */
     public record Setup(List<Address> contracts, WarmUpRunner runner) {}
 
     /**
@@ -93,8 +93,9 @@ public final class PublicContracts {
     }
 
     /**
-     * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls do
-     * this first: during a preload, their PIR traffic would reveal whether the contracts they call were loaded yet.
+     * Preloads the well-known contracts at the latest block if needed, or waits for a preload in progress. RPC calls
+     * wait for this method before reading state. If a call ran during a preload, its PIR traffic would tell the servers
+     * whether the called contract is among those loaded so far.
      */
     public void update() throws InterruptedException {
         if (catchUpAndFindDueBlock().isEmpty()) {
@@ -131,8 +132,8 @@ public final class PublicContracts {
             long wait = Math.min(MAX_RETRY_BLOCKS, (1L << Math.min(before.get().failures() - 1, Integer.SIZE)) - 1);
             return !latest.equals(before.get().block()) && blocks >= wait;
         }
-        // If the contracts' preloaded state is missing at this block, download it again only rarely, and only once
-        // state diffs can keep it current. Downloading it at every block would cost more than it saves.
+        // A missed state diff leaves this block without the contracts' preloaded state. Preloading at every block would
+        // cost more than it saves, so wait until enough blocks have passed and state diffs are arriving again.
         return cache.publicLeaves(latest)
                 .map(leaves -> !leaves.outdated().isEmpty() || !isLoaded())
                 .orElseGet(() -> before.isEmpty() || (blocks >= MAX_RETRY_BLOCKS && cache.isLinkedToParent(latest)));
@@ -180,8 +181,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Returns the well-known contracts' preloaded state at a block. Where it is missing or outdated, runs sample calls
-     * such as {@code decimals()} to find and download it.
+     * Returns the well-known contracts' preloaded state at a block. If a contract's state is missing or outdated, runs
+     * sample calls such as {@code decimals()} and downloads the state that the calls read.
      */
     private PublicLeaves refresh(BlockInfo block) throws InterruptedException {
         Optional<PublicLeaves> known = cache.publicLeaves(block);
@@ -201,8 +202,8 @@ public final class PublicContracts {
     }
 
     /**
-     * Updates the progress message on preloading contracts. Only the first preload is logged: later log entries would
-     * reveal when the user was active.
+     * Updates the progress message about preloading contracts. Logs only the first preload: entries for later preloads
+     * would tell a reader of the log when the user was active.
      */
     private void tell(String progress) {
         status = progress;

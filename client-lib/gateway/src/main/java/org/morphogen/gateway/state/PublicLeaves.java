@@ -21,11 +21,10 @@ final class PublicLeaves {
     private final List<WarmUp> warmUps;
 
     /**
-     * The state preloaded for one well-known contract: its account, and the accounts and slots that sample calls to it
-     * (the warm-up) read, such as a proxy's implementation slot.
+     * The state preloaded for one well-known contract. Holds the contract's account and every account and slot that
+     * sample calls (the warm-up) read, such as a proxy's implementation slot.
      *
-     * @param isOutdated whether one of these slots or code hashes has changed, so that the calls may now read other
-     *     state
+     * @param isOutdated whether a preloaded slot or code hash has changed, so the sample calls may now read other state
      */
     record WarmUp(Address contract, Map<Leaf, Value> values, boolean isOutdated) {
         Value account() {

@@ -51,8 +51,9 @@ final class ReadHistory {
     }
 
     /**
-     * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode:
-     * fetching it could add a PIR lookup of an account that was only ever preloaded without PIR.
+     * Returns the accounts and slots that recent RPC requests read, newest first, for prefetching. Omits bytecode: a
+     * bytecode lookup also needs the account, and so could add a PIR lookup for an account that the wallet has only
+     * read without PIR.
      */
     synchronized List<Leaf> newest(int maxCount) {
         return reads.sequencedValues().reversed().stream()

@@ -58,8 +58,8 @@ public final class Reading implements AutoCloseable {
 
     private void abandon() {
         PendingRead read = pending.orElseThrow();
-        // Add a cancelled RPC request for many preloaded contracts to the read history. Client libraries retry after a
-        // timeout, and each retry would otherwise get all the dummy PIR lookups that pad a never-seen request.
+        // Client libraries cancel and retry a slow RPC request, such as a scan of many well-known tokens. Record the
+        // request as finished, so that retries skip the dummy PIR lookups that pad every first-time request.
         if (profile.isListed() && read.call.size.listed() > CallSize.MAX_ORDINARY) {
             done(remembered());
         }
@@ -67,8 +67,8 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Returns the maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a
-     * newer block.
+     * Returns how many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer
+     * block.
      */
     public int maxAttempts() {
         return sources.stream().maxAttempts();
@@ -96,8 +96,8 @@ public final class Reading implements AutoCloseable {
 
     /**
      * Returns the accounts and slots preloaded without PIR for a well-known contract. Only calls into that contract may
-     * use them. Otherwise it could have an address preloaded, and a skipped PIR lookup would reveal that the user reads
-     * that address.
+     * use these values. A malicious contract can get any address preloaded. If unrelated calls then skipped a PIR
+     * lookup, the servers would learn that the user reads that address.
      */
     public Optional<Map<Leaf, Value>> warmUpOf(Address contract) {
         return sources.cache()
@@ -107,8 +107,10 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Waits for the accounts, slots and code in {@code needs}, and returns their values. {@code guesses} is state that
-     * the RPC request may need later: it is prefetched where PIR batches have room, and returned too if cached by then.
+     * Waits for the accounts, slots and code in {@code needs}, and returns their values.
+     *
+     * @param guesses state to prefetch if PIR batches have spare room; the items that are cached when the wait ends are
+     *     returned too
      */
     public Map<Leaf, Value> read(List<Leaf> needs, List<Leaf> guesses) throws InterruptedException {
         return await(needs, guesses, false);
@@ -126,8 +128,9 @@ public final class Reading implements AutoCloseable {
         if (failure.isEmpty()) {
             return read.found;
         }
-        // A server can make one chosen account's or slot's proof fail. Record the RPC request as finished, so that a
-        // retry causes no PIR traffic, which would reveal that the wallet reads that item.
+        // A malicious server can corrupt the proof of a chosen account or slot. PIR traffic from a retry would tell
+        // that server that the wallet reads the item. Record the RPC request as finished, so that a retry sends
+        // nothing.
         if (failure.get().origin() == PendingRead.Origin.LEAF) {
             done(remembered());
         }
@@ -135,8 +138,8 @@ public final class Reading implements AutoCloseable {
     }
 
     /**
-     * Records that the RPC request has finished, successfully or not, and which state it read. Repeats then skip the
-     * dummy PIR lookups that pad a never-seen request.
+     * Adds a finished or failed RPC request, and the state that it read, to the read history. A first-time request
+     * triggers PIR traffic even on a cache hit; a request in the history does not.
      */
     public void done(List<Leaf> read) {
         sources.suspects().note(profile, remembered(), read);

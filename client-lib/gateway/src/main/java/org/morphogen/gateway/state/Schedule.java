@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Decides the timing and size of waves (padded batches of PIR lookups), which is all that the servers see of them. To
- * limit what that leaks, it knows an RPC call only by its parameters and the kind of state that it lacks. The
- * TypeScript provider has the same scheduler; both are tested against burst-traces.json. Times are in milliseconds. Not
- * thread-safe.
+ * Decides the timing and size of waves (padded batches of PIR lookups). The servers see both, so the scheduler is told
+ * little about an RPC call: only facts about the parameters, and the kind of state that the call lacks.
+ *
+ * <p>The TypeScript provider has the same scheduler; the two share the test vectors in burst-traces.json. Times are in
+ * milliseconds. Not thread-safe.
  */
 final class Schedule {
     /**
@@ -21,12 +22,14 @@ final class Schedule {
     private final Track portfolios;
     private BackOff backOff = BackOff.NONE;
     /**
-     * Whether the PIR batches for a portfolio (RPC request for many token balances or the like) ended while those for
-     * ordinary RPC calls were still being sent. The next portfolio then waits for those too, since "latest" only
-     * advances when both have ended.
+     * Whether the queue for portfolios (bulk reads, such as scans of token balances) finished a series of PIR batches
+     * while the queue for ordinary RPC calls was still sending. The next portfolio must then wait, because "latest"
+     * advances only when both queues are idle.
      */
     private boolean hasPortfolioEnded;
-    /** The burst (series of small PIR batches) for which large RPC requests are pausing, to leave it the bandwidth. */
+    /**
+     * The burst (series of PIR batches) for small RPC requests that has priority now. Large requests wait meanwhile.
+     */
     private Optional<Burst> yieldingTo = Optional.empty();
 
     /** The scheduler's instruction to the sender: wait, or send a batch of PIR lookups. */
@@ -56,8 +59,8 @@ final class Schedule {
     /**
      * Creates an empty schedule of PIR lookups.
      *
-     * @param roundPause the PIR client's pause after each round trip, in milliseconds; batches of lookups are spaced by
-     *     multiples of it
+     * @param roundPause the PIR client's pause after each round trip, in milliseconds; also the unit of the delays
+     *     between PIR batches
      */
     Schedule(long roundPause, Listener listener) {
         this.listener = listener;
@@ -79,8 +82,8 @@ final class Schedule {
     }
 
     /**
-     * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for
-     * it, as dummies, so that the servers cannot tell that the cache answered it.
+     * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
+     * the servers cannot tell that the cache answered the call.
      */
     void close(ScheduledCall call) {
         trackOf(call).close(call);
@@ -120,8 +123,8 @@ final class Schedule {
     }
 
     /**
-     * Delays the next PIR batch of large RPC requests so that a burst (series) of small batches gets the bandwidth
-     * first. Each batch yields to one burst at most, so large requests do not starve.
+     * Delays a large RPC request's next PIR batch while a burst (series of batches) for small requests is using the
+     * bandwidth. The delayed batch waits for at most one burst, so large requests do not starve.
      */
     private Step yieldToSmallBurst(Step step) {
         if (step instanceof Step.Send) {
@@ -134,9 +137,9 @@ final class Schedule {
 
     private Step tryStart(Track.Kind kind, Track track, long now) {
         Optional<Burst> other = ordinary.burst().or(portfolios::burst);
-        // Wait until the other queue of RPC calls ends its series of PIR batches. If the two queues could overlap
-        // forever, "latest" would never advance, and the back-off after a corrupt answer would not stop a malicious
-        // server from probing again.
+        // Wait for the other queue of RPC calls to finish its series of PIR batches. "latest" advances only when both
+        // queues are idle. And if that series got a corrupt answer, starting now would bypass the back-off, which
+        // limits how often a malicious server can probe what the wallet reads.
         if ((kind == Track.Kind.PORTFOLIOS && hasPortfolioEnded)
                 || other.filter(Burst::hasWrongSeal).isPresent()) {
             return Step.Wait.UNTIL_CHANGE;

@@ -26,16 +26,19 @@ final class ScheduledCall {
     long since;
 
     /**
-     * The burst (series of PIR batches) that must be sent for an RPC call even if all its state is cached, so that
-     * traffic does not reveal cache hits.
+     * The burst (series of PIR batches) that an RPC call must trigger even if the cache can answer the call. The burst
+     * hides cache hits from the servers.
      */
     enum RequiredBurst {
         NONE,
-        /** PIR batches without bytecode lookups: for the first call to a function whose bytecode is preloaded. */
+        /**
+         * PIR batches without bytecode lookups. Required for the user's first call to each function of a preloaded
+         * contract.
+         */
         WITHOUT_CODE,
         /**
-         * PIR batches with bytecode lookups: for the first call to a function whose bytecode is not preloaded, and for
-         * any call that misses the code cache.
+         * PIR batches that include bytecode lookups. Required for the user's first call to each function of a contract
+         * that is not preloaded, and for any call that misses the code cache.
          */
         WITH_CODE
     }

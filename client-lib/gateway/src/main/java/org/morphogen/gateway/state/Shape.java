@@ -3,10 +3,7 @@ package org.morphogen.gateway.state;
 import com.google.common.collect.ImmutableSortedSet;
 import org.morphogen.client.proof.WaveShape;
 
-/**
- * The fixed sizes to which waves (batches of PIR lookups) are padded, each with its timing. The servers can see which
- * one is used.
- */
+/** The allowed padded sizes and timings of waves (batches of PIR lookups). The servers can see a wave's shape. */
 enum Shape {
     SMALL(new WaveShape(8, 8, 0), 4, 2),
     SMALL_WITH_CODE(new WaveShape(4, 4, 1), 8, 2),
@@ -17,9 +14,9 @@ enum Shape {
     private static final ImmutableSortedSet<Integer> LENGTHS =
             ImmutableSortedSet.of(1, 2, 4, 8, 12, 16, 24, 32, 48, 64);
     /**
-     * For portfolios (RPC requests for many token balances or the like), the number of PIR batches is rounded up in
-     * finer steps. A batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8 would cost too
-     * much.
+     * The allowed numbers of PIR batches for a portfolio (a bulk read, such as a scan of token balances). The steps are
+     * finer than for other reads: a batch of 256 slots takes seconds on a home connection, so padding 5 batches to 8
+     * would cost too much.
      */
     private static final ImmutableSortedSet<Integer> PORTFOLIO_LENGTHS = ImmutableSortedSet.of(1, 2, 4, 5, 6, 8);
 
@@ -27,7 +24,8 @@ enum Shape {
     final WaveShape capacity;
 
     /**
-     * Minimum number of PIR batches sent for the first call to a contract function, to hide how many it really needs.
+     * Minimum number of PIR batches for the user's first call to a contract function. The minimum hides from the
+     * servers how many batches the call really needs.
      */
     final int minLength;
     /**
@@ -60,8 +58,8 @@ enum Shape {
     }
 
     /**
-     * Returns whether RPC calls that need PIR batches of size {@code other} may join an ongoing series of batches of
-     * this size.
+     * Returns whether PIR batches of size {@code shape} can also serve RPC calls that need batches of size
+     * {@code other}.
      */
     boolean covers(Shape other) {
         if (this == PORTFOLIO || other == PORTFOLIO) {

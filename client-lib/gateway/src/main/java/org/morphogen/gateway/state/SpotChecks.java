@@ -9,9 +9,10 @@ import org.morphogen.client.proof.Wave;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Audits the PIR servers' unproven state diffs by fetching Merkle proofs of cached accounts and slots in place of dummy
- * lookups. The results are compared but not cached: otherwise later cache hits would reveal how much of a batch was
- * padding. Holds private data. Guarded by the lock of the {@link WaveStream}.
+ * Audits the PIR servers' unproven state diffs. Lookups that would only pad a PIR batch fetch Merkle proofs of cached
+ * accounts and slots instead. The proofs are compared with the cache and then discarded: reusing them would skip later
+ * lookups, and so tell the servers how much of the batch was padding. Holds private data. Guarded by the lock of the
+ * {@link WaveStream}.
  */
 final class SpotChecks {
     private final StateCache cache;

@@ -17,8 +17,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Caches state by block: accounts and slots proven at one block, and the state diffs from which their values at later
- * blocks follow. Holds private data. Thread-safe.
+ * Caches proven accounts and slots by block. Also caches each block's state diff, to derive the values at later blocks.
+ * Holds private data. Thread-safe.
  */
 final class StateCache {
     /** Maximum number of cached blocks: the 128 that PIR servers usually serve, plus a few that were reorged out. */
@@ -49,8 +49,8 @@ final class StateCache {
         final Recent<Leaf, Value> values = new Recent<>(MAX_VALUES_OF_A_BLOCK);
         Optional<Link> link = Optional.empty();
         /**
-         * The accounts and slots preloaded without PIR for well-known contracts. The servers see those downloads, so
-         * they are stored apart from PIR results, which must not influence them.
+         * The accounts and slots preloaded without PIR for well-known contracts. Stored apart from PIR results: if a
+         * PIR result let the preload skip a download, the servers would learn what the user had read.
          */
         Optional<PublicLeaves> publicLeaves = Optional.empty();
         /**
@@ -67,9 +67,10 @@ final class StateCache {
     /**
      * Creates an empty state cache.
      *
-     * @param countsValues whether cached accounts and slots count towards the size limit that evicts blocks. False with
-     *     constant-rate cover traffic, which already bounds their number and must hide user activity: a server could
-     *     detect evictions by announcing an older head and watching which state diffs are fetched again
+     * @param countsValues whether accounts and slots count towards the cache's size limit. Pass false with
+     *     constant-rate cover traffic: the rate already bounds the cache's growth, and evictions must not reveal user
+     *     activity. A server can detect evicted blocks by announcing an old head and watching which state diffs the
+     *     wallet fetches again.
      */
     StateCache(CodeStore codes, CodeStore publicCodes, Set<Address> listed, boolean countsValues) {
         this.countsValues = countsValues;
@@ -88,7 +89,7 @@ final class StateCache {
         block(info);
     }
 
-    /** Adds a block and links it to its parent by its state diff, which the caller must have verified. */
+    /** Caches a block and the state diff from its parent. The caller must have verified the diff. */
     synchronized void follow(BlockHeader header, BlockWrites writes) {
         Block block = block(header.block());
         block.link = Optional.ofNullable(blocks.get(header.parentHash())).map(parent -> new Link(parent, writes));
@@ -97,9 +98,7 @@ final class StateCache {
         carryPublicLeaves(block);
     }
 
-    /**
-     * Returns whether the block's parent and state diff are both cached, so that its state can be derived from them.
-     */
+    /** Returns whether the cache can derive a block's state from the parent block and a state diff. */
     synchronized boolean isLinkedToParent(BlockInfo info) {
         return known(info).flatMap(block -> block.link).isPresent();
     }
@@ -112,8 +111,8 @@ final class StateCache {
     }
 
     /**
-     * Caches the state preloaded without PIR for well-known contracts at a block. Also derives it, through state diffs,
-     * for descendant blocks that arrived during the download.
+     * Caches the well-known contracts' preloaded state at a block. If descendant blocks arrived during the preload,
+     * applies their state diffs to cache the contracts' state at those blocks too.
      */
     synchronized void setPublicLeaves(BlockInfo info, PublicLeaves leaves) {
         Block block = block(info);
@@ -246,9 +245,9 @@ final class StateCache {
     }
 
     /**
-     * Returns the account that {@code leaf} names, if it is a listed contract (a well-known one, preloaded without
-     * PIR). Other preloaded state is not returned: for privacy, only calls into the contract that it was preloaded for
-     * may use it.
+     * Returns the account of a listed contract (a well-known contract, preloaded without PIR). Never returns other
+     * preloaded state: a malicious contract can get any address preloaded, and a skipped PIR lookup would then tell the
+     * servers that the user reads that address.
      */
     synchronized Optional<Value> listedAccount(BlockInfo info, Leaf leaf) {
         return publicLeaves(info)
@@ -265,9 +264,9 @@ final class StateCache {
     }
 
     /**
-     * Uses preloaded bytecode only for listed (configured, well-known) contracts. Otherwise a malicious one could have
-     * any address's code preloaded by calling it, and a skipped PIR lookup would reveal that the user reads that
-     * address.
+     * Returns cached bytecode. Uses code preloaded without PIR only if {@code account} is on the list of well-known
+     * contracts. A malicious contract on that list can get any address's code preloaded by calling the address. A
+     * skipped PIR lookup would then tell the servers that the user reads that address.
      */
     private Optional<byte[]> code(Address account, Bytes32 hash) {
         return (listed.contains(account) ? publicCodes.find(hash) : Optional.<byte[]>empty())

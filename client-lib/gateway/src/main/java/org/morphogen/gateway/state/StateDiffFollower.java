@@ -123,8 +123,8 @@ public final class StateDiffFollower {
     }
 
     /**
-     * Clears the cache and stops using the state diffs that the PIR servers compute, after a Merkle proof has
-     * contradicted one.
+     * Clears the cache and stops using state diffs computed by the PIR servers. Called when a Merkle proof contradicts
+     * such a diff.
      */
     void distrust() {
         hasSeenForgery = true;
@@ -153,8 +153,8 @@ public final class StateDiffFollower {
     }
 
     /**
-     * Returns the headers after the nearest cached ancestor up to {@code block}, oldest first; empty if state diffs
-     * cannot bridge the gap.
+     * Returns the headers that lead to {@code block} from its nearest cached ancestor (exclusive), oldest first.
+     * Returns an empty list if state diffs cannot bring the ancestor's state up to {@code block}.
      */
     private List<BlockHeader> pathTo(BlockInfo block) {
         boolean takesChangeLists = trustsChangeLists && !hasSeenForgery;
@@ -168,9 +168,9 @@ public final class StateDiffFollower {
     }
 
     /**
-     * Returns whether a block has an access list (EIP-7928) that can be taken as its complete state diff. A hard fork
-     * may change state without recording it there. So this is false where the header suggests a fork: its field count
-     * differs from its parent's, or it has unknown fields.
+     * Returns whether a block has an access list (EIP-7928) that covers all of the block's state changes. A hard fork
+     * may change state outside the access list. So the result is false if the header suggests a fork, by having unknown
+     * fields or a different field count than the parent header.
      */
     private boolean hasCompleteAccessList(BlockHeader header) {
         int fields = header.fields().size();

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locations on disk of the code caches, the record of what the user read, and the back-off after corrupt PIR
- * answers.
+ * Locates the wallet's files: cached bytecode, the user's read history, and the back-off timer that suspends lookups
+ * after a corrupt PIR answer.
  *
  * @param remembers whether cached code and the read history persist across restarts
  */
@@ -34,8 +34,8 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
     }
 
     /**
-     * Returns the store for the back-off after corrupt PIR answers. It is written even with --no-remember (keep no read
-     * history on disk), since it does not reveal what was read.
+     * Returns the store for the back-off that follows corrupt PIR answers. The file reveals nothing about what the user
+     * read, so the wallet writes the file even if saving the read history is disabled (--no-remember).
      */
     PersistedJson backOff() {
         return new PersistedJson(Optional.of(folder.resolve("private/back-off-" + chainId + ".json")));

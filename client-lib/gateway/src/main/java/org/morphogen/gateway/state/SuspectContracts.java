@@ -14,10 +14,11 @@ import org.morphogen.gateway.rpc.Hex;
  */
 final class SuspectContracts {
     /**
-     * The score at which the user is warned that a contract may be signalling to a PIR server through cache misses. A
-     * contract scores two whenever a repeated eth_call reads state of it that was not read before, so one upgrade stays
-     * below the limit. The call's {@code to} contract scores at least one, since a token in a multicall could spread
-     * such reads over the other tokens.
+     * The score at which the wallet warns that a contract may be signalling to a PIR server through cache misses.
+     *
+     * <p>A contract gets two points whenever a repeated eth_call reads a new part of that contract's state, so a single
+     * proxy upgrade triggers no warning. Each time, the call's {@code to} contract gets at least one point, because a
+     * malicious token in a multicall could spread the blame by reading the other tokens' state.
      */
     private static final int MAX_POINTS = 6;
 
@@ -26,14 +27,16 @@ final class SuspectContracts {
 
     private final Recent<Address, Integer> points = new Recent<>(MAX_CONTRACTS);
     /**
-     * State that a repeated eth_call once read but no longer does. It is still cached, so reading it again causes no
-     * PIR traffic and cannot signal anything to a server.
+     * State that earlier runs of a repeated eth_call read, but a later run did not. This state is still cached, so a
+     * contract that reads it again causes no PIR traffic and cannot signal to a server.
      */
     private final Recent<Leaf, Leaf> dropped = new Recent<>(MAX_LEAVES);
 
     /**
-     * Raises the suspicion score of contracts if a repeated RPC request has read new state, since cache misses can
-     * signal to a PIR server. {@code before} is what the request read last time; empty if it is no repeat.
+     * Raises the suspicion score of contracts that read new state when an RPC request is repeated. Such reads cause PIR
+     * traffic, which a contract can use to signal to a server.
+     *
+     * @param before the state that the same request read last time; empty on the first run
      */
     synchronized void note(CallProfile profile, List<Leaf> before, List<Leaf> now) {
         if (before.isEmpty() || profile.called().isEmpty()) {
@@ -44,8 +47,8 @@ final class SuspectContracts {
         Address outermost = profile.called().getFirst();
         List<Address> readers = now.stream()
                 .filter(leaf -> !unread.contains(leaf) && dropped.find(leaf).isEmpty())
-                // Attribute reads of accounts that the RPC request does not call to its `to` contract. That contract
-                // could otherwise keep every suspicion score low by reading a different account each time.
+                // If the RPC request does not name this account as a call target, blame the request's `to` contract. A
+                // malicious contract then cannot avoid suspicion by reading a different account each time.
                 .map(leaf -> called.contains(leaf.account()) ? leaf.account() : outermost)
                 .distinct()
                 .toList();

@@ -29,21 +29,21 @@ final class Track {
     private long headStartUntil = Long.MIN_VALUE;
 
     /**
-     * The two queues of RPC calls. Portfolios (requests for many token balances or the like) have their own, so that
+     * The two queues of RPC calls. Portfolios (bulk reads, such as scans of token balances) have a separate queue, so
      * they never block ordinary calls.
      */
     enum Kind {
         ORDINARY(64, 2, 16),
         /**
-         * The queue for large RPC requests, such as scans of token balances. It sends fewer PIR batches in a row, since
-         * each is slow and "latest" cannot advance until the series ends.
+         * The queue for large RPC requests, such as scans of token balances. This queue allows fewer PIR batches per
+         * series than the ordinary queue, because large batches are slow and "latest" cannot advance during a series.
          */
         PORTFOLIOS(32, 6, 80);
 
         private final int maxLength;
         /**
-         * The step by which the first PIR batch is postponed while the EVM is still finding the slots to fetch. In
-         * multiples of {@code roundPause}, the PIR client's pause after each round trip.
+         * While the EVM is still finding the slots to fetch, the queue repeatedly postpones the first PIR batch. This
+         * field is the length of each delay, as a multiple of the PIR client's pause between round trips.
          */
         private final int headStartGap;
 
@@ -77,8 +77,8 @@ final class Track {
             }
             burst.get().remove(call);
         }
-        // An RPC call that misses the code cache gets as many padded PIR batches as a never-seen call. Otherwise their
-        // number would reveal how deep in the execution the bytecode was needed.
+        // After a miss in the code cache, send a full padded series of PIR batches, as for a first-time RPC call. An
+        // unpadded batch count would tell the servers how far the call ran before it needed the bytecode.
         if (call.needsCode) {
             call.requiredBurst = RequiredBurst.WITH_CODE;
         }
@@ -86,8 +86,8 @@ final class Track {
     }
 
     /**
-     * Marks an RPC call as finished. If it was the first call to a contract function, PIR lookups are still sent for
-     * it, as dummies, so that the servers cannot tell that the cache answered it.
+     * Marks an RPC call as finished. The user's first call to a contract function still triggers dummy PIR lookups, so
+     * the servers cannot tell that the cache answered the call.
      */
     void close(ScheduledCall call) {
         call.setWaiting(false, false, 0, call.since);
@@ -103,8 +103,8 @@ final class Track {
     }
 
     /**
-     * Removes and returns the queued RPC calls if there are enough to treat as one portfolio (a large read, such as a
-     * scan of token balances, which is queued separately). Reads of nonces and ether balances stay.
+     * Removes and returns the queued RPC calls if they are numerous enough to count as a portfolio (a bulk read, such
+     * as a scan of token balances). Reads of nonces and ether balances always stay in this queue.
      */
     List<ScheduledCall> drainPortfolio() {
         List<ScheduledCall> open = queue.size() > CallSize.MAX_ORDINARY
@@ -168,8 +168,8 @@ final class Track {
     }
 
     /**
-     * Whether to delay the first PIR batch until this RPC call has run once in the EVM. With its bytecode cached, that
-     * run finds the slots to fetch; a batch sent earlier would hold only dummy lookups.
+     * Returns whether to delay the first PIR batch until this RPC call has run once in the EVM. If the contract's
+     * bytecode is cached, that run finds the slots to fetch. A batch sent before the run would hold only dummy lookups.
      */
     private static boolean needsHeadStart(ScheduledCall call) {
         return call.isExecuting()
@@ -178,8 +178,8 @@ final class Track {
     }
 
     /**
-     * Moves the queued RPC calls into the current burst (series of PIR batches) if all fit its block and batch size.
-     * Otherwise all wait for the next burst, so that none overtakes another.
+     * Moves the queued RPC calls into the current burst (series of PIR batches). If any call needs another block or
+     * does not fit the burst, moves none, so that no call overtakes another.
      */
     private void admitQueued(Burst running) {
         List<ScheduledCall> calls = queuedAt(running.block());

@@ -12,8 +12,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * The value of an account, storage slot or bytecode. Not a Java record, whose toString could leak it into logs.
- * Accessors throw on a mismatch, such as {@code code()} on an account.
+ * The value of an account, storage slot or bytecode. This class is not a record, because a record's toString could leak
+ * the value into logs. An accessor for the wrong kind of value throws, such as {@code code()} on an account.
  */
 public final class Value {
     /** The empty account, which represents an address that is absent from the state trie. */
@@ -22,14 +22,17 @@ public final class Value {
 
     private final Object content;
 
-    /** Wraps an AccountLeaf, a slot's Bytes32 or bytecode; or, with a Merkle proof, a ProvenAccount or ProvenSlot. */
+    /**
+     * Wraps a plain value (AccountLeaf, Bytes32 for a slot, byte[] for code) or a value with a Merkle proof
+     * (ProvenAccount, ProvenSlot).
+     */
     Value(Object content) {
         this.content = content;
     }
 
     /**
-     * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. Omits cached
-     * accounts that only supplied a storage root.
+     * Returns the accounts and slots that a wave (batch of PIR lookups) fetched with Merkle proofs. If an account came
+     * from the cache, returns only its fetched slots.
      */
     static Map<Leaf, Value> provenBy(Wave asked, ProvenWave wave) {
         Map<Leaf, Value> proven = new LinkedHashMap<>();

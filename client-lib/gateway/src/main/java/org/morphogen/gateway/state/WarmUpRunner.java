@@ -18,8 +18,8 @@ public interface WarmUpRunner {
     };
 
     /**
-     * Runs sample calls, such as {@code decimals()}, against each contract, and returns the accounts, slots and code
-     * that they read.
+     * Runs sample calls, such as {@code decimals()}, against each contract. Returns the accounts, slots and code that
+     * the calls read.
      *
      * @param read fetches the values of the given state, without PIR
      */

@@ -45,9 +45,7 @@ final class WaveFiller {
         return block;
     }
 
-    /**
-     * Adds PIR lookups for those of the given accounts, slots and code that are not cached, while the batch has room.
-     */
+    /** Adds a PIR lookup for each uncached account, slot or bytecode in {@code leaves}, while the batch has room. */
     void offer(List<Leaf> leaves, boolean withProofs) {
         for (Leaf wanted : leaves) {
             // If this PIR batch has no room for bytecode, fetch the account instead: its code hash shows whether the
@@ -70,8 +68,9 @@ final class WaveFiller {
     }
 
     /**
-     * Reserves room in the PIR batch for an account lookup, if any is left. Slots and code are verified against their
-     * account, so they need that lookup too, unless the account and its storage root are cached at this block.
+     * Reserves a lookup of the leaf's account in the PIR batch; returns false if there is no room. A slot or bytecode
+     * is verified against its account, so it needs the account lookup unless the account and storage root are cached at
+     * this block.
      */
     private boolean tryReserveAccount(Leaf leaf) {
         Address account = leaf.account();
@@ -89,8 +88,8 @@ final class WaveFiller {
     }
 
     /**
-     * Returns the cached account if its storage root at this block is known. A preloaded contract's account is returned
-     * with an empty Merkle proof, since verifying its slots takes only the root.
+     * Returns the cached account if its storage root at this block is known. For a preloaded contract, the result has
+     * an empty account proof: the storage root alone is enough to verify slots.
      */
     private Optional<ProvenAccount> cachedAccountWithRoot(Address account) {
         Leaf leaf = Leaf.account(account);

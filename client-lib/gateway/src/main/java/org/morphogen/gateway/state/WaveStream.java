@@ -15,8 +15,8 @@ import org.morphogen.gateway.state.ScheduledCall.RequiredBurst;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Holds the RPC requests that are waiting for state, and wakes them when it arrives. A subclass decides when to send
- * waves (batches of PIR lookups). Holds private data. Thread-safe.
+ * Holds the RPC requests that are waiting for state, and wakes each request when its state arrives. A subclass decides
+ * when to send waves (batches of PIR lookups). Holds private data. Thread-safe.
  */
 abstract class WaveStream implements AutoCloseable {
     static final long MAX_SILENCE = 60_000;
@@ -42,8 +42,8 @@ abstract class WaveStream implements AutoCloseable {
     abstract void prepare(BlockInfo block) throws InterruptedException;
 
     /**
-     * Returns the maximum number of attempts for an RPC request at "latest", which restarts if PIR lookups move to a
-     * newer block.
+     * Returns how many times an RPC request for "latest" may run. The request restarts when PIR lookups move to a newer
+     * block.
      */
     abstract int maxAttempts();
 
@@ -53,7 +53,9 @@ abstract class WaveStream implements AutoCloseable {
     /** Tells the scheduler whether an RPC request is still waiting for a PIR lookup. */
     abstract void update(PendingRead read, long now);
 
-    /** Returns whether PIR lookups are in progress. The pauses within an on-demand series of batches count too. */
+    /**
+     * Returns whether PIR lookups are in progress. Stays true between the batches of a series that RPC calls triggered.
+     */
     abstract boolean isRunning();
 
     /** Returns a warning for the user about invalid or missing answers from the PIR servers, if there is one. */
@@ -135,8 +137,9 @@ abstract class WaveStream implements AutoCloseable {
     }
 
     /**
-     * Waits until {@code read.found} holds all accounts, slots and code in {@code needs}. Also adds those
-     * {@code guesses} (state to prefetch) that are cached by then. Returns the failure, if any.
+     * Waits until {@code read.found} holds all accounts, slots and code in {@code needs}. Returns the failure, if any.
+     *
+     * @param guesses state to prefetch; the items that are cached when the wait ends also go into {@code read.found}
      */
     Optional<PendingRead.Failure> await(PendingRead read, List<Leaf> needs, List<Leaf> guesses, boolean withProofs)
             throws InterruptedException {
@@ -168,9 +171,7 @@ abstract class WaveStream implements AutoCloseable {
         }
     }
 
-    /**
-     * Gives an RPC request the cached state that it is waiting for, and wakes it if it has everything or has failed.
-     */
+    /** Passes cached state to a waiting RPC request. Wakes the request once nothing is missing, or on failure. */
     private void serve(PendingRead read) {
         long now = clock.getAsLong();
         read.resolveFrom(cache, now);

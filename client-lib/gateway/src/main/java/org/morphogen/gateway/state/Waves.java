@@ -49,8 +49,9 @@ final class Waves {
     }
 
     /**
-     * Fills a wave (batch of PIR lookups) by priority. First comes state that RPC requests are waiting for (smallest
-     * request first), then state they may need later, then recently read state, then cached state to audit.
+     * Fills a wave (batch of PIR lookups) in this order: state that RPC requests are waiting for, state that the
+     * requests may need later, recently read state, and cached state to audit. The request that lacks the fewest items
+     * goes first.
      *
      * @param prefetches whether to include the recently read state
      */
@@ -71,8 +72,8 @@ final class Waves {
     /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
     ProvenWave send(BlockInfo block, Wave wave) {
         ProvenWave proven = parties.wave(block, wave);
-        // The proofs were checked against the state root that the servers claim for this block hash. Make sure that it
-        // is the root which the wallet already knows.
+        // The proofs were checked against a state root that the servers supplied. That root must match the root that
+        // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {
             throw FailureReason.PARTY_MISBEHAVES.because(
                     "Both parties state another state root for block " + block.number() + " than before.");
@@ -81,8 +82,8 @@ final class Waves {
     }
 
     /**
-     * Audits the cache against the Merkle proofs from a wave (batch of PIR lookups), then caches the results. The PIR
-     * answers must have passed their checksums.
+     * Checks the cache against the Merkle proofs that a wave (batch of PIR lookups) fetched, then caches the fetched
+     * state. The caller must have verified the checksums of the PIR answers.
      */
     void cacheResults(FilledWave filled, ProvenWave proven) {
         if (spotChecks.contradictsCache(filled.wave(), proven)) {
@@ -92,8 +93,8 @@ final class Waves {
     }
 
     /**
-     * Logs an unexpected exception without its message, which may reveal what was looked up. Returns the error for
-     * callers.
+     * Logs an unexpected exception, and returns a generic error for the RPC client. The log omits the exception's
+     * message, because the message may name what the user looked up.
      */
     static MorphogenException internal(RuntimeException bug) {
         LOG.error("A wave failed with {} at {}", bug.getClass().getName(), List.of(bug.getStackTrace()));
