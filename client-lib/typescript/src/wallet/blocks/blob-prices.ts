@@ -6,15 +6,15 @@ import { HeaderJson } from './header-json.js';
 import { isQuantity } from './rlp-shape.js';
 
 /**
- * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892), which is not in
- * the header. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every schedule
- * that Ethereum has used is a candidate.
+ * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892). Headers do not
+ * contain the schedule. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every
+ * schedule that Ethereum has used is a candidate.
  */
 export class BlobPrices {
   /**
-   * @param stated the current blob schedule, if both PIR servers report the same one
-   * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has no
-   *   light client or own node, and so trusts the PIR servers anyway
+   * @param stated supplies the current blob schedule, if both PIR servers report the same schedule
+   * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user runs
+   *   neither a light client nor a node, and so already trusts the PIR servers for chain data
    */
   constructor(
     private readonly chainId: number,
@@ -23,8 +23,8 @@ export class BlobPrices {
   ) {}
 
   /**
-   * Returns the next block's blob base fee, assuming that no fork activates; undefined if the current fork is uncertain
-   * and affects the fee.
+   * Returns the next block's blob base fee, assuming that no fork activates; undefined if the chain's possible blob
+   * schedules give different fees.
    */
   after(header: BlockHeader): bigint | undefined {
     return header.fields.excessBlobGas === undefined
@@ -46,8 +46,9 @@ export class BlobPrices {
   }
 
   /**
-   * Returns the block's blob base fee. If its fork is uncertain, the fees that an RPC provider reported select among
-   * the possible ones. Returns no fee unless exactly one matches; after an unknown fork, none may.
+   * Returns the block's blob base fee. Computes a candidate fee for each possible blob schedule, and keeps the
+   * candidates that match every fee reported by the RPC provider. Returns no fee unless exactly one candidate remains.
+   * An unknown fork can leave no candidate.
    */
   of(header: BlockHeader, stated: readonly unknown[]): bigint | undefined {
     const matching = this.candidatePrices(header).filter((price) => stated.every((one) => statedPrice(one) === price));
@@ -55,15 +56,18 @@ export class BlobPrices {
   }
 
   /**
-   * Parses the blob base fee that an RPC provider reported for the next block; undefined if it is malformed or above
-   * `maxNext`.
+   * Parses the blob base fee that an RPC provider reported for the next block; undefined if the fee is malformed, or
+   * more than twice the blob base fee of `header`.
    */
   next(header: BlockHeader, stated: unknown): bigint | undefined {
     const price = statedPrice(stated);
     return price !== undefined && price <= this.maxNext(header) ? price : undefined;
   }
 
-  /** Returns an upper bound on upcoming blob base fees: twice this block's, which allows for a few full blocks. */
+  /**
+   * Returns a cap on upcoming blob base fees: twice the blob base fee of `header`. The fee needs several full blocks to
+   * double.
+   */
   maxNext(header: BlockHeader): bigint {
     return 2n * this.candidatePrices(header).reduce((highest, price) => (price > highest ? price : highest));
   }
@@ -83,8 +87,8 @@ export class BlobPrices {
   }
 
   /**
-   * Returns the blob schedules that may apply to a block, out of those of known forks and the one that the PIR servers
-   * report.
+   * Returns the blob schedules that may apply to a block. Considers the schedules of known forks and the schedule that
+   * the PIR servers report.
    */
   private schedules(header: BlockHeader): BlobSchedule[] {
     const known = this.knownSchedules(header);
@@ -97,8 +101,8 @@ export class BlobPrices {
   }
 
   /**
-   * Returns the built-in blob schedules that may apply to a block. In inferring the fork, the header's set of fields
-   * takes precedence over its timestamp, because devnets reuse mainnet's chain id with other fork times.
+   * Returns the built-in blob schedules that may apply to a block. If the header's fields and timestamp suggest
+   * different forks, the fields decide: devnets reuse mainnet's chain id but not mainnet's fork times.
    */
   private knownSchedules({ fields, timestamp }: BlockHeader): BlobSchedule[] {
     const forks = SCHEDULES[this.chainId];
@@ -121,8 +125,9 @@ function isUsable({ target, max, baseFeeUpdateFraction }: BlobSchedule): boolean
 }
 
 /**
- * The blob reserve price (EIP-7918) applies from Osaka on. Prague and Osaka headers have the same fields, so on a chain
- * with unknown fork times Osaka is assumed, as it is for eth_call.
+ * Computes the next block's excessBlobGas, applying the blob reserve price (EIP-7918) from Osaka on. Prague and Osaka
+ * headers have the same fields. If the chain's fork times are unknown, such a header counts as Osaka, both here and in
+ * eth_call.
  */
 function hasReservePrice({ fields, timestamp }: BlockHeader, chainId: number): boolean {
   return fields.requestsHash !== undefined && timestamp >= (SCHEDULES[chainId]?.osaka ?? 0);

@@ -17,9 +17,9 @@ interface Entry {
 }
 
 /**
- * Caches blocks from the upstream RPC provider, in aligned ranges of 64. Only whole ranges are evicted, since
- * refetching part of one would reveal which part the user wants. Recent ranges are never evicted: refetching one when a
- * transaction is found in it would show the provider when the user's transaction was mined.
+ * Caches blocks from the upstream RPC provider, in aligned ranges of 64. The cache evicts only whole ranges, because a
+ * partial refetch would show the provider which blocks the user wants. The cache never evicts recent ranges, because a
+ * refetch for the user's receipt would show the provider when the user's transaction was mined.
  */
 export class BlockCache {
   /** Cached ranges of 64 blocks, keyed by their first block number, in insertion order. */
@@ -27,8 +27,8 @@ export class BlockCache {
   private readonly maxOldRanges: number;
 
   /**
-   * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache is sized
-   *   to hold them all, even if they are unaligned and the chain head advances
+   * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache has room
+   *   for one such search, plus two 64-block ranges for misalignment and new blocks
    */
   constructor(
     searchBlocks: number,

@@ -12,7 +12,10 @@ import { isCausedBy } from './upstream-failure.js';
  */
 const MAX_ATTEMPTS = 7;
 const MAX_DELAY_MILLIS = 60_000;
-/** A timer normally retries failed fetches. Once it is this late, a JSON-RPC request may trigger the retry. */
+/**
+ * A timer normally retries failed fetches. If a retry is overdue by this long, a JSON-RPC request may fetch the block
+ * instead.
+ */
 const OVERDUE_MILLIS = 30_000;
 const PERMANENT_FAILURE_BACKOFF_MILLIS = 600_000;
 const MAX_FAILURES = 16 * ALIGNED;
@@ -30,9 +33,9 @@ export function isPermanent(error: unknown): boolean {
 }
 
 /**
- * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Failed fetches
- * of recent receipts are retried by a timer. If the wallet's receipt polling drove the retries, they would stop once
- * its transaction is found, and so reveal the block.
+ * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. A timer retries
+ * failed fetches of recent receipts. Retries driven by the wallet's polling would stop once the wallet had its receipt,
+ * and so show the provider which block holds the user's transaction.
  */
 export class BlockFetcher<T> {
   private readonly fetching = new SharedFetches<T>();
@@ -57,7 +60,7 @@ export class BlockFetcher<T> {
     return this.cached(header) ?? this.attempt(header);
   }
 
-  /** Retries the failed fetches of recent blocks whose backoff has expired. */
+  /** Retries each failed fetch of a recent block, if the backoff for that fetch has expired. */
   async retry(isFollowing: boolean): Promise<void> {
     const due = [...this.failures]
       .map(([, one]) => one)

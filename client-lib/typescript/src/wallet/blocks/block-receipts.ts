@@ -45,8 +45,8 @@ export class BlockReceipts {
     }
     const receipts = sent.map((one) => RECEIPT.encode(one));
     requireRoot(block, receipts);
-    // Collects the blobGasPrice of blob transactions' receipts only: some execution clients report a blobGasPrice of 0
-    // for the other types.
+    // Collects blobGasPrice from the receipts of blob transactions. Skips all other receipts, where some execution
+    // clients report a blobGasPrice of 0.
     const stated = sent
       .filter((one, i) => block.transactions[i].hasBlobs && !isAbsent(one.blobGasPrice))
       .map((one) => one.blobGasPrice);

@@ -13,8 +13,8 @@ import type { Upstream } from './upstream.js';
 import { isCausedBy } from './upstream-failure.js';
 
 /**
- * This many of the newest blocks may be fetched one by one, since every wallet wants them. Older ones are fetched in
- * ranges of 64, to hide from the RPC provider which one the user wants.
+ * Number of blocks at the chain head that may be fetched individually, since every wallet wants those blocks. All
+ * earlier blocks are fetched in ranges of 64, so the RPC provider cannot tell which block the user wants.
  */
 const SINGLY_FETCHED_BLOCKS = 4;
 
@@ -30,16 +30,16 @@ interface Outcome<T> {
 }
 
 /**
- * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. To hide which block the user wants,
- * all but the newest few are fetched in whole aligned ranges of 64.
+ * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. Except near the chain head, blocks
+ * are fetched in aligned ranges of 64, so the provider cannot tell which block of a range the user wants.
  */
 export class BlockStore {
   private readonly cache: BlockCache;
   private readonly bodies: BlockFetcher<VerifiedBlock>;
   private readonly receipts: BlockFetcher<BlockReceipts>;
   /**
-   * Transaction hashes by block hash. Entries outlive the cached blocks, so searching them for a transaction again
-   * needs no download.
+   * Transaction hashes by block hash. Entries outlive the cached blocks, so a repeated transaction search needs no
+   * download.
    */
   private readonly indexes: Recent<Hex, Index>;
 
@@ -71,7 +71,7 @@ export class BlockStore {
   }
 
   /**
-   * Fetches just this block, not the 64-block range that would hide it from the RPC provider. Only for blocks that
+   * Fetches one block without decoy blocks, so the RPC provider sees which block is wanted. Use only for blocks that
    * reveal nothing about the user, such as `latest`.
    */
   single(header: BlockHeader): Promise<VerifiedBlock> {
@@ -79,16 +79,16 @@ export class BlockStore {
   }
 
   /**
-   * Fetches just this block and its receipts, not the 64-block range that would hide it from the RPC provider. Only for
-   * blocks that reveal nothing about the user, such as `latest`.
+   * Fetches one block and its receipts without decoy blocks, so the RPC provider sees which block is wanted. Use only
+   * for blocks that reveal nothing about the user, such as `latest`.
    */
   singleWithReceipts(header: BlockHeader): Promise<BlockReceipts> {
     return this.receipts.get(header);
   }
 
   /**
-   * Retries failed fetches of recent blocks' receipts. Call it periodically. The number of attempts is limited, unless
-   * `isFollowing` says that every new block is being prefetched.
+   * Retries failed fetches of recent blocks' receipts. Call periodically. Set `isFollowing` while the wallet prefetches
+   * every new block: the flag lifts the limit on attempts per block.
    */
   retry(newest: Block, isFollowing = false): Promise<void> {
     this.upstream.setNewest(newest);
@@ -104,9 +104,8 @@ export class BlockStore {
   }
 
   /**
-   * Returns the blocks in which to search for a transaction, even if their receipts are pruned. Receipts of recent
-   * blocks are prefetched too: fetching them only on a match would show the RPC provider when the transaction was
-   * found.
+   * Returns the blocks in which to search for a transaction. For recent blocks, also prefetches any unpruned receipts.
+   * Fetching receipts only after a match would show the RPC provider when the user's transaction was found.
    */
   async blocksToSearch(newest: Block, wanted: Range): Promise<VerifiedBlock[]> {
     this.upstream.setNewest(newest);
@@ -117,7 +116,7 @@ export class BlockStore {
   }
 
   /**
-   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. They must
+   * Searches the RPC provider's blocks in `range`, and returns the block that contains the transaction. `range` must
    * lie within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async find(newest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
@@ -131,8 +130,8 @@ export class BlockStore {
   }
 
   /**
-   * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
-   * RPC provider. Makes no network request.
+   * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+   * transaction. Makes no network request.
    */
   findCached(transaction: Hex): Block[] {
     return blocksWith(
@@ -165,10 +164,10 @@ export class BlockStore {
   }
 
   /**
-   * Fetches the wanted blocks and, unless they are the newest few, the rest of their 64-block range as decoys. A
-   * transient failure of any block fails the whole range: if only failures of the wanted block caused a retry, the RPC
-   * provider could identify it by withholding blocks. A permanent failure causes no retry, so it affects only its own
-   * block.
+   * Fetches the wanted blocks. Except near the chain head, also fetches the rest of the aligned 64-block range as
+   * decoys. A transient failure of any block fails the whole range. If failed decoys were ignored, the RPC provider
+   * could identify a wanted block by withholding blocks and watching for a retry. A permanent failure causes no retry,
+   * and so fails only the affected block.
    */
   private async outcomes<T>(newest: Block, wanted: Range, fetcher: BlockFetcher<T>): Promise<Outcome<T>[]> {
     const wantedHeaders = await this.chain.headers(newest, wanted);
@@ -185,8 +184,8 @@ export class BlockStore {
   }
 
   /**
-   * Fails early if the RPC provider has pruned this range. Execution clients prune oldest first, so probing both ends
-   * of the range is enough.
+   * Fails early if the RPC provider has pruned this range. Execution clients prune contiguous history, so the range
+   * counts as pruned if its first and last non-empty blocks are pruned.
    */
   private async requireUnpruned<T>(range: readonly BlockHeader[], fetcher: BlockFetcher<T>): Promise<void> {
     const nonEmpty = range.filter(

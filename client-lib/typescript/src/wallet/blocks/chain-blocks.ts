@@ -12,8 +12,8 @@ import type { VerifiedBlock } from './verified-block.js';
 
 /**
  * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
- * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers, not on
- * what the user looks for in the blocks.
+ * provider. If neither PIR server offers blocks, the provider supplies every block. Routing depends only on block
+ * numbers, not on what the user looks for in the blocks.
  */
 export class ChainBlocks {
   constructor(
@@ -26,23 +26,20 @@ export class ChainBlocks {
     return this.parties.areServed;
   }
 
-  /** Returns whether this block and all newer ones are fetched from the PIR servers rather than the RPC provider. */
+  /** Returns whether the PIR servers, not the RPC provider, supply the blocks from `number` onwards. */
   isFromParties(latest: Block, number: number): boolean {
     return this.areFromParties && this.parties.isInReach(latest, number);
   }
 
   /**
-   * Returns whether this block and all newer ones are prefetched ("followed") from the PIR servers, so that using them
+   * Returns whether the blocks from `number` onwards are prefetched from the PIR servers. Reading a prefetched block
    * causes no extra traffic.
    */
   isFollowed(latest: Block, number: number): boolean {
     return this.areFromParties && Math.max(0, number) >= this.parties.followedFrom(latest);
   }
 
-  /**
-   * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the PIR
-   * servers.
-   */
+  /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
   firstOfSuffix(latest: Block): number {
     return this.parties.firstOfSuffix(latest);
   }
@@ -107,18 +104,17 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns the chain suffix, oldest first: all recent blocks that the wallet may download from the PIR servers. A
-   * search for a block or transaction hash always fetches all of them, so that the traffic does not reveal where the
-   * match is.
+   * Returns all recent blocks that the wallet may download from the PIR servers, oldest first. A search by block or
+   * transaction hash fetches this whole range, so the servers cannot tell which block matched.
    */
   suffix(latest: Block): Promise<BlockReceipts[]> {
     return this.parties.get(latest, { first: this.firstOfSuffix(latest), last: latest.number });
   }
 
   /**
-   * Returns the blocks in which to search for a transaction that the user sent: from the PIR servers if they still
-   * store them, else from the RPC provider. `wanted` must lie within one aligned 64-block range, the unit in which
-   * blocks are fetched.
+   * Returns the blocks in which to search for a transaction that the user sent. The RPC provider supplies the blocks
+   * only if the PIR servers cannot. `wanted` must lie within one aligned 64-block range, the unit in which blocks are
+   * fetched.
    */
   async blocksSinceSent(latest: Block, wanted: Range): Promise<VerifiedBlock[]> {
     if (await this.tryFetchOlderHeaders(latest, wanted.first)) {
@@ -130,8 +126,8 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns the receipts of block `number`, in which the user's transaction was found. They come from the same source
-   * (PIR servers or RPC provider) that supplied the `searched` blocks.
+   * Returns the receipts of block `number`, after a search of the range `searched` found the user's transaction in that
+   * block. Uses the same source as the search: the PIR servers or the RPC provider.
    */
   async receiptsSinceSent(latest: Block, searched: Range, number: number): Promise<BlockReceipts> {
     if (await this.tryFetchOlderHeaders(latest, searched.first)) {
@@ -143,8 +139,8 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns a canonical header for the search for a transaction that the user sent. Only that search may fetch headers
-   * more than 256 blocks old from the PIR servers.
+   * Returns the canonical header of block `number`. Use only to search for a transaction that the user sent: no other
+   * operation may ask the PIR servers for headers more than 256 blocks old.
    */
   async headerSinceSent(latest: Block, number: number): Promise<BlockHeader> {
     await this.tryFetchOlderHeaders(latest, number);
@@ -152,7 +148,7 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in `range`. They must
+   * Searches the RPC provider's blocks in `range`, and returns the block that contains the transaction. `range` must
    * lie within one aligned 64-block range, the unit in which blocks are fetched.
    */
   async find(latest: Block, range: Range, transaction: Hex): Promise<Block | undefined> {
@@ -160,16 +156,16 @@ export class ChainBlocks {
   }
 
   /**
-   * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
-   * RPC provider. Makes no network request.
+   * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+   * transaction. Makes no network request.
    */
   findCached(transaction: Hex): Block[] {
     return this.upstream?.findCached(transaction) ?? [];
   }
 
   /**
-   * Returns whether the PIR servers must supply this block from their older history, beyond the recent blocks that the
-   * wallet caches. If so, first fetches the headers back to the start of its 64-block range.
+   * Returns whether block `number` is too old for the wallet's cache of recent blocks, but may still be downloaded from
+   * the PIR servers. If so, also fetches the headers back to the start of that block's aligned 64-block range.
    */
   private async tryFetchOlderHeaders(latest: Block, number: number): Promise<boolean> {
     const { first } = around(number, number);

@@ -13,8 +13,8 @@ const DEFAULT_TIP = 1_000_000n;
 const MAX_TIP = 500_000_000_000n;
 
 /**
- * Caches each block's lowest tips: 20 successive fee suggestions sample the same block, and sampling recovers senders,
- * which takes milliseconds each.
+ * Caches each block's lowest tips, because fee suggestions sample a block up to 20 times. Sampling needs transaction
+ * senders, and each ecrecover takes milliseconds.
  */
 const LOWEST_TIPS = new WeakMap<VerifiedBlock, bigint[]>();
 

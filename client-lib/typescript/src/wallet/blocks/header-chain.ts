@@ -12,13 +12,13 @@ import type { Upstream } from './upstream.js';
 const MAX_HEADERS = MAX_PARTY_BLOCKS + 2048;
 const MAX_NUMBERS = 1 << 16;
 /**
- * Maximum number of cached skip pointers (from a block's hash to the hash 64 blocks earlier). They span a year and a
- * half of mainnet.
+ * Maximum number of cached skip pointers (from a block's hash to the hash 64 blocks earlier). Enough for a year and a
+ * half of mainnet blocks.
  */
 const MAX_SKIPS = 1 << 16;
 /**
- * Blocks up to this far behind the head are verified by following parent hashes from the head. For older ones, the
- * user's light client or own node is asked for a nearby block hash (an anchor) to start from.
+ * Blocks up to this far behind the head are verified by following parent hashes from the head. For an older block, the
+ * walk starts at a nearby block hash (an anchor) from the user's light client or node.
  */
 const MAX_UNANCHORED_DEPTH = 4 * ALIGNED;
 
@@ -31,7 +31,7 @@ export interface Anchors {
 
 /**
  * Returns the error for an uncached block when the wallet sends constant-rate cover traffic. Fetching the block on
- * demand would reveal the user activity that this traffic hides.
+ * demand would show the PIR servers that the user is active.
  */
 export function notCachedError(what: string): ProviderError {
   return failed(
@@ -49,15 +49,16 @@ export class HeaderChain {
   /** Block numbers by hash. Entries outlive the cached headers, so a search by block hash need not be repeated. */
   private readonly numbers = new Recent<Hex, number>(MAX_NUMBERS);
   /**
-   * Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, so that following parent hashes
-   * again is faster.
+   * Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier. A repeated walk back through the
+   * chain can then jump 64 blocks at a time.
    */
   private readonly skips = new Recent<Hex, Hex>(MAX_SKIPS);
   private readonly fetching = new Turns(1);
 
   /**
    * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC
-   *   requests get only prefetched headers and blocks, since a fetch on demand would reveal activity
+   *   requests get only prefetched headers and blocks, since a fetch on demand would show the PIR servers that the user
+   *   is active
    */
   constructor(
     private readonly upstream: Upstream | undefined,
@@ -89,7 +90,7 @@ export class HeaderChain {
     return headers;
   }
 
-  /** Returns whether cached headers prove that the second block is either `later` itself or one of its ancestors. */
+  /** Returns whether cached headers prove that block `later` equals or descends from the other block. */
   descendsFrom(later: Block, { number, hash, stateRoot }: Block): boolean {
     const reached = this.cachedAncestry(later.hash, later.number - number + 1).at(-1);
     return reached?.hash === hash && reached.number === number && reached.stateRoot === stateRoot;
@@ -104,8 +105,9 @@ export class HeaderChain {
   }
 
   /**
-   * Returns the number of the block with this hash, canonical or not. Fetches headers backwards in 64-block ranges
-   * until the hash or block `oldest` is reached, since asking by hash would reveal the block to the RPC provider.
+   * Returns the number of the block with this hash, canonical or not. A request by hash would show the RPC provider
+   * which block the user wants. The search therefore fetches headers backwards, 64 at a time, and stops at a match or
+   * at block `oldest`.
    */
   async search(newest: Link, hash: Hex, oldest: number): Promise<number | undefined> {
     let at = newest;
@@ -116,8 +118,8 @@ export class HeaderChain {
   }
 
   /**
-   * Returns whether a block can be verified: it is at most `maxBlocks` behind the head, or the user's light client or
-   * own node supplies a trusted hash within 64 blocks after it.
+   * Returns whether block `number` can be verified through parent hashes. The block must be at most `maxBlocks` behind
+   * the head, unless the user's light client or node supplies the hash of a nearby descendant.
    */
   async reaches(newest: Link, number: number, maxBlocks: number): Promise<boolean> {
     return newest.number - number <= maxBlocks || (await this.anchor(newest, number)) !== undefined;
@@ -127,7 +129,7 @@ export class HeaderChain {
     return (await this.headers(newest, only(number)))[0];
   }
 
-  /** Returns the headers of a range on the chain that ends in `newest`, oldest first. */
+  /** Returns the headers in `range`, oldest first, taking `newest` as the chain head. */
   async headers(newest: Link, range: Range): Promise<BlockHeader[]> {
     const found: BlockHeader[] = [];
     let at =
@@ -157,7 +159,10 @@ export class HeaderChain {
     return found;
   }
 
-  /** Fetches the uncached headers back to block `first` from the PIR servers, as far as they have them. */
+  /**
+   * Fetches the uncached headers back to block `first` from the PIR servers. Stops at the first header that the servers
+   * lack.
+   */
   fetchFromParties(newest: Link, first: number): Promise<void> {
     return this.fetching.run(async () => {
       const oldest = this.cachedAncestry(newest.hash, newest.number - first + 1).at(-1);
@@ -207,7 +212,7 @@ export class HeaderChain {
       const range = around(number, number);
       const numbers = Array.from({ length: sizeOf(range) }, (_, i) => range.first + i);
       await forAll(numbers, async (one) => this.add(await upstream.headerAt(one)));
-      // Fall back to fetching by hash: the RPC provider may be on another fork and still know this block.
+      // An RPC provider on another fork returns a different block for this number, so fall back to the hash.
       header = this.known(hash) ?? this.add(await upstream.header(hash));
     }
     if (header?.number !== number) {

@@ -7,9 +7,9 @@ const MAX_REFUSALS = 7;
 const SECOND_MILLIS = 1000;
 const MAX_OWN_PAUSE_MILLIS = 30_000;
 const MAX_PAUSE_MILLIS = 120_000;
-/** While backing off from the RPC provider's rate limit, wake up this often to time out delayed JSON-RPC requests. */
+/** Interval between checks for timed-out JSON-RPC requests during a backoff from the RPC provider's rate limit. */
 const MAX_SLEEP_MILLIS = 500;
-/** Cap on the gap between RPC calls after the first rate-limit error, so that a one-off error slows them little. */
+/** Maximum gap between RPC calls after the first rate-limit error. Limits the slowdown from a one-off error. */
 const MAX_FIRST_GAP_MILLIS = 100;
 const MAX_GAP_MILLIS = 4000;
 const MIN_SLOWING = 1.25;
@@ -17,7 +17,8 @@ const MAX_SLOWING = 4;
 const GAP_HALF_LIFE_MILLIS = 60_000;
 
 /**
- * Priorities of calls to the upstream RPC provider: fees and blocks near the head first, then recent, then old blocks.
+ * Priorities of calls to the upstream RPC provider, highest first. Calls for fee data or for blocks near the chain head
+ * are urgent. Other blocks rank by age.
  */
 export const RANK = { urgent: 0, recent: 1, old: 2 } as const;
 
@@ -33,8 +34,8 @@ export interface Turn {
 
 /**
  * An adaptive rate limiter and priority queue for calls to the upstream RPC provider. After a rate-limit error all
- * calls pause, then resume somewhat below the rate that the provider last accepted. Timing depends only on the
- * provider's responses and the blocks' age, never on a secret.
+ * calls pause, then resume somewhat below the rate that the provider last accepted. Delays depend only on the
+ * provider's responses and the age of the requested blocks, so the provider learns no user secret from the delays.
  */
 export class Pacer {
   readonly requests: WaitingRequests;
@@ -81,7 +82,10 @@ export class Pacer {
     this.advance();
   }
 
-  /** Handles a rate-limit error: pauses all calls, honouring Retry-After, and waits until this call may be retried. */
+  /**
+   * Handles a rate-limit error: pauses all calls, honouring Retry-After, and waits until the rejected call may be
+   * retried. Returns false if the call was dropped instead.
+   */
   async onRateLimited(turn: Turn, retryAfterMillis: number): Promise<boolean> {
     this.running--;
     let pause = Math.min(retryAfterMillis, MAX_PAUSE_MILLIS);
@@ -135,8 +139,8 @@ export class Pacer {
   private start(turn: Turn): void {
     const now = this.clock.now();
     if (this.mustSlow) {
-      // Estimate the provider's rate limit from the calls that it accepted just before its rate-limit error. Do so only
-      // now, after the backoff, when their responses have arrived.
+      // Estimate the provider's rate limit from the calls accepted in the second before the rate-limit error. Count
+      // after the backoff, so that the responses to those calls have arrived.
       const count = this.acceptedStarts.filter((at) => at > this.refusedAt - SECOND_MILLIS).length;
       const measured = MIN_SLOWING * Math.max(SECOND_MILLIS / Math.max(1, count), this.gap());
       this.gapMillis = Math.min(measured, Math.max(MAX_SLOWING * this.gap(), MAX_FIRST_GAP_MILLIS), MAX_GAP_MILLIS);
@@ -150,8 +154,8 @@ export class Pacer {
   }
 
   /**
-   * Returns the minimum gap between RPC calls, in milliseconds. It decays over time, since the rate limiting may have
-   * been temporary, caused by another user of the provider.
+   * Returns the minimum gap between RPC calls, in milliseconds. The gap shrinks over time, because the RPC provider's
+   * rate limiting may be temporary, for example if another client caused the overload.
    */
   private gap(): number {
     return this.gapMillis / 2 ** ((this.clock.now() - this.gapSetAt) / GAP_HALF_LIFE_MILLIS);

@@ -12,16 +12,16 @@ import type { HeaderChain } from './header-chain.js';
 import { MAX_SUFFIX, type PartyHistory } from './party-history.js';
 import { TIP_BLOCKS } from './gas-price-oracle.js';
 
-/** Minimum number of blocks to prefetch: as many as the gas price oracle samples, plus one. */
+/** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
 const MIN_FOLLOWED_BLOCKS = TIP_BLOCKS + 1;
 /**
- * Initial number of recent blocks to cache: as many as one eth_getFilterChanges response covers. The cache grows if the
- * user asks for older blocks.
+ * Initial number of recent blocks to cache: enough for one eth_getFilterChanges response. The cache grows if the user
+ * asks for blocks further back.
  */
 const MIN_CACHED_BLOCKS = 128;
 /**
- * Extra old blocks to keep cached, because the wallet's `latest` does not advance during PIR lookups, and so may lag
- * the chain head.
+ * Number of blocks by which cache eviction is delayed. The wallet's `latest` block stays fixed during a PIR lookup, so
+ * requests may lag the chain head.
  */
 const EVICTION_SLACK_BLOCKS = 8;
 const FIRST_RETRY_MILLIS = 4000;
@@ -42,10 +42,10 @@ interface Batch {
 
 /**
  * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is in
- * use, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N blocks,
- * where N does not depend on where a match is found. Failed fetches are retried by a timer, never by a JSON-RPC
- * request, so a server that corrupts a block cannot see who needs it. With constant-rate cover traffic, nothing is
- * fetched on demand.
+ * use, every new block is prefetched ("followed"). A request for a block before the prefetched range downloads a whole
+ * range that ends at the chain head, so the servers cannot tell which block the user wants. Only a timer retries failed
+ * fetches. If JSON-RPC requests caused retries, a server could corrupt a block to learn who needs that block. If the
+ * wallet hides user activity behind constant-rate traffic, requests get only prefetched blocks.
  */
 export class PartyBlocks {
   /** The maximum number of recent blocks that may be downloaded from the PIR servers to answer a JSON-RPC request. */
@@ -57,9 +57,9 @@ export class PartyBlocks {
   /** The block number at which prefetching starts. Reset when the wallet goes idle. */
   private first = Infinity;
   private retainedBlocks = MIN_CACHED_BLOCKS;
-  /** The number of the oldest block in the range that is currently prefetched ("followed"). */
+  /** The number of the oldest block that the background prefetch currently covers. */
   private oldestFollowed = Infinity;
-  /** Settles when the background prefetch of new blocks has their headers, and starts to download their bodies. */
+  /** The block prefetcher's header download, if one is in flight. Settles before the block bodies are downloaded. */
   private fetchingHeaders: Promise<unknown> | undefined;
   /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
   private headersDue = -Infinity;
@@ -81,9 +81,9 @@ export class PartyBlocks {
   }
 
   /**
-   * Prefetches new blocks and retries failed ones. Call it periodically while the wallet is in use, without awaiting
-   * the previous call: if prefetching fell behind, a JSON-RPC request would trigger the next download, and so reveal
-   * user activity to the PIR servers.
+   * Prefetches new blocks and retries failed downloads. Call periodically while the wallet is in use, without awaiting
+   * the previous call. Waiting could leave a new block for a JSON-RPC request to download, and that download would show
+   * the PIR servers that the user is active.
    */
   async follow(latest: Block): Promise<void> {
     if (this.clock.now() < this.headersDue || (this.chain.hasCoverTraffic && this.fetchingHeaders !== undefined)) {
@@ -101,22 +101,22 @@ export class PartyBlocks {
   }
 
   /**
-   * Resets the range of blocks to prefetch, because the wallet is idle. Blocks produced while it is idle are not
-   * backfilled.
+   * Resets the range of blocks to prefetch when the wallet goes idle. Prefetching later resumes near the chain head,
+   * without backfilling the gap.
    */
   stopFollowing(): void {
     this.first = Infinity;
   }
 
-  /** Returns the number of the oldest block that is prefetched ("followed"), whether or not the user needs it. */
+  /** Returns the number of the oldest block that the background prefetch covers. */
   followedFrom(latest: Block): number {
     return this.chain.hasCoverTraffic ? this.oldestFollowed : this.windowStart(latest);
   }
 
   /**
-   * Fixes the start of the range of prefetched blocks (the window) as of `latest`. Call it before relying on those
-   * blocks: a new head could otherwise shift the range, and reading a block left outside it would cause a download that
-   * reveals user activity to the PIR servers.
+   * Pins the start of the prefetched block range, taking `latest` as the chain head. Call before relying on prefetched
+   * blocks. Without the pin, a new head could push a block out of the range. Downloading that block on demand would
+   * show the PIR servers that the user is active.
    */
   anchorWindow(latest: Block): void {
     if (!this.chain.hasCoverTraffic) {
@@ -124,10 +124,7 @@ export class PartyBlocks {
     }
   }
 
-  /**
-   * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the PIR
-   * servers.
-   */
+  /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
   firstOfSuffix({ number }: Block): number {
     return Math.max(this.chain.hasCoverTraffic ? this.oldestFollowed : 0, number - this.reach + 1);
   }
@@ -137,7 +134,10 @@ export class PartyBlocks {
     return (!this.chain.hasCoverTraffic && latest.number - number < this.reach) || number >= this.followedFrom(latest);
   }
 
-  /** Returns the wanted blocks with their receipts, oldest first. `isInReach` must be true for all of them. */
+  /**
+   * Returns the wanted blocks with their receipts, oldest first. Each block must be prefetched, or recent enough to
+   * download from the PIR servers on demand.
+   */
   async get(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const { chain } = this;
     if (chain.hasCoverTraffic) {
@@ -155,8 +155,8 @@ export class PartyBlocks {
   }
 
   /**
-   * Fetches blocks older than the cached recent ones, to find a transaction that was pending when the wallet went idle.
-   * The PIR servers learn the aligned 64-block range that contains `wanted`.
+   * Fetches blocks that are too old for the cache of recent blocks. Used to find a transaction that may have been mined
+   * while the wallet was idle. The PIR servers learn the aligned 64-block range that contains `wanted`.
    */
   async getOlder(latest: Block, wanted: Range): Promise<BlockReceipts[]> {
     const headers = await this.chain.headers(latest, around(wanted.first, latest.number));
@@ -196,8 +196,8 @@ export class PartyBlocks {
   }
 
   /**
-   * Extends the range of prefetched blocks back to block `number`, rounding up to 64, 128 or 256 blocks to hide which
-   * one is wanted. Returns the range's first block number.
+   * Extends the range of prefetched blocks back to block `number`. Rounds the range's length up to 64, 128 or 256, so
+   * the PIR servers cannot tell which block the user wants. Returns the range's first block number.
    */
   private widenTo(latest: Block, number: number): number {
     if (number < this.followedFrom(latest)) {
@@ -219,7 +219,10 @@ export class PartyBlocks {
     attempts.forEach(({ number }, hash) => shouldDrop(hash, number) && attempts.delete(hash));
   }
 
-  /** Fetches the blocks that were never attempted and, if `retries` is set, those due for a retry. Never rejects. */
+  /**
+   * Fetches the blocks not yet requested. If `retries` is set, also repeats failed fetches that are due for a retry.
+   * Never rejects.
+   */
   private async startFetches(headers: readonly BlockHeader[], retries: boolean): Promise<void> {
     const { blocks, attempts } = this;
     const now = this.clock.now();

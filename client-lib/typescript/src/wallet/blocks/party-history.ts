@@ -12,13 +12,19 @@ export const MAX_SUFFIX = 256;
  */
 export interface PartyHistory {
   /**
-   * Returns the chain metadata that the PIR servers last reported, such as the finalized block; blank until they are
-   * connected. Makes no network request.
+   * Returns the chain metadata that the PIR servers last reported, such as the finalized block. The metadata is empty
+   * until the wallet connects to the servers. Makes no network request.
    */
   chain(): StatedChain;
-  /** Fetches up to `count` ancestor headers of `child`, newest first, as far as the PIR servers have them. */
+  /**
+   * Fetches up to `count` ancestor headers of `child`, newest first. Stops at the first header that the PIR servers
+   * lack.
+   */
   ancestors(child: BlockHeader, count: number): Promise<BlockHeader[]>;
-  /** Downloads each block with its receipts as RLP, trying one server after another until `tryAccept` returns true. */
+  /**
+   * Downloads each block with its receipts as RLP, and passes the RLP to `tryAccept`. If `tryAccept` returns false,
+   * asks the other PIR server for that block.
+   */
   fetchBlocks(
     headers: readonly BlockHeader[],
     tryAccept: (header: BlockHeader, rlp: Uint8Array) => boolean,

@@ -1,6 +1,6 @@
 /**
- * Maximum number of items in an RLP list: more transactions than a gigagas block holds. Without it, a forged block with
- * millions of tiny items could exhaust memory before its trie root is checked.
+ * Maximum number of items in an RLP list: more transactions than a gigagas block holds. Without this limit, a forged
+ * block with millions of tiny items could exhaust memory before its trie root is checked.
  */
 const MAX_ITEMS = 1 << 17;
 const LONGEST_SHORT = 55;

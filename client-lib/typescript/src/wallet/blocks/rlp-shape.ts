@@ -9,8 +9,8 @@ type Item = Uint8Array | NestedUint8Array;
 export type Json = Record<string, any>;
 
 /**
- * A schema that converts a value between JSON-RPC and RLP. Responses are decoded from the hash-verified RLP, so no
- * unverified field reaches the wallet.
+ * A schema that converts a value between JSON-RPC and RLP. The wallet receives JSON that is rebuilt from hash-verified
+ * RLP, so an RPC provider cannot slip in unverified fields.
  */
 export abstract class RlpShape<T = unknown> {
   abstract toItem(value: unknown): Item;

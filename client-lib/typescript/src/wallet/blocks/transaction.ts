@@ -161,8 +161,8 @@ export class Transaction {
   }
 
   /**
-   * Recovers the sender. For an invalid signature, as of a devnet's impersonated accounts, returns the zero address
-   * like geth.
+   * Recovers the sender. Like geth, returns the zero address if the signature is invalid. Impersonated accounts on
+   * devnets produce such signatures.
    */
   private senderOrZeroAddress(): Hex {
     try {

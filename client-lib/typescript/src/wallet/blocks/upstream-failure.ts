@@ -3,8 +3,8 @@
 import { failed, type ProviderError } from '../rpc/rpc-error.js';
 
 /**
- * Advice to the user, appended to the error message for each kind of RPC provider failure. The kind is later recognized
- * by that ending, so no advice text may be a suffix of another.
+ * Advice to the user, appended to the error message for each kind of RPC provider failure. Errors are later classified
+ * by how their message ends, so no advice text may be a suffix of another.
  */
 const ADVICE = {
   rateLimit: 'Its rate limit holds the request up. Ask again: what has been fetched is kept.',
@@ -33,7 +33,7 @@ const TIMEOUT_WORDS = /timed? ?out|took too long/i;
 const MAX_DEPTH = 4;
 const MAX_WORDS_CHARS = 300;
 
-/** The details of a failed RPC call, collected from all the nested errors in which libraries and wallets wrap it. */
+/** The details of a failed RPC call. Libraries and wallets wrap errors, so the details come from all nested errors. */
 export interface Refusal {
   /** All JSON-RPC error codes and HTTP statuses found in the error and its causes. */
   readonly numbers: readonly unknown[];
@@ -89,8 +89,8 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
     [isSearch && RANGE_WORDS.test(words), 'tooManyBlocks'],
     [RATE_WORDS.test(words), 'rateLimit'],
     [has(413), 'tooLarge'],
-    // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so assume size for eth_getLogs
-    // and rate for other methods.
+    // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit. Assume a size limit for
+    // eth_getLogs, and a rate limit for other methods.
     [has(-32005), isSearch ? 'tooLarge' : 'rateLimit'],
     [has(-32601, -32004, 4200) || METHOD_WORDS.test(words), 'unknownMethod'],
     [has(401, 403, 4100) || AUTHORIZATION_WORDS.test(words), 'unauthorized'],
@@ -101,13 +101,14 @@ export function failureOf(method: string, refusal: Refusal): UpstreamFailure {
 }
 
 /**
- * Builds the JSON-RPC error for the wallet: the description `what`, followed by the advice for this kind of failure.
+ * Builds the JSON-RPC error for the wallet. The message says `what` went wrong at the RPC provider, and then advises
+ * the user what to do.
  */
 export function upstreamError(failure: UpstreamFailure, what: string): ProviderError {
   return failed(`The upstream ${what}. ${ADVICE[failure]}`);
 }
 
-/** Returns whether an error was built by `upstreamError` for one of these kinds of failure. */
+/** Returns whether an error reports one of the given kinds of RPC provider failure. */
 export function isCausedBy(error: unknown, ...failures: UpstreamFailure[]): boolean {
   return error instanceof Error && failures.some((one) => error.message.endsWith(`. ${ADVICE[one]}`));
 }

@@ -31,8 +31,8 @@ const MAX_PAUSE_MILLIS = 1000;
 const MAX_LAG_BLOCKS = 8;
 const MAX_HEADERS = 8 * ALIGNED;
 /**
- * Upper bound on the size of a block's receipts as JSON, per gas used. An empty log costs 379 gas and takes about 365
- * bytes, and a fifth of the gas may be refunded (EIP-3529).
+ * Upper bound on the size of a block's receipts as JSON, per gas used. The worst case is a block of empty logs. Each
+ * log takes about 365 bytes and costs 379 gas, or about 303 gas after the maximum refund (EIP-3529).
  */
 const RECEIPT_BYTES_PER_GAS = 1.5;
 
@@ -40,7 +40,7 @@ interface Call {
   readonly rank: number;
   readonly method: string;
   readonly params: unknown[];
-  /** Maximum size of an honest response, if that is known and may exceed the default limit. */
+  /** Upper bound on the size of a valid response. Set for calls that may exceed the default response size limit. */
   readonly expectedBytes?: number;
 }
 
@@ -65,16 +65,16 @@ export class Upstream {
   }
 
   /**
-   * Records the chain head. Fetches of blocks near it get priority, and are retried if the RPC provider does not have
-   * the block yet.
+   * Records the chain head. A fetch of a block near the head gets priority, and is retried if the RPC provider does not
+   * have the block yet.
    */
   setNewest({ number }: Block): void {
     this.newest = number;
   }
 
   /**
-   * Returns whether a block is recent: it lies in the aligned 64-block range that contains `head - 63`, or in one of
-   * the next two.
+   * Returns whether a block is recent. Three consecutive aligned 64-block ranges count as recent, starting with the
+   * range that contains block `head - 63`.
    */
   isRecent(number: number): boolean {
     const ranges = Math.floor(number / ALIGNED) - Math.floor((this.newest - ALIGNED + 1) / ALIGNED);
@@ -100,8 +100,8 @@ export class Upstream {
       try {
         return this.headers.get(number) ?? this.keep(HeaderJson.parse(await this.read(call)));
       } catch (error) {
-        // One pruned header must not fail the fetch of a whole block range. A caller that needs it refetches it by
-        // hash, and gets the error then.
+        // One pruned header must not fail the fetch of a whole block range. A caller that needs the pruned header asks
+        // again by hash, and gets the error from that second call.
         if (isCausedBy(error, 'pruned')) {
           return undefined;
         }

@@ -36,7 +36,7 @@ export class VerifiedBlock {
     );
   }
 
-  /** Verifies the payload of an RLP-encoded block against the header; throws if it is invalid. */
+  /** Verifies the payload of an RLP-encoded block against the header; throws if the payload is invalid. */
   static ofRlp(header: BlockHeader, content: Uint8Array): VerifiedBlock {
     const [sentHeader, transactions, uncles, withdrawals] = rlpItems(content);
     if (hashOfBytes(sentHeader.encoded) !== header.hash || uncles.content.length > 0) {
@@ -79,8 +79,8 @@ export class VerifiedBlock {
   }
 
   /**
-   * Recovers and caches all transaction senders, yielding to the event loop in between. Serializing a full block or its
-   * receipts would otherwise recover them all at once, and freeze the web page.
+   * Recovers and caches all transaction senders, yielding to the event loop between batches. Call before serializing a
+   * full block or its receipts: recovering every sender in one go would freeze the web page.
    */
   recoverSenders(): Promise<void> {
     this.recovery ??= this.recoverInBatches();

@@ -9,8 +9,9 @@ const MAX_BACKGROUND_MILLIS = 120_000;
 const MAX_IN_BACKGROUND = 256;
 
 /**
- * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request that the rate limit delays
- * too long times out, but its work continues in the background, so that a retry makes progress.
+ * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request times out if the provider's
+ * rate limit causes a long delay. The request's fetches continue in the background, so the wallet's retry can reuse the
+ * results.
  */
 export class WaitingRequests {
   private readonly waits = new Set<{ readonly since: number; readonly end: () => void }>();
@@ -19,7 +20,7 @@ export class WaitingRequests {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Resolves with true when `work` settles, or with false if the RPC provider's rate limit delays it too long. */
+  /** Resolves with true when `work` settles, or with false if the RPC provider's rate limit delays `work` too long. */
   awaitInTime(work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve) => {
       const wait = { since: this.clock.now(), end: (): void => resolve(false) };
@@ -33,8 +34,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. Called only while calls
-   * are delayed by its rate limit.
+   * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. The rate limiter runs this
+   * check only while delaying calls to the provider.
    */
   expire(): void {
     for (const wait of this.waits) {
@@ -48,8 +49,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Returns whether to cancel the fetches that continue in the background for timed-out JSON-RPC requests: true if
-   * there are too many, or the wallet has stopped retrying those requests.
+   * Returns whether to cancel the background fetches of timed-out JSON-RPC requests. True if too many such requests are
+   * still running, or if the wallet has stopped retrying.
    */
   shouldCancelBackgroundWork(): boolean {
     const isAbandoned = this.waits.size === 0 && this.clock.now() - this.lastLeftAt > MAX_BACKGROUND_MILLIS;

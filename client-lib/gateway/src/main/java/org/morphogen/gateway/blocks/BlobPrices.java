@@ -15,13 +15,13 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.server.ethereum.HeaderFields;
 
 /**
- * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892), which is not in
- * the header. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every schedule
- * that Ethereum has used is a candidate.
+ * Computes a block's blob base fee from its excessBlobGas and the blob schedule (EIP-4844, EIP-7892). Headers do not
+ * contain the schedule. On mainnet, Sepolia and Hoodi the block's fork determines the schedule. On other chains, every
+ * schedule that Ethereum has used is a candidate.
  *
- * @param stated the current blob schedule, if both PIR servers report the same one
- * @param trustsParties whether to accept that schedule even if it matches no known fork. True if the user has no light
- *     client or own node, and so trusts the PIR servers anyway
+ * @param stated supplies the current blob schedule, if both PIR servers report the same schedule
+ * @param trustsParties whether to accept a reported schedule that matches no known fork. True if the user runs neither
+ *     a light client nor a node, and so already trusts the PIR servers for chain data
  */
 public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> stated, boolean trustsParties) {
     static final long GAS_PER_BLOB = 1 << 17;
@@ -40,25 +40,25 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
             11_155_111L, new ForkTimes(1_760_427_360, 1_761_017_184, 1_761_607_008),
             560_048L, new ForkTimes(1_761_677_592, 1_762_365_720, 1_762_955_544));
 
-    /** Cap on excessBlobGas, far above any affordable fee, so that EIP-4844's fake_exponential ends quickly. */
+    /** Caps excessBlobGas so that EIP-4844's fake_exponential ends quickly. Nobody could pay the fee at this cap. */
     private static final BigInteger MAX_EXCESS = BigInteger.TWO.pow(33);
 
     /** Activation times, in Unix seconds, of the forks that changed blob pricing without adding a header field. */
     private record ForkTimes(long osaka, long bpo1, long bpo2) {}
 
-    /** Uses only the blob schedules of known forks, ignoring any that the PIR servers report. */
+    /** Uses only the blob schedules of known forks, and ignores the schedule that the PIR servers report. */
     BlobPrices(long chainId) {
         this(chainId, Optional::empty, false);
     }
 
-    /** Returns the block's blob base fee; empty if the block's fork is uncertain and affects the fee. */
+    /** Returns the block's blob base fee; empty if the chain's possible blob schedules give different fees. */
     Optional<BigInteger> of(BlockHeader header) {
         return of(header, List.of());
     }
 
     /**
-     * Returns the next block's blob base fee, assuming that no fork activates; empty if the current fork is uncertain
-     * and affects the fee.
+     * Returns the next block's blob base fee, assuming that no fork activates; empty if the chain's possible blob
+     * schedules give different fees.
      */
     Optional<BigInteger> after(BlockHeader header) {
         return has(header, "excessBlobGas")
@@ -79,8 +79,9 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * The blob reserve price (EIP-7918) applies from Osaka on. Prague and Osaka headers have the same fields, so on a
-     * chain with unknown fork times Osaka is assumed, as it is for eth_call.
+     * Computes the next block's excessBlobGas, applying the blob reserve price (EIP-7918) from Osaka on. Prague and
+     * Osaka headers have the same fields. If the chain's fork times are unknown, such a header counts as Osaka, both
+     * here and in eth_call.
      */
     private BigInteger nextExcess(BlockHeader header, BlobSchedule schedule) {
         BigInteger excess = HeaderJson.number(header, "excessBlobGas").orElseThrow();
@@ -105,8 +106,9 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the block's blob base fee. If its fork is uncertain, the fees that an RPC provider reported select among
-     * the possible ones. Returns no fee unless exactly one matches; after an unknown fork, none may.
+     * Returns the block's blob base fee. Computes a candidate fee for each possible blob schedule, and keeps the
+     * candidates that match every fee reported by the RPC provider. Returns no fee unless exactly one candidate
+     * remains. An unknown fork can leave no candidate.
      */
     Optional<BigInteger> of(BlockHeader header, List<JsonNode> sent) {
         List<BigInteger> matching = candidatePrices(header).stream()
@@ -116,14 +118,17 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Parses the blob base fee that an RPC provider reported for the next block; empty if it is malformed or above
-     * {@link #maxNext}.
+     * Parses the blob base fee that an RPC provider reported for the next block; empty if the fee is malformed, or more
+     * than twice the blob base fee of {@code header}.
      */
     Optional<BigInteger> next(BlockHeader header, JsonNode sent) {
         return statedPrice(sent).filter(price -> price.compareTo(maxNext(header)) <= 0);
     }
 
-    /** Returns an upper bound on upcoming blob base fees: twice this block's, which allows for a few full blocks. */
+    /**
+     * Returns a cap on upcoming blob base fees: twice the blob base fee of {@code header}. The fee needs several full
+     * blocks to double.
+     */
     BigInteger maxNext(BlockHeader header) {
         return candidatePrices(header).stream()
                 .reduce(BigInteger.ZERO, BigInteger::max)
@@ -141,8 +146,8 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the blob schedules that may apply to a block, out of those of known forks and the one that the PIR
-     * servers report.
+     * Returns the blob schedules that may apply to a block. Considers the schedules of known forks and the schedule
+     * that the PIR servers report.
      */
     private List<BlobSchedule> schedules(BlockHeader header) {
         List<BlobSchedule> known = knownSchedules(header);
@@ -164,8 +169,8 @@ public record BlobPrices(long chainId, Supplier<Optional<StatedChain.Blobs>> sta
     }
 
     /**
-     * Returns the built-in blob schedules that may apply to a block. In inferring the fork, the header's set of fields
-     * takes precedence over its timestamp, because devnets reuse mainnet's chain id with other fork times.
+     * Returns the built-in blob schedules that may apply to a block. If the header's fields and timestamp suggest
+     * different forks, the fields decide: devnets reuse mainnet's chain id but not mainnet's fork times.
      */
     private List<BlobSchedule> knownSchedules(BlockHeader header) {
         ForkTimes forks = FORK_TIMES.get(chainId);

@@ -11,9 +11,9 @@ import org.morphogen.gateway.cache.Recent;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Caches blocks from the upstream RPC provider, in aligned ranges of 64. Only whole ranges are evicted, since
- * refetching part of one would reveal which part the user wants. Recent ranges are never evicted: refetching one when a
- * transaction is found in it would show the provider when the user's transaction was mined. Thread-safe.
+ * Caches blocks from the upstream RPC provider, in aligned ranges of 64. The cache evicts only whole ranges, because a
+ * partial refetch would show the provider which blocks the user wants. The cache never evicts recent ranges, because a
+ * refetch for the user's receipt would show the provider when the user's transaction was mined. Thread-safe.
  */
 final class BlockCache {
     /** Estimates memory use: a mainnet block with its receipts takes about gasUsed / GAS_PER_BYTE bytes. */
@@ -32,8 +32,8 @@ final class BlockCache {
     private final LongPredicate isRecent;
 
     /**
-     * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache is
-     *     sized to hold them all, even if they are unaligned and the chain head advances
+     * @param searchBlocks maximum number of consecutive blocks in a search for a transaction or logs. The cache has
+     *     room for one such search, plus two 64-block ranges for misalignment and new blocks
      */
     BlockCache(int searchBlocks, LongPredicate isRecent) {
         this.maxOldRanges = Math.ceilDiv(searchBlocks, BlockRange.ALIGNED) + 2;

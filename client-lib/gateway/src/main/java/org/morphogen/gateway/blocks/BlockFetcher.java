@@ -9,9 +9,9 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 
 /**
- * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. Failed fetches
- * of recent receipts are retried by a timer. If the wallet's receipt polling drove the retries, they would stop once
- * its transaction is found, and so reveal the block. Thread-safe.
+ * Fetches either block bodies or receipts from the upstream RPC provider, with backoff after failures. A timer retries
+ * failed fetches of recent receipts. Retries driven by the wallet's polling would stop once the wallet had its receipt,
+ * and so show the provider which block holds the user's transaction. Thread-safe.
  */
 final class BlockFetcher<T> {
     /**
@@ -21,7 +21,10 @@ final class BlockFetcher<T> {
     private static final int MAX_ATTEMPTS = 7;
 
     private static final long MAX_DELAY_MILLIS = 60_000;
-    /** A timer normally retries failed fetches. Once it is this late, a JSON-RPC request may trigger the retry. */
+    /**
+     * A timer normally retries failed fetches. If a retry is overdue by this long, a JSON-RPC request may fetch the
+     * block instead.
+     */
     private static final long OVERDUE_MILLIS = 30_000;
 
     private static final long PERMANENT_FAILURE_BACKOFF_MILLIS = 600_000;
@@ -100,7 +103,7 @@ final class BlockFetcher<T> {
         return attemptsBefore == 0 ? 0 : Math.min(1000L << Math.min(attemptsBefore, MAX_ATTEMPTS), MAX_DELAY_MILLIS);
     }
 
-    /** Retries the failed fetches of recent blocks whose backoff has expired. */
+    /** Retries each failed fetch of a recent block, if the backoff for that fetch has expired. */
     void retry(boolean isFollowing) throws InterruptedException {
         List<Failure> due = failures.all().stream()
                 .filter(one -> isRetriedByTimer(one) && one.dueAt() <= upstream.now())

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * An inclusive range of block numbers. Older blocks are fetched only in whole aligned ranges of {@value #ALIGNED}, so
- * that the upstream RPC provider cannot tell which block the user wants.
+ * An inclusive range of block numbers. Except near the chain head, blocks are fetched from the RPC provider in aligned
+ * ranges of {@value #ALIGNED}. The provider then cannot tell which block of a range the user wants.
  */
 public record BlockRange(long first, long last) {
     public static final int ALIGNED = 64;

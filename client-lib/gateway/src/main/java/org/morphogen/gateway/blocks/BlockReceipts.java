@@ -45,8 +45,8 @@ public final class BlockReceipts {
     }
 
     /**
-     * Collects the blobGasPrice of blob transactions' receipts only: some execution clients report a blobGasPrice of 0
-     * for the other types.
+     * Collects blobGasPrice from the receipts of blob transactions. Skips all other receipts, where some execution
+     * clients report a blobGasPrice of 0.
      */
     private static List<JsonNode> statedPrices(VerifiedBlock block, JsonNode sent) {
         return IntStream.range(0, block.transactions().size())

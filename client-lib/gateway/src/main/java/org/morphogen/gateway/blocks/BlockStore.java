@@ -12,13 +12,13 @@ import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.trie.AccountLeaf;
 
 /**
- * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. To hide which block the user wants,
- * all but the newest few are fetched in whole aligned ranges of 64. Thread-safe.
+ * Fetches, verifies and caches blocks and receipts from the upstream RPC provider. Except near the chain head, blocks
+ * are fetched in aligned ranges of 64, so the provider cannot tell which block of a range the user wants. Thread-safe.
  */
 public final class BlockStore {
     /**
-     * This many of the newest blocks may be fetched one by one, since every wallet wants them. Older ones are fetched
-     * in ranges of 64, to hide from the RPC provider which one the user wants.
+     * Number of blocks at the chain head that may be fetched individually, since every wallet wants those blocks. All
+     * earlier blocks are fetched in ranges of 64, so the RPC provider cannot tell which block the user wants.
      */
     private static final int SINGLY_FETCHED_BLOCKS = 4;
 
@@ -28,8 +28,8 @@ public final class BlockStore {
     private final BlockFetcher<VerifiedBlock> bodies;
     private final BlockFetcher<BlockReceipts> receipts;
     /**
-     * Transaction hashes by block hash. Entries outlive the cached blocks, so searching them for a transaction again
-     * needs no download.
+     * Transaction hashes by block hash. Entries outlive the cached blocks, so a repeated transaction search needs no
+     * download.
      */
     private final Recent<Bytes32, Index> indexes;
 
@@ -69,7 +69,7 @@ public final class BlockStore {
     }
 
     /**
-     * Fetches just this block, not the 64-block range that would hide it from the RPC provider. Only for blocks that
+     * Fetches one block without decoy blocks, so the RPC provider sees which block is wanted. Use only for blocks that
      * reveal nothing about the user, such as {@code latest}.
      */
     public VerifiedBlock single(BlockHeader header) throws InterruptedException {
@@ -77,7 +77,7 @@ public final class BlockStore {
     }
 
     /**
-     * Fetches just this block and its receipts, not the 64-block range that would hide it from the RPC provider. Only
+     * Fetches one block and its receipts without decoy blocks, so the RPC provider sees which block is wanted. Use only
      * for blocks that reveal nothing about the user, such as {@code latest}.
      */
     public BlockReceipts singleWithReceipts(BlockHeader header) throws InterruptedException {
@@ -103,8 +103,8 @@ public final class BlockStore {
     }
 
     /**
-     * Retries failed fetches of recent blocks' receipts. Call it periodically. The number of attempts is limited,
-     * unless {@code isFollowing} says that every new block is being prefetched.
+     * Retries failed fetches of recent blocks' receipts. Call periodically. Set {@code isFollowing} while the wallet
+     * prefetches every new block: the flag lifts the limit on attempts per block.
      */
     public void retry(BlockInfo newest, boolean isFollowing) throws InterruptedException {
         upstream.setNewest(newest);
@@ -121,9 +121,8 @@ public final class BlockStore {
     }
 
     /**
-     * Returns the blocks in which to search for a transaction, even if their receipts are pruned. Receipts of recent
-     * blocks are prefetched too: fetching them only on a match would show the RPC provider when the transaction was
-     * found.
+     * Returns the blocks in which to search for a transaction. For recent blocks, also prefetches any unpruned
+     * receipts. Fetching receipts only after a match would show the RPC provider when the user's transaction was found.
      */
     public List<VerifiedBlock> blocksToSearch(BlockInfo newest, BlockRange wanted) throws InterruptedException {
         upstream.setNewest(newest);
@@ -139,10 +138,10 @@ public final class BlockStore {
     }
 
     /**
-     * Fetches the wanted blocks and, unless they are the newest few, the rest of their 64-block range as decoys. A
-     * transient failure of any block fails the whole range: if only failures of the wanted block caused a retry, the
-     * RPC provider could identify it by withholding blocks. A permanent failure causes no retry, so it affects only its
-     * own block.
+     * Fetches the wanted blocks. Except near the chain head, also fetches the rest of the aligned 64-block range as
+     * decoys. A transient failure of any block fails the whole range. If failed decoys were ignored, the RPC provider
+     * could identify a wanted block by withholding blocks and watching for a retry. A permanent failure causes no
+     * retry, and so fails only the affected block.
      */
     private <T> List<Outcome<T>> outcomes(BlockInfo newest, BlockRange wanted, BlockFetcher<T> fetcher)
             throws InterruptedException {
@@ -161,8 +160,8 @@ public final class BlockStore {
     }
 
     /**
-     * Fails early if the RPC provider has pruned this range. Execution clients prune oldest first, so probing both ends
-     * of the range is enough.
+     * Fails early if the RPC provider has pruned this range. Execution clients prune contiguous history, so the range
+     * counts as pruned if its first and last non-empty blocks are pruned.
      */
     private <T> void requireUnpruned(List<BlockHeader> range, BlockFetcher<T> fetcher) throws InterruptedException {
         List<BlockHeader> nonEmpty = range.stream()
@@ -190,8 +189,8 @@ public final class BlockStore {
     }
 
     /**
-     * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in {@code range}.
-     * They must lie within one aligned 64-block range, the unit in which blocks are fetched.
+     * Searches the RPC provider's blocks in {@code range}, and returns the block that contains the transaction.
+     * {@code range} must lie within one aligned 64-block range, the unit in which blocks are fetched.
      */
     public Optional<BlockInfo> find(BlockInfo newest, BlockRange range, Bytes32 transaction)
             throws InterruptedException {
@@ -206,8 +205,8 @@ public final class BlockStore {
     }
 
     /**
-     * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
-     * RPC provider. Makes no network request.
+     * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+     * transaction. Makes no network request.
      */
     public List<BlockInfo> findCached(Bytes32 transaction) {
         return blocksWith(transaction, indexes.all().stream()).toList();

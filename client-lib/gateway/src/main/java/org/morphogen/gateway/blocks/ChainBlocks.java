@@ -10,31 +10,28 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Routes block fetches: recent blocks come from the two PIR servers (parties), older ones from the upstream RPC
- * provider. If neither party serves blocks, all come from the upstream. Routing depends only on block numbers, not on
- * what the user looks for in the blocks. Thread-safe.
+ * provider. If neither PIR server offers blocks, the provider supplies every block. Routing depends only on block
+ * numbers, not on what the user looks for in the blocks. Thread-safe.
  */
 public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<BlockStore> upstream) {
     public boolean areFromParties() {
         return parties.areServed();
     }
 
-    /** Returns whether this block and all newer ones are fetched from the PIR servers rather than the RPC provider. */
+    /** Returns whether the PIR servers, not the RPC provider, supply the blocks from {@code number} onwards. */
     public boolean isFromParties(BlockInfo latest, long number) {
         return areFromParties() && parties.isInReach(latest, number);
     }
 
     /**
-     * Returns whether this block and all newer ones are prefetched ("followed") from the PIR servers, so that using
-     * them causes no extra traffic.
+     * Returns whether the blocks from {@code number} onwards are prefetched from the PIR servers. Reading a prefetched
+     * block causes no extra traffic.
      */
     public boolean isFollowed(BlockInfo latest, long number) {
         return areFromParties() && Math.max(0, number) >= parties.followedFrom(latest);
     }
 
-    /**
-     * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the
-     * PIR servers.
-     */
+    /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
     public long firstOfSuffix(BlockInfo latest) {
         return parties.firstOfSuffix(latest);
     }
@@ -103,18 +100,17 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns the chain suffix, oldest first: all recent blocks that the wallet may download from the PIR servers. A
-     * search for a block or transaction hash always fetches all of them, so that the traffic does not reveal where the
-     * match is.
+     * Returns all recent blocks that the wallet may download from the PIR servers, oldest first. A search by block or
+     * transaction hash fetches this whole range, so the servers cannot tell which block matched.
      */
     public List<BlockReceipts> suffix(BlockInfo latest) throws InterruptedException {
         return parties.get(latest, new BlockRange(firstOfSuffix(latest), latest.number()));
     }
 
     /**
-     * Returns the blocks in which to search for a transaction that the user sent: from the PIR servers if they still
-     * store them, else from the RPC provider. {@code wanted} must lie within one aligned 64-block range, the unit in
-     * which blocks are fetched.
+     * Returns the blocks in which to search for a transaction that the user sent. The RPC provider supplies the blocks
+     * only if the PIR servers cannot. {@code wanted} must lie within one aligned 64-block range, the unit in which
+     * blocks are fetched.
      */
     public List<VerifiedBlock> blocksSinceSent(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         if (tryFetchOlderHeaders(latest, wanted.first())) {
@@ -126,8 +122,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns the receipts of block {@code number}, in which the user's transaction was found. They come from the same
-     * source (PIR servers or RPC provider) that supplied the {@code searched} blocks.
+     * Returns the receipts of block {@code number}, after a search of the range {@code searched} found the user's
+     * transaction in that block. Uses the same source as the search: the PIR servers or the RPC provider.
      */
     public BlockReceipts receiptsSinceSent(BlockInfo latest, BlockRange searched, long number)
             throws InterruptedException {
@@ -141,8 +137,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns a canonical header for the search for a transaction that the user sent. Only that search may fetch
-     * headers more than 256 blocks old from the PIR servers.
+     * Returns the canonical header of block {@code number}. Use only to search for a transaction that the user sent: no
+     * other operation may ask the PIR servers for headers more than 256 blocks old.
      */
     public BlockHeader headerSinceSent(BlockInfo latest, long number) throws InterruptedException {
         var _ = tryFetchOlderHeaders(latest, number);
@@ -150,8 +146,9 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns whether the PIR servers must supply this block from their older history, beyond the recent blocks that
-     * the wallet caches. If so, first fetches the headers back to the start of its 64-block range.
+     * Returns whether block {@code number} is too old for the wallet's cache of recent blocks, but may still be
+     * downloaded from the PIR servers. If so, also fetches the headers back to the start of that block's aligned
+     * 64-block range.
      */
     private boolean tryFetchOlderHeaders(BlockInfo latest, long number) {
         long first = BlockRange.around(number, number).first();
@@ -166,8 +163,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns the block that contains the transaction, searching the upstream RPC provider's blocks in {@code range}.
-     * They must lie within one aligned 64-block range, the unit in which blocks are fetched.
+     * Searches the RPC provider's blocks in {@code range}, and returns the block that contains the transaction.
+     * {@code range} must lie within one aligned 64-block range, the unit in which blocks are fetched.
      */
     public Optional<BlockInfo> find(BlockInfo latest, BlockRange range, Bytes32 transaction)
             throws InterruptedException {
@@ -175,8 +172,8 @@ public record ChainBlocks(HeaderChain chain, PartyBlocks parties, Optional<Block
     }
 
     /**
-     * Returns the blocks, canonical or not, that contain the transaction, among those already fetched from the upstream
-     * RPC provider. Makes no network request.
+     * Searches the blocks already fetched from the RPC provider, canonical or not. Returns the blocks that contain the
+     * transaction. Makes no network request.
      */
     public List<BlockInfo> findCached(Bytes32 transaction) {
         return upstream.map(store -> store.findCached(transaction)).orElse(List.of());

@@ -21,20 +21,20 @@ public final class HeaderChain {
 
     private static final int MAX_NUMBERS = 1 << 16;
     /**
-     * Maximum number of cached skip pointers (from a block's hash to the hash 64 blocks earlier). They span a year and
-     * a half of mainnet.
+     * Maximum number of cached skip pointers (from a block's hash to the hash 64 blocks earlier). Enough for a year and
+     * a half of mainnet blocks.
      */
     private static final int MAX_SKIPS = 1 << 16;
     /**
-     * Blocks up to this far behind the head are verified by following parent hashes from the head. For older ones, the
-     * user's light client or own node is asked for a nearby block hash (an anchor) to start from.
+     * Blocks up to this far behind the head are verified by following parent hashes from the head. For an older block,
+     * the walk starts at a nearby block hash (an anchor) from the user's light client or node.
      */
     private static final int MAX_UNANCHORED_DEPTH = 4 * BlockRange.ALIGNED;
 
     private final Recent<Bytes32, BlockHeader> headers = new Recent<>(MAX_HEADERS);
     /**
-     * Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier, so that following parent hashes
-     * again is faster.
+     * Skip pointers: maps the hash of every 64th block to the hash 64 blocks earlier. A repeated walk back through the
+     * chain can then jump 64 blocks at a time.
      */
     private final Recent<Bytes32, Bytes32> skips = new Recent<>(MAX_SKIPS);
 
@@ -59,7 +59,8 @@ public final class HeaderChain {
 
     /**
      * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC
-     *     requests get only prefetched headers and blocks, since a fetch on demand would reveal activity
+     *     requests get only prefetched headers and blocks, since a fetch on demand would show the PIR servers that the
+     *     user is active
      */
     public HeaderChain(
             Optional<PartyHistory> parties, Optional<Upstream> upstream, Anchors anchors, boolean hasCoverTraffic) {
@@ -71,7 +72,7 @@ public final class HeaderChain {
 
     /**
      * Returns whether the wallet hides user activity behind constant-rate traffic. If so, JSON-RPC requests get only
-     * prefetched headers and blocks, since a fetch on demand would reveal activity.
+     * prefetched headers and blocks, since a fetch on demand would show the PIR servers that the user is active.
      */
     public boolean hasCoverTraffic() {
         return hasCoverTraffic;
@@ -93,10 +94,7 @@ public final class HeaderChain {
                 .flatMap(Optional::stream);
     }
 
-    /**
-     * Returns whether cached headers prove that the second block is either {@code later} itself or one of its
-     * ancestors.
-     */
+    /** Returns whether cached headers prove that block {@code later} equals or descends from the other block. */
     public boolean descendsFrom(BlockInfo later, BlockInfo earlier) {
         return cachedAncestry(later.hash())
                 .takeWhile(header -> header.block().number() >= earlier.number())
@@ -104,9 +102,9 @@ public final class HeaderChain {
     }
 
     /**
-     * Returns the number of the block with this hash, canonical or not. Fetches headers backwards in 64-block ranges
-     * until the hash or block {@code oldest} is reached, since asking by hash would reveal the block to the RPC
-     * provider.
+     * Returns the number of the block with this hash, canonical or not. A request by hash would show the RPC provider
+     * which block the user wants. The search therefore fetches headers backwards, 64 at a time, and stops at a match or
+     * at block {@code oldest}.
      */
     public Optional<Long> search(BlockInfo newest, Bytes32 hash, long oldest) throws InterruptedException {
         Link at = new Link(newest.number(), newest.hash());
@@ -149,8 +147,9 @@ public final class HeaderChain {
     }
 
     /**
-     * Returns whether a block can be verified: it is at most {@code maxBlocks} behind the head, or the user's light
-     * client or own node supplies a trusted hash within 64 blocks after it.
+     * Returns whether block {@code number} can be verified through parent hashes. The block must be at most
+     * {@code maxBlocks} behind the head, unless the user's light client or node supplies the hash of a nearby
+     * descendant.
      */
     public boolean reaches(BlockInfo newest, long number, long maxBlocks) throws InterruptedException {
         return newest.number() - number <= maxBlocks || anchor(newest, number).isPresent();
@@ -161,7 +160,7 @@ public final class HeaderChain {
         return headers(newest, new BlockRange(number, number)).getFirst();
     }
 
-    /** Returns the headers of a range on the chain that ends in {@code newest}, oldest first. */
+    /** Returns the headers in {@code range}, oldest first, taking {@code newest} as the chain head. */
     public List<BlockHeader> headers(BlockInfo newest, BlockRange range) throws InterruptedException {
         List<BlockHeader> found = new ArrayList<>();
         Link at = new Link(newest.number(), newest.hash());
@@ -194,7 +193,10 @@ public final class HeaderChain {
         return found.reversed();
     }
 
-    /** Fetches the uncached headers back to block {@code first} from the PIR servers, as far as they have them. */
+    /**
+     * Fetches the uncached headers back to block {@code first} from the PIR servers. Stops at the first header that the
+     * servers lack.
+     */
     synchronized void fetchFromParties(BlockInfo newest, long first) {
         Optional<BlockHeader> oldest = cachedAncestry(newest.hash())
                 .takeWhile(header -> header.block().number() >= first)
@@ -219,7 +221,7 @@ public final class HeaderChain {
 
     /**
      * Returns the error for an uncached block when the wallet sends constant-rate cover traffic. Fetching the block on
-     * demand would reveal the user activity that this traffic hides.
+     * demand would show the PIR servers that the user is active.
      */
     public static RpcError notCachedError(String what) {
         return RpcError.failed(
@@ -239,7 +241,7 @@ public final class HeaderChain {
             List<Long> numbers =
                     LongStream.rangeClosed(range.first(), range.last()).boxed().toList();
             Upstream.forAll(numbers, node::header).forEach(one -> one.ifPresent(this::add));
-            // Fall back to fetching by hash: the RPC provider may be on another fork and still know this block.
+            // An RPC provider on another fork returns a different block for this number, so fall back to the hash.
             header = known(link.hash()).isPresent() ? known(link.hash()) : node.header(link.hash());
             header.ifPresent(this::add);
         }

@@ -15,7 +15,7 @@ final class ListTrie {
     private static final int RADIX = 16;
     private static final byte[] NOTHING = Rlp.string(new byte[0]);
 
-    /** A trie entry, keyed by the RLP of its index in hex nibbles. No key is a prefix of another. */
+    /** A trie entry. The key is RLP(list index), written as hex nibbles. No key is a prefix of another. */
     @SuppressWarnings("ArrayRecordComponent") // Safe: equals() is never called on this record.
     private record Leaf(String key, byte[] value) {}
 

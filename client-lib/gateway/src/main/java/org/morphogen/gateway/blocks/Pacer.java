@@ -14,8 +14,9 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
  * An adaptive rate limiter and priority queue for calls to the upstream RPC provider. After a rate-limit error all
- * calls pause, then resume somewhat below the rate that the provider last accepted. Timing depends only on the
- * provider's responses and the blocks' age, never on a secret. Thread-safe.
+ * calls pause, then resume somewhat below the rate that the provider last accepted. Delays depend only on the
+ * provider's responses and the age of the requested blocks, so the provider learns no user secret from the delays.
+ * Thread-safe.
  */
 final class Pacer {
     private static final int MAX_CONCURRENT = 8;
@@ -25,12 +26,10 @@ final class Pacer {
     private static final long SECOND_MILLIS = 1000;
     private static final long MAX_OWN_PAUSE_MILLIS = 30_000;
     private static final long MAX_PAUSE_MILLIS = 120_000;
-    /**
-     * While backing off from the RPC provider's rate limit, wake up this often to time out delayed JSON-RPC requests.
-     */
+    /** Interval between checks for timed-out JSON-RPC requests during a backoff from the RPC provider's rate limit. */
     private static final long MAX_SLEEP_MILLIS = 500;
 
-    /** Cap on the gap between RPC calls after the first rate-limit error, so that a one-off error slows them little. */
+    /** Maximum gap between RPC calls after the first rate-limit error. Limits the slowdown from a one-off error. */
     private static final double MAX_FIRST_GAP_MILLIS = 100;
 
     private static final double MAX_GAP_MILLIS = 4000;
@@ -42,7 +41,7 @@ final class Pacer {
     enum Rank {
         /** RPC calls for fee data and for blocks near the chain head. */
         URGENT,
-        /** RPC calls for recent blocks: the last 64, extended back to a multiple of 64. */
+        /** RPC calls for recent blocks: from {@code head - 63}, rounded down to a multiple of 64, onwards. */
         RECENT,
         OLD
     }
@@ -106,7 +105,7 @@ final class Pacer {
         }
     }
 
-    /** Queues an RPC call. The caller must then pass the result to {@link #await}. */
+    /** Queues an RPC call. The caller must then pass the returned queue entry to {@link #await}. */
     Turn enqueue(Rank rank) {
         lock.lock();
         try {
@@ -157,8 +156,8 @@ final class Pacer {
 
     private void start(Turn turn) {
         if (mustSlow) {
-            // Estimate the provider's rate limit from the calls that it accepted just before its rate-limit error. Do
-            // so only now, after the backoff, when their responses have arrived.
+            // Estimate the provider's rate limit from the calls accepted in the second before the rate-limit error.
+            // Count after the backoff, so that the responses to those calls have arrived.
             long count = acceptedStarts.stream()
                     .filter(at -> at > refusedAt - SECOND_MILLIS)
                     .count();
@@ -175,8 +174,8 @@ final class Pacer {
     }
 
     /**
-     * Returns the minimum gap between RPC calls, in milliseconds. It decays over time, since the rate limiting may have
-     * been temporary, caused by another user of the provider.
+     * Returns the minimum gap between RPC calls, in milliseconds. The gap shrinks over time, because the RPC provider's
+     * rate limiting may be temporary, for example if another client caused the overload.
      */
     private double gap() {
         return gapMillis / Math.pow(2, (now() - gapSetAt) / GAP_HALF_LIFE_MILLIS);

@@ -24,24 +24,24 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Fetches, verifies and caches recent blocks and receipts from the two PIR servers (parties). While the wallet is in
- * use, every new block is prefetched ("followed"). Older blocks are fetched only as a chain suffix, the last N blocks,
- * where N does not depend on where a match is found. Failed fetches are retried by a timer, never by a JSON-RPC
- * request, so a server that corrupts a block cannot see who needs it. With constant-rate cover traffic, nothing is
- * fetched on demand. Thread-safe.
+ * use, every new block is prefetched ("followed"). A request for a block before the prefetched range downloads a whole
+ * range that ends at the chain head, so the servers cannot tell which block the user wants. Only a timer retries failed
+ * fetches. If JSON-RPC requests caused retries, a server could corrupt a block to learn who needs that block. If the
+ * wallet hides user activity behind constant-rate traffic, requests get only prefetched blocks. Thread-safe.
  */
 public final class PartyBlocks {
-    /** Minimum number of blocks to prefetch: as many as the gas price oracle samples, plus one. */
+    /** Minimum number of blocks to prefetch: one more than the gas price oracle samples for a fee suggestion. */
     private static final int MIN_FOLLOWED_BLOCKS = GasPriceOracle.BLOCKS + 1;
     /** Maximum number of recent blocks to fetch from the PIR servers and cache: about 100 MB of memory on mainnet. */
     static final int MAX_SUFFIX = 256;
     /**
-     * Initial number of recent blocks to cache: as many as one eth_getFilterChanges response covers. The cache grows if
-     * the user asks for older blocks.
+     * Initial number of recent blocks to cache: enough for one eth_getFilterChanges response. The cache grows if the
+     * user asks for blocks further back.
      */
     private static final int MIN_CACHED_BLOCKS = 128;
     /**
-     * Extra old blocks to keep cached, because the wallet's {@code latest} does not advance during PIR lookups, and so
-     * may lag the chain head.
+     * Number of blocks by which cache eviction is delayed. The wallet's {@code latest} block stays fixed during a PIR
+     * lookup, so requests may lag the chain head.
      */
     private static final int EVICTION_SLACK_BLOCKS = 8;
 
@@ -64,7 +64,7 @@ public final class PartyBlocks {
     private long first = Long.MAX_VALUE;
 
     private int retainedBlocks = MIN_CACHED_BLOCKS;
-    /** The number of the oldest block in the range that is currently prefetched ("followed"). */
+    /** The number of the oldest block that the background prefetch currently covers. */
     private long oldestFollowed = Long.MAX_VALUE;
     /** The earliest time at which the block prefetcher may retry after failing to fetch headers. */
     private OptionalLong headersDue = OptionalLong.empty();
@@ -105,9 +105,9 @@ public final class PartyBlocks {
     }
 
     /**
-     * Starts prefetching new blocks and retrying failed ones; the future completes when that is done. One thread calls
-     * this periodically while the wallet is in use. It never waits for a download: if prefetching fell behind, a
-     * JSON-RPC request would trigger the next one, and so reveal user activity to the PIR servers.
+     * Starts prefetching new blocks and retrying failed downloads. One thread must call this method periodically while
+     * the wallet is in use, without waiting for the returned future. Waiting could leave a new block for a JSON-RPC
+     * request to download, and that download would show the PIR servers that the user is active.
      */
     public CompletableFuture<Void> follow(BlockInfo latest) throws InterruptedException {
         if (headersDue.stream().anyMatch(due -> clock.nanos() - due < 0)) {
@@ -125,22 +125,22 @@ public final class PartyBlocks {
     }
 
     /**
-     * Resets the range of blocks to prefetch, because the wallet is idle. Blocks produced while it is idle are not
-     * backfilled.
+     * Resets the range of blocks to prefetch when the wallet goes idle. Prefetching later resumes near the chain head,
+     * without backfilling the gap.
      */
     public synchronized void stopFollowing() {
         first = Long.MAX_VALUE;
     }
 
-    /** Returns the number of the oldest block that is prefetched ("followed"), whether or not the user needs it. */
+    /** Returns the number of the oldest block that the background prefetch covers. */
     synchronized long followedFrom(BlockInfo latest) {
         return chain.hasCoverTraffic() ? oldestFollowed : windowStart(latest);
     }
 
     /**
-     * Fixes the start of the range of prefetched blocks (the window) as of {@code latest}. Call it before relying on
-     * those blocks: a new head could otherwise shift the range, and reading a block left outside it would cause a
-     * download that reveals user activity to the PIR servers.
+     * Pins the start of the prefetched block range, taking {@code latest} as the chain head. Call before relying on
+     * prefetched blocks. Without the pin, a new head could push a block out of the range. Downloading that block on
+     * demand would show the PIR servers that the user is active.
      */
     public synchronized void anchorWindow(BlockInfo latest) {
         if (!chain.hasCoverTraffic()) {
@@ -159,10 +159,7 @@ public final class PartyBlocks {
         return oldestFollowed;
     }
 
-    /**
-     * Returns the oldest block number of the chain suffix: the last N blocks, which the wallet may download from the
-     * PIR servers.
-     */
+    /** Returns the first block number of the recent range that the wallet may download from the PIR servers. */
     synchronized long firstOfSuffix(BlockInfo latest) {
         return Math.max(chain.hasCoverTraffic() ? oldestFollowed : 0, latest.number() - reach + 1);
     }
@@ -185,7 +182,10 @@ public final class PartyBlocks {
         return (!chain.hasCoverTraffic() && latest.number() - number < reach) || number >= followedFrom(latest);
     }
 
-    /** Returns the wanted blocks with their receipts, oldest first. {@link #isInReach} must be true for all of them. */
+    /**
+     * Returns the wanted blocks with their receipts, oldest first. Each block must be prefetched, or recent enough to
+     * download from the PIR servers on demand.
+     */
     List<BlockReceipts> get(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, wanted);
         if (!chain.hasCoverTraffic()) {
@@ -201,8 +201,8 @@ public final class PartyBlocks {
     }
 
     /**
-     * Extends the range of prefetched blocks back to block {@code number}, rounding up to 64, 128 or 256 blocks to hide
-     * which one is wanted. Returns the range's first block number.
+     * Extends the range of prefetched blocks back to block {@code number}. Rounds the range's length up to 64, 128 or
+     * 256, so the PIR servers cannot tell which block the user wants. Returns the range's first block number.
      */
     private synchronized long widenTo(BlockInfo latest, long number) {
         if (number < followedFrom(latest)) {
@@ -229,8 +229,8 @@ public final class PartyBlocks {
     }
 
     /**
-     * Starts fetching the blocks that were never attempted and, if {@code retries} is set, those due for a retry. Uses
-     * its own thread, so that no caller can interrupt the fetch.
+     * Starts fetching the blocks not yet requested. If {@code retries} is set, also repeats failed fetches that are due
+     * for a retry. Uses its own thread, so that no caller can interrupt the fetch.
      */
     private synchronized CompletableFuture<Void> startFetches(List<BlockHeader> headers, boolean retries) {
         long now = clock.nanos();
@@ -290,8 +290,8 @@ public final class PartyBlocks {
     }
 
     /**
-     * Fetches blocks older than the cached recent ones, to find a transaction that was pending when the wallet went
-     * idle. The PIR servers learn the aligned 64-block range that contains {@code wanted}.
+     * Fetches blocks that are too old for the cache of recent blocks. Used to find a transaction that may have been
+     * mined while the wallet was idle. The PIR servers learn the aligned 64-block range that contains {@code wanted}.
      */
     List<BlockReceipts> getOlder(BlockInfo latest, BlockRange wanted) throws InterruptedException {
         List<BlockHeader> headers = chain.headers(latest, BlockRange.around(wanted.first(), latest.number()));

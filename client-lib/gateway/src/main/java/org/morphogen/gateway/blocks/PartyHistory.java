@@ -13,19 +13,20 @@ public interface PartyHistory {
     int MAX_BLOCKS = 8192;
 
     /**
-     * Returns the chain metadata that the PIR servers last reported, such as the finalized block; blank until they are
-     * connected. Makes no network request.
+     * Returns the chain metadata that the PIR servers last reported, such as the finalized block. The metadata is empty
+     * until the wallet connects to the servers. Makes no network request.
      */
     StatedChain chain();
 
     /**
-     * Fetches up to {@code count} ancestor headers of {@code child}, newest first, as far as the PIR servers have them.
+     * Fetches up to {@code count} ancestor headers of {@code child}, newest first. Stops at the first header that the
+     * PIR servers lack.
      */
     List<BlockHeader> ancestors(BlockHeader child, int count);
 
     /**
-     * Downloads each block with its receipts as RLP, trying one server after another until {@code tryAccept} returns
-     * true.
+     * Downloads each block with its receipts as RLP, and passes the RLP to {@code tryAccept}. If {@code tryAccept}
+     * returns false, asks the other PIR server for that block.
      */
     void fetchBlocks(List<BlockHeader> headers, BiPredicate<BlockHeader, byte[]> tryAccept);
 }

@@ -15,8 +15,9 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpReader;
 
 /**
- * A schema that converts a value between JSON-RPC and RLP. Responses are decoded from the hash-verified RLP, so no
- * unverified field reaches the wallet. Throws IllegalArgumentException or RlpException for malformed input.
+ * A schema that converts a value between JSON-RPC and RLP. The wallet receives JSON that is rebuilt from hash-verified
+ * RLP, so an RPC provider cannot slip in unverified fields. Throws IllegalArgumentException or RlpException for
+ * malformed input.
  */
 sealed interface RlpShape {
     byte[] encode(JsonNode value);

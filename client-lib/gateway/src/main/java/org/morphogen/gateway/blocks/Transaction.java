@@ -189,8 +189,8 @@ public final class Transaction {
     }
 
     /**
-     * Recovers the sender. For an invalid signature, as of a devnet's impersonated accounts, returns the zero address
-     * like geth.
+     * Recovers the sender. Like geth, returns the zero address if the signature is invalid. Impersonated accounts on
+     * devnets produce such signatures.
      */
     private String senderOrZeroAddress() {
         try {

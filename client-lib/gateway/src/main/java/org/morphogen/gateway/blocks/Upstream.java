@@ -38,8 +38,8 @@ public final class Upstream {
 
     private static final int MAX_HEADERS = 8 * BlockRange.ALIGNED;
     /**
-     * Upper bound on the size of a block's receipts as JSON, per gas used. An empty log costs 379 gas and takes about
-     * 365 bytes, and a fifth of the gas may be refunded (EIP-3529).
+     * Upper bound on the size of a block's receipts as JSON, per gas used. The worst case is a block of empty logs.
+     * Each log takes about 365 bytes and costs 379 gas, or about 303 gas after the maximum refund (EIP-3529).
      */
     private static final double RECEIPT_BYTES_PER_GAS = 1.5;
 
@@ -54,7 +54,10 @@ public final class Upstream {
 
     private final SharedFetches<String, Optional<BlockHeader>> fetchingHeaders = new SharedFetches<>();
 
-    /** A JSON-RPC endpoint. Calls throw MorphogenException, with details under the keys in {@link UpstreamFailure}. */
+    /**
+     * A JSON-RPC endpoint. A failed call throws a MorphogenException with a map of details, such as the HTTP status.
+     * {@link UpstreamFailure} defines the map's keys.
+     */
     public interface Node {
         JsonNode call(String method, Object... parameters);
 
@@ -62,7 +65,7 @@ public final class Upstream {
          * Makes a JSON-RPC call and applies {@code reader} to the result. If the implementation limits memory use, the
          * response counts against that limit until {@code reader} returns.
          *
-         * @param expectedBytes maximum size of an honest response, if that may exceed the default limit; else 0
+         * @param expectedBytes raises the response size limit to this many bytes; 0 keeps the default size limit
          */
         default <T> T read(Function<JsonNode, T> reader, long expectedBytes, String method, Object... parameters) {
             return reader.apply(call(method, parameters));
@@ -103,16 +106,16 @@ public final class Upstream {
     }
 
     /**
-     * Records the chain head. Fetches of blocks near it get priority, and are retried if the RPC provider does not have
-     * the block yet.
+     * Records the chain head. A fetch of a block near the head gets priority, and is retried if the RPC provider does
+     * not have the block yet.
      */
     public void setNewest(BlockInfo block) {
         newest.set(block.number());
     }
 
     /**
-     * Returns whether a block is recent: it lies in the aligned 64-block range that contains {@code head - 63}, or in
-     * one of the next two.
+     * Returns whether a block is recent. Three consecutive aligned 64-block ranges count as recent, starting with the
+     * range that contains block {@code head - 63}.
      */
     boolean isRecent(long number) {
         long range = Math.floorDiv(number, BlockRange.ALIGNED);
@@ -153,8 +156,8 @@ public final class Upstream {
     }
 
     /**
-     * Makes a rate-limited call. {@code reader} runs before the concurrency slot is freed, which bounds the number of
-     * responses in memory.
+     * Makes a rate-limited call, and applies {@code reader} to the result. The call counts as running until
+     * {@code reader} returns, so the limit on concurrent calls also limits the number of responses in memory.
      */
     private <T> T read(Function<JsonNode, T> reader, Call call) throws InterruptedException {
         Pacer.Turn turn = pacer.enqueue(call.rank());
@@ -195,8 +198,8 @@ public final class Upstream {
             try {
                 return known.isPresent() ? known : read(HeaderJson::parse, call).map(one -> headers.add(number, one));
             } catch (RpcError e) {
-                // One pruned header must not fail the fetch of a whole block range. A caller that needs it refetches it
-                // by hash, and gets the error then.
+                // One pruned header must not fail the fetch of a whole block range. A caller that needs the pruned
+                // header asks again by hash, and gets the error from that second call.
                 if (UpstreamFailure.PRUNED.caused(e)) {
                     return Optional.empty();
                 }
@@ -297,8 +300,8 @@ public final class Upstream {
     }
 
     /**
-     * Makes a call and verifies its result; empty if that is null. With {@code retryIfNull}, first polls until the
-     * timeout.
+     * Makes a JSON-RPC call and verifies the result; empty if the result is null. With {@code retryIfNull}, polls until
+     * the result is not null or the timeout expires.
      */
     private <T> Optional<T> find(Function<JsonNode, T> verifier, Call call, boolean retryIfNull)
             throws InterruptedException {

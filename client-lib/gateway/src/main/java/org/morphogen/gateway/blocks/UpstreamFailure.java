@@ -30,8 +30,8 @@ public enum UpstreamFailure {
     /** Key in {@link MorphogenException#facts}: the Retry-After header, in milliseconds. */
     public static final String RETRY_AFTER = "retryAfterMillis";
     /**
-     * Key in {@link MorphogenException#facts}: the kind of failure, such as TIMEOUT, if there is no HTTP response to
-     * classify.
+     * Key in {@link MorphogenException#facts}: the name of a constant of this enum, such as TIMEOUT. Used for failures
+     * that have no HTTP status.
      */
     public static final String KIND = "kind";
     /** Key in {@link MorphogenException#facts}: present if the request has certainly not left this machine. */
@@ -84,8 +84,8 @@ public enum UpstreamFailure {
         } else if (status.equals("413")) {
             return TOO_LARGE;
         } else if (code.equals("-32005")) {
-            // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit, so assume size for
-            // eth_getLogs and rate for other methods.
+            // Code -32005, "limit exceeded" (EIP-1474), may mean a size limit or a rate limit. Assume a size limit for
+            // eth_getLogs, and a rate limit for other methods.
             return isSearch ? TOO_LARGE : RATE_LIMIT;
         } else if (code.matches("-32601|-32004|4200")
                 || METHOD_WORDS.matcher(words).find()) {
@@ -100,16 +100,16 @@ public enum UpstreamFailure {
     }
 
     /**
-     * Builds the JSON-RPC error for the wallet: the description {@code what}, followed by the advice for this kind of
-     * failure.
+     * Builds the JSON-RPC error for the wallet. The message says {@code what} went wrong at the RPC provider, and then
+     * advises the user what to do.
      */
     public RpcError error(String what) {
         return RpcError.failed("--upstream: " + what + " " + advice);
     }
 
     /**
-     * Returns whether this kind of failure caused the error. Each kind ends its error messages with its own advice to
-     * the user, so no advice text may be a suffix of another.
+     * Returns whether this kind of failure caused the error. Checks whether the error message ends with this constant's
+     * advice text, so no constant's advice may be a suffix of another constant's advice.
      */
     public boolean caused(RpcError error) {
         return error.text().endsWith(advice);

@@ -13,11 +13,11 @@ import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Fee data from the upstream RPC provider, for blocks that the PIR servers do not serve. It cannot be verified, so it
- * is clamped to bounds derived from verified headers.
+ * Fee data from the upstream RPC provider, for blocks that the PIR servers do not serve. The provider's fees cannot be
+ * verified, and are therefore clamped to bounds derived from verified headers.
  */
 record UpstreamFees(Upstream upstream) {
-    /** Priority fees reported by the RPC provider are capped at the larger of this (5 gwei) and twice the base fee. */
+    /** The RPC provider's priority fees are capped at 5 gwei or twice the base fee, whichever is larger. */
     private static final BigInteger MIN_TIP_CAP = BigInteger.valueOf(5_000_000_000L);
 
     /** Answers eth_maxPriorityFeePerGas. */
@@ -26,8 +26,8 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Answers eth_gasPrice, with at least the base fee of {@code latest}. An RPC provider that is a block ahead may
-     * suggest less, and the local EVM would reject that price in eth_estimateGas.
+     * Answers eth_gasPrice. An RPC provider that is a block ahead may suggest a price below the base fee of
+     * {@code latest}. eth_estimateGas would reject such a price, so the result is at least that base fee.
      */
     BigInteger gasPrice(BlockHeader latest) throws InterruptedException {
         return number(upstream.call("eth_gasPrice"))
@@ -40,7 +40,10 @@ record UpstreamFees(Upstream upstream) {
         return number(upstream.call("eth_blobBaseFee")).min(blobPrices().maxNext(latest));
     }
 
-    /** Adds the RPC provider's {@code reward} and blob fields for these blocks to an eth_feeHistory result. */
+    /**
+     * Calls the RPC provider's eth_feeHistory, and adds the response's {@code reward} and blob fields to
+     * {@code history}.
+     */
     void complete(ObjectNode history, List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
         JsonNode sent = history(headers, percentiles);
         for (int i = 0; i < headers.size() && !percentiles.isEmpty(); i++) {
@@ -52,7 +55,10 @@ record UpstreamFees(Upstream upstream) {
         addBlobs(history, headers, sent);
     }
 
-    /** Calls eth_feeHistory. If the RPC provider does not have the last block yet, waits for it and retries once. */
+    /**
+     * Calls eth_feeHistory. If the RPC provider lacks the newest requested block, waits for that block and retries
+     * once.
+     */
     private JsonNode history(List<BlockHeader> headers, List<Double> percentiles) throws InterruptedException {
         BlockInfo last = headers.getLast().block();
         Object[] parameters = {Hex.of(headers.size()), Hex.of(last.number()), percentiles};
@@ -68,8 +74,8 @@ record UpstreamFees(Upstream upstream) {
     }
 
     /**
-     * Copies the blob fields of an eth_feeHistory response. Omits baseFeePerBlobGas if any fee contradicts its block's
-     * header.
+     * Copies the blob fields of the RPC provider's eth_feeHistory response into {@code history}. Omits
+     * baseFeePerBlobGas if any fee contradicts its block's header.
      */
     private void addBlobs(ObjectNode history, List<BlockHeader> headers, JsonNode sent) {
         if (!sent.hasNonNull("baseFeePerBlobGas")) {

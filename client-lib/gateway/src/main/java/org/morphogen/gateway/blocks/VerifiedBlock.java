@@ -26,8 +26,8 @@ public final class VerifiedBlock {
             Struct.of("index validatorIndex address amount", Map.of("address", Scalar.BYTES));
 
     /**
-     * Maximum number of items in an RLP list: more transactions than a gigagas block holds. Without it, a forged block
-     * with millions of tiny items could exhaust memory before its trie root is checked.
+     * Maximum number of items in an RLP list: more transactions than a gigagas block holds. Without this limit, a
+     * forged block with millions of tiny items could exhaust memory before its trie root is checked.
      */
     private static final int MAX_ITEMS = 1 << 17;
 

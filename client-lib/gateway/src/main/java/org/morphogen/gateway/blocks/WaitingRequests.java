@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request that the rate limit delays
- * too long times out, but its work continues in the background, so that a retry makes progress. Thread-safe.
+ * Tracks the wallet's JSON-RPC requests that wait for the upstream RPC provider. A request times out if the provider's
+ * rate limit causes a long delay. The request's fetches continue in the background, so the wallet's retry can reuse the
+ * results. Thread-safe.
  */
 public final class WaitingRequests {
     /**
@@ -50,14 +51,14 @@ public final class WaitingRequests {
     }
 
     /**
-     * Waits for the work that answers a JSON-RPC request, which {@code begin} starts or finds already running. The wait
-     * times out if the RPC provider's rate limit delays the work too long.
+     * Waits for the task that answers a JSON-RPC request. {@code begin} starts that task, or returns a task that is
+     * already running. The wait times out if the RPC provider's rate limit delays the task too long.
      */
     public <T> Outcome<T> await(Supplier<CompletableFuture<T>> begin) throws InterruptedException {
         CompletableFuture<T> work;
         CompletableFuture<Boolean> isInTime;
         Wait wait;
-        // Start the work and add it to `waits` atomically, so that a concurrent timeout check cannot miss it.
+        // Start and register the request atomically, so that a concurrent timeout check cannot miss the request.
         synchronized (this) {
             long since = millis.getAsLong();
             work = begin.get();
@@ -81,8 +82,8 @@ public final class WaitingRequests {
     }
 
     /**
-     * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. Called only while calls
-     * are delayed by its rate limit.
+     * Times out the wallet's JSON-RPC requests that have waited too long for the RPC provider. The rate limiter runs
+     * this check only while delaying calls to the provider.
      */
     synchronized void expire() {
         inBackground.removeIf(CompletableFuture::isDone);
@@ -95,8 +96,8 @@ public final class WaitingRequests {
     }
 
     /**
-     * Returns whether to cancel the fetches that continue in the background for timed-out JSON-RPC requests: true if
-     * there are too many, or the wallet has stopped retrying those requests.
+     * Returns whether to cancel the background fetches of timed-out JSON-RPC requests. True if too many such requests
+     * are still running, or if the wallet has stopped retrying.
      */
     synchronized boolean shouldCancelBackgroundWork() {
         return hasBackgroundWork()
