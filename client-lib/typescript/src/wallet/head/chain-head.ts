@@ -12,7 +12,7 @@ import type { Parties } from './parties.js';
 
 const STEP_MILLIS = 250;
 const SOURCE_POLL_MILLIS = 4000;
-/** If the chain head was polled within this time, JSON-RPC requests use that result instead of awaiting the next. */
+/** A JSON-RPC request need not wait for a running poll of the chain head if the last poll ended within this time. */
 const MAX_POLL_AGE_MILLIS = 12_000;
 
 export interface HeadSettings {
@@ -28,9 +28,10 @@ export interface HeadSettings {
  * Tracks the wallet's `latest` block: the newest that both PIR servers (parties) have and that the user's light client
  * or own node, if any, confirms.
  *
- * PIR lookups are sent in padded bursts, which hide when each JSON-RPC request finishes. During a burst, `latest` is
- * pinned ("held"), and resolving it never waits for a server. Otherwise a server could release new blocks one by one,
- * and infer from the next burst's block or length when the previous request finished. With constant-rate cover traffic,
+ * The wallet sends PIR lookups in bursts, padded with dummy lookups so that the servers cannot tell when a JSON-RPC
+ * request finishes. During a burst, `latest` is pinned ("held"), so no request waits for a server to resolve the tag.
+ * Without pinning, a server could announce new blocks one by one. The block or length of the next burst would then tell
+ * that server when the previous request finished. If the wallet sends lookups at a constant rate (cover traffic),
  * `latest` is always pinned.
  */
 export class ChainHead {
@@ -41,7 +42,10 @@ export class ChainHead {
   private live: PollResult = { partiesNumber: 0 };
   private lastGood: Head | undefined;
   private held: Head | undefined;
-  /** Our head block, with an error message, if the user's light client or own node says that it is not canonical. */
+  /**
+   * The head block, if any, that the user's light client or own node has rejected as not canonical, with the error
+   * message.
+   */
   private conflict: { readonly block: Block; readonly why: string } | undefined;
   private polling: Promise<void> | undefined;
   private polledAt = -Infinity;
@@ -59,7 +63,8 @@ export class ChainHead {
   }
 
   /**
-   * The latest block from the last poll of the chain head, even if the `latest` tag is pinned ("held") at an older one.
+   * The latest block from the last poll of the chain head, even while JSON-RPC requests are pinned ("held") to an older
+   * block.
    */
   get unheld(): Block | undefined {
     return this.live.head?.latest;
@@ -90,9 +95,9 @@ export class ChainHead {
   }
 
   /**
-   * Asks the user's light client or own node for its latest block number, and whether our head is still canonical. Call
-   * it on its own timer, because the PIR servers can stall `poll`, and polling does not recheck an older block to which
-   * `latest` is pinned. Never rejects.
+   * Asks the user's light client or own node for its latest block number, and whether our head is still canonical. Give
+   * this check its own timer, because the PIR servers can stall `poll`. Also, `latest` may be pinned to an older block,
+   * which polling does not recheck. Never rejects.
    */
   async checkSource(): Promise<void> {
     if (this.clock.now() < this.checkDue) {
@@ -121,8 +126,8 @@ export class ChainHead {
   }
 
   /**
-   * Returns whether the constant-rate PIR lookups (cover traffic) may keep reading state at `head` although a newer
-   * head exists. Its block must be canonical, not stale, and still served by the PIR servers.
+   * Returns whether the wallet's constant-rate PIR lookups (cover traffic) may stay at `head` instead of moving to
+   * `newest`. The block of `head` must be canonical, not stale, and still served by the PIR servers.
    */
   mayStay(head: Head, newest: Head): boolean {
     return (
@@ -133,9 +138,9 @@ export class ChainHead {
   }
 
   /**
-   * Returns the head at which to redo the PIR lookups made at `block`, if headers show that this block is reorged out
-   * or too old. A PIR server's claim is not enough: it could fake a reorg, and learn from the traffic that follows
-   * whether a JSON-RPC request was still unanswered.
+   * If headers show that `block` is reorged out or too old, returns the head at which to repeat that block's PIR
+   * lookups. A PIR server's claim of a reorg is not enough. The server could fake a reorg, and learn from the
+   * subsequent traffic whether a JSON-RPC request was still unanswered.
    */
   replacementOf(block: Block): Head | undefined {
     const { held, live } = this;
@@ -144,8 +149,8 @@ export class ChainHead {
   }
 
   /**
-   * Keeps the `latest` block from advancing until `release`. It defaults to the last successfully polled head, so a PIR
-   * server cannot prevent this by making a poll fail.
+   * Pins the `latest` tag to `head` until `release` is called. The default is the head from the last successful poll,
+   * so a PIR server cannot prevent the pinning by making a poll fail.
    */
   hold(head: Head | undefined = this.lastGood): void {
     this.held = head;
@@ -170,8 +175,9 @@ export class ChainHead {
   }
 
   /**
-   * Returns the latest block for a state read. A stale block normally throws. While PIR lookups are in progress, the
-   * error is returned for the caller to throw after its own lookups, since the servers would notice if it skipped them.
+   * Returns the latest block for a state read. If the block is stale and no PIR lookups are in progress, throws. If
+   * lookups are in progress, the result carries the error instead. The caller must make its own lookups before throwing
+   * that error, since the PIR servers would notice missing lookups.
    */
   async latestToRead(): Promise<ChosenBlock> {
     const head = await this.await(() => true);
@@ -184,20 +190,20 @@ export class ChainHead {
   }
 
   /**
-   * Waits until the list of blocks whose state the PIR servers serve (the window) satisfies the predicate, or the
-   * timeout expires, and returns the head. Throws if no head is known.
+   * Returns the head once the predicate holds or the timeout expires. The predicate receives the blocks whose state the
+   * PIR servers serve. Throws if no head is known.
    */
   async await(isWanted: (window: readonly Block[]) => boolean): Promise<Head> {
     const hasCoverTraffic = this.settings.coverSeconds !== undefined;
     const held = (): Head | undefined => (this.held && isWanted(this.held.window) ? this.held : undefined);
     for (let left = this.settings.timeoutMillis; ; left -= STEP_MILLIS) {
       if (hasCoverTraffic && this.held === undefined) {
-        // Await a running poll of the chain head, but start none: that would show the PIR servers that the user has
-        // made a request.
+        // If a poll of the chain head is running, wait for it. Starting a new poll would show the PIR servers that the
+        // user has made a request.
         await this.polling;
       } else if (!hasCoverTraffic && held() === undefined && !this.canSkipRunningPoll()) {
-        // Poll the chain head on demand: browsers may suspend a page's timers, and this library's build without a local
-        // EVM has no poll timer.
+        // Poll the chain head now, in case no poll timer is running. Browsers can suspend timers, and this library
+        // starts the timer only when built with its local EVM.
         await this.poll();
       }
       const head = hasCoverTraffic ? this.held : (held() ?? this.live.head);

@@ -5,9 +5,9 @@ import { failed } from '../rpc/rpc-error.js';
 export interface ChosenBlock {
   readonly block: Block;
   /**
-   * If the block is stale, the error to throw after the request has made its PIR lookups. If the request failed at
-   * once, a PIR server could let the block go stale, and tell from the number of lookups whether the request came
-   * before or after that moment.
+   * If the block is stale, the error to throw after the request has made its PIR lookups. Skipping the lookups would
+   * leak timing: a PIR server could withhold new blocks, then count lookups to learn whether the request arrived before
+   * the block went stale.
    */
   readonly staleness?: string | undefined;
 }

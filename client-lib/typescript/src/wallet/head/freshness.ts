@@ -5,22 +5,22 @@ import type { HeaderTrust } from './header-trust.js';
 /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
 export const STATE_WINDOW_BLOCKS = 32;
 /**
- * With cover traffic, the wallet sends one batch of PIR lookups per fixed interval (tick). `latest` advances once in
- * this many ticks.
+ * In cover-traffic mode, the wallet sends a batch of PIR lookups on every tick of a fixed timer. This is the number of
+ * ticks between updates of the `latest` block.
  */
 export const COVER_TICKS = 16;
 
 /**
- * Decides whether a block is fresh enough to serve as `latest`, by its age and its lag behind the user's light client
- * or own node.
+ * Decides whether a block is fresh enough to serve as `latest`. The block must be neither too old nor too far behind
+ * the user's light client or own node.
  */
 export class Freshness {
   private readonly maxAgeSeconds: number;
   private readonly maxLag: number;
 
   /**
-   * Relaxes the limits on block age and lag if the wallet sends PIR lookups at a constant rate (cover traffic), because
-   * `latest` then advances only once in 16 send intervals (ticks).
+   * Allows the `latest` block more age and lag if the wallet sends batches of PIR lookups at a constant rate (cover
+   * traffic). In that mode, `latest` advances only once every 16 batches.
    */
   constructor(
     private readonly trust: HeaderTrust,

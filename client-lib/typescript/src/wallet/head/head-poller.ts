@@ -32,7 +32,7 @@ export class HeadPoller {
   private due = -Infinity;
   private headersDue = -Infinity;
   private firstNumber = Infinity;
-  /** The head from the last successful poll. Unlike `chosen`, it is never cleared by a failed poll. */
+  /** The head from the last successful poll. A failed poll never clears this field. */
   private found: Head | undefined;
   private chosen: Head | undefined;
 
@@ -101,8 +101,8 @@ export class HeadPoller {
   }
 
   /**
-   * Fetches missing ancestor headers. Updating the wallet's cached state takes every block's header and state diff, so
-   * a PIR server could otherwise invalidate the cache, and force new lookups, by omitting one block.
+   * Fetches missing ancestor headers. The wallet needs every block's header and state diff to keep its cached state
+   * current. Without this fetch, a PIR server could omit one block to invalidate the cache and force new PIR lookups.
    */
   private async fetchAncestors(newest: Block): Promise<void> {
     let child = this.chain.known(newest.hash);
@@ -119,13 +119,13 @@ export class HeadPoller {
     if (header !== undefined || this.trust.hasSource) {
       return header?.timestamp ?? time;
     }
-    // Without a header, the block's time is only the PIR servers' claim, which could make a stalled chain look fresh.
-    // So cap it at the time when we first saw the block.
+    // Without a header, only the PIR servers vouch for the block's time, and they could make a stalled chain look
+    // fresh. So never use a time later than when we first saw the block.
     const seen = this.found?.latest.hash === latest.hash ? this.found.time : undefined;
     return Math.min(headSince, seen ?? this.clock.wallTime() / 1000);
   }
 
-  /** Records a failed poll. The previously confirmed head is retained if the PIR servers still serve its block. */
+  /** Records a failed poll. Keeps the last confirmed head block if the PIR servers still serve that block. */
   private recordFailure(listed: readonly Block[], error: unknown): PollResult {
     const isListed = (block: Block): boolean => listed.some((one) => isSame(one, block));
     const { chosen } = this;

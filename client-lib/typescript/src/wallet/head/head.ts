@@ -1,8 +1,8 @@
 import type { Block } from '../../read/account.js';
 
 /**
- * Maximum number of blocks by which `latest` may lag the user's light client or own node before it is stale. It is also
- * stale if that client lags the PIR servers by this many.
+ * The `latest` block is stale if it lags the user's light client or own node by more than this many blocks, or if the
+ * light client or node lags the PIR servers by at least this many.
  */
 export const MAX_LAG = 8;
 

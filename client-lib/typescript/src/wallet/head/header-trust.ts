@@ -16,8 +16,8 @@ import { SOURCE_TIMEOUT_MILLIS, TrustedNode } from './trusted-node.js';
 class NotOnChain extends MorphogenError {}
 
 /**
- * Returns whether an error means that the user's light client or own node contradicts the PIR servers, which are thus
- * on another fork, or lie.
+ * Returns whether an error means that the user's light client or own node contradicts the PIR servers. The servers are
+ * then on another fork, or lying.
  */
 export function isConflict(error: unknown): boolean {
   const isContradicted = error instanceof MorphogenError && /^(PARTIES_DISAGREE|PARTY_MISBEHAVES)$/.test(error.reason);
@@ -31,8 +31,9 @@ export class HeaderTrust {
   /** The user's light client or own node, if it is a JSON-RPC endpoint that can be queried by block number and tag. */
   private readonly node: TrustedNode | undefined;
   /**
-   * Whether the user's light client or own node has ever returned a `latest` block. If so, blocks are checked against
-   * it by number, never by hash, since an execution client also returns reorged blocks by hash.
+   * Whether the user's light client or own node has ever returned a `latest` block. If so, the wallet asks for blocks
+   * by number to confirm that they are canonical. Asking by hash would prove nothing, since an execution client also
+   * returns reorged blocks.
    */
   private supportsLatestTag = false;
 
@@ -60,8 +61,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Cuts off the PIR servers' recent blocks (`window`) after the newest one that the user's light client or own node
-   * confirms.
+   * Takes the PIR servers' recent blocks (`window`), finds the newest one that the user's light client or own node
+   * confirms, and drops all later blocks.
    */
   async confirmed(window: readonly Block[]): Promise<Head> {
     const head = await this.newest();
@@ -82,8 +83,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Throws unless `block` is canonical: cached headers link it to the `confirmed` block, or else the user's light
-   * client or own node has it.
+   * Throws unless `block` is canonical. Asks the user's light client or own node only if cached headers do not link
+   * `block` to `confirmed`, a block known to be canonical.
    */
   async requireAncestor(block: Block, confirmed: Block, chain: HeaderChain): Promise<void> {
     if (!isSame(block, confirmed) && !chain.descendsFrom(confirmed, block)) {
@@ -127,8 +128,8 @@ export class HeaderTrust {
   }
 
   /**
-   * Checks a block's number against its header, in case the user's light client or own node has confirmed only its hash
-   * and state root. Throws if the header is missing or differs.
+   * Verifies `block.number` against the block's header, if the user's trusted source of headers confirms only hashes
+   * and state roots. Throws if the header is missing or does not match.
    */
   async requireNumber(block: Block, findHeader: () => Promise<BlockHeader | undefined>): Promise<void> {
     const { source } = this;

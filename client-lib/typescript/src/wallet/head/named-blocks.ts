@@ -13,7 +13,7 @@ import { COVER_TICKS } from './freshness.js';
 import { type Head, isSame } from './head.js';
 import type { HeaderTrust } from './header-trust.js';
 
-/** A request for a block at most this far ahead of the head waits for it; one further ahead fails at once. */
+/** A request for a future block waits if that block is at most this far past the head, and otherwise fails at once. */
 const MAX_AHEAD = 64;
 
 /**
@@ -30,7 +30,8 @@ export class NamedBlocks {
   ) {}
 
   /**
-   * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly if they may get it soon.
+   * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly for a block that may be
+   * about to reach the servers.
    */
   async withState(name: BlockName): Promise<ChosenBlock> {
     if (name === 'latest') {

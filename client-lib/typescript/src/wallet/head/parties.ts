@@ -4,16 +4,19 @@ import type { ProvenWave, Wave } from '../../read/wave.js';
 import type { BlockHeader } from '../../view/block-header.js';
 import type { PartyHistory } from '../blocks/party-history.js';
 
-/** The wallet's interface to the two PIR servers (parties). Methods throw MorphogenError if they are unreachable. */
+/**
+ * The wallet's interface to the two PIR servers (parties). Methods throw MorphogenError if the servers are unreachable.
+ */
 export interface Parties extends PartyHistory {
   /**
-   * Returns the blocks whose state both PIR servers claim to serve, oldest first. `headSince` is the earlier of the
-   * Unix times at which each server last got a new block. Makes no network request once connected.
+   * Returns the blocks whose state both PIR servers claim to serve, oldest first. Each server reports the Unix time at
+   * which it last got a new block; `headSince` is the earlier of the two times. Makes no network request once
+   * connected.
    */
   window(): Promise<{ readonly blocks: readonly Block[]; readonly headSince: number }>;
   /** Fetches the headers of these blocks, omitting any that the PIR servers do not have. */
   headers(blocks: readonly Block[]): Promise<BlockHeader[]>;
-  /** Fetches a block's access list (EIP-7928), checked against its header. */
+  /** Fetches a block's access list (EIP-7928), and verifies the list against the block's header. */
   accessList(header: BlockHeader): Promise<Uint8Array | undefined>;
   /**
    * Returns the digest that each of the two PIR servers has announced for a block's state diff (change list). Makes no
@@ -27,13 +30,13 @@ export interface Parties extends PartyHistory {
 }
 
 /**
- * Extends the PIR servers' interface with plain state reads, which bypass PIR and so reveal what is read. Only this
- * library's build with a local EVM includes them.
+ * Adds state reads that bypass PIR, so the PIR servers see what is read. These reads exist only when this library is
+ * built with its local EVM.
  */
 export interface PartiesWithPlainReads extends Parties {
   /**
-   * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for the configured list of
-   * well-known contracts, which are read regardless of what the user does.
+   * Returns a state reader that bypasses PIR, so the servers see every read. Use the reader only for the configured
+   * well-known contracts, which the wallet reads regardless of what the user does.
    */
   inTheClear(block: Block): PlainReader;
 }

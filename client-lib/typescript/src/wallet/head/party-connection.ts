@@ -7,8 +7,7 @@ import type { Parties } from './parties.js';
 
 /** Adapts a connected client to `Parties`, the wallet's interface to the two PIR servers. */
 export function partiesOf(client: Client): Parties {
-  // The chain metadata that the PIR servers reported at the last poll, cached so that no JSON-RPC request waits for
-  // them.
+  // The chain metadata from the last poll of the PIR servers, cached so that no JSON-RPC request waits for a server.
   let last: CommonView | undefined;
   const changeListDigests = ({ hash }: Block): (string | undefined)[] =>
     last?.agreement.generations.map(({ changeLists }) => changeLists.get(hash.slice(2))) ?? [];
@@ -28,8 +27,8 @@ export function partiesOf(client: Client): Parties {
     },
     accessList: (header) => client.accessList(header),
     wave(block, wave) {
-      // The head poller has already confirmed this block. Asking the user's light client or own node again would reveal
-      // to it when the wallet reads state.
+      // The user's light client or own node confirmed this block when the chain head was polled. Asking again would
+      // tell the light client or node when the wallet reads state.
       client.vouching.accept(block);
       return client.wave(block.hash, wave);
     },

@@ -3,9 +3,9 @@ import type { Clock } from '../clock.js';
 const IDLE_TIMEOUT_MILLIS = 600_000;
 
 /**
- * Tracks whether the wallet is in use: it has made a JSON-RPC request in the last ten minutes. While it is, both state
- * diffs and blocks are prefetched. Separate idle timeouts for the two would show the servers whether the user reads
- * state or awaits a receipt.
+ * Tracks whether the wallet is in use, meaning that it made a JSON-RPC request in the last ten minutes. Any request
+ * keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched, the PIR servers
+ * would learn whether the user is reading state or awaiting a receipt.
  */
 export class Usage {
   /** A counter of activity periods, which increases whenever the wallet is used after being idle. */
@@ -13,8 +13,8 @@ export class Usage {
   private last = -Infinity;
 
   /**
-   * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. It then never counts as
-   *   idle, since the servers would see it stop prefetching blocks
+   * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. Such a wallet never
+   *     counts as idle, since a pause in block prefetching would show the PIR servers that the user is inactive
    */
   constructor(
     private readonly clock: Clock,

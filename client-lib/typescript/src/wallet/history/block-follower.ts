@@ -4,8 +4,8 @@ import type { BlockStore } from '../blocks/block-store.js';
 
 /**
  * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
- * filter is open. It then continues to the end of the next 64-block range, so the provider cannot see which block had
- * the user's transaction or log.
+ * filter is open. Afterwards, prefetching continues for at least 64 blocks and stops at a multiple of 64, so the
+ * provider cannot tell which block had the user's transaction or log.
  */
 export class BlockFollower {
   private until = -1;
@@ -13,7 +13,10 @@ export class BlockFollower {
 
   constructor(private readonly store: BlockStore) {}
 
-  /** Extends block prefetching to at least 64 blocks past this one, for a pending transaction or an open log filter. */
+  /**
+   * Keeps block prefetching active for at least 64 blocks after `latest`. Called while a transaction is pending or a
+   * log filter is open.
+   */
   keepFollowing({ number }: Block): void {
     this.until = Math.max(this.until, Math.ceil(number / ALIGNED + 1) * ALIGNED);
   }

@@ -17,8 +17,9 @@ import type { SentStore } from './sent-store.js';
 const MAX_LOGS = 10_000;
 
 /**
- * A block parameter resolved to a canonical number. `taggedHeader` is set if the parameter was a tag, which reveals
- * nothing about the user, so the block may be fetched alone, without its neighbours as decoys.
+ * A block parameter resolved to the number of a canonical block. `taggedHeader` is set only for a tag such as `latest`.
+ * A tag tells the server nothing about the user, so the wallet may fetch that block without fetching neighbouring
+ * blocks as decoys.
  */
 interface ResolvedBlock {
   readonly latest: Block;
@@ -47,8 +48,8 @@ export class BlockQueries {
   }
 
   /**
-   * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
-   * user's transactions, and is too deep for a reorg. Makes no network request.
+   * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
+   * only). Ignores blocks that could still be reorged out. Makes no network request.
    */
   ownBlock(hash: Hex): Json | undefined {
     return this.sent.settledBlock(hash);
@@ -89,7 +90,7 @@ export class BlockQueries {
     }
     await this.requireReach(latest, range.first);
     let logs: Json[] = [];
-    // Keep fetching even past the result limit, so that the traffic does not reveal how many logs match.
+    // Keep fetching blocks past the result limit. Stopping early would tell the server roughly how many logs match.
     for (const piece of piecesOf(range)) {
       for (const block of await this.store.withReceipts(latest, piece)) {
         logs = logs.length > MAX_LOGS ? logs : logs.concat(filter.select(block));
@@ -120,7 +121,10 @@ export class BlockQueries {
     return typeof name === 'number' ? name : this.names.number(name, latest);
   }
 
-  /** Returns "no such block", but throws if the head is stale, since the block might then exist after all. */
+  /**
+   * Returns undefined, meaning the requested block does not exist. Throws instead if our chain head is stale, since
+   * the block may just be newer than that head.
+   */
   private async notFound(): Promise<undefined> {
     await this.names.head.latest();
     return undefined;
@@ -170,8 +174,8 @@ export class BlockQueries {
     }
     const known = names.chain.numberOf(hash);
     if (store.areFromParties && (known === undefined || !store.isFollowed(latest, known))) {
-      // Download the whole range of recent blocks (the chain suffix): stopping at the wanted hash would reveal its
-      // block to the PIR servers.
+      // Download the whole range of recent blocks. Stopping at the requested hash would show the PIR servers which
+      // block the user wants.
       await store.suffix(latest);
       if (store.upstream === undefined) {
         if (names.chain.numberOf(hash) === undefined && store.firstOfSuffix(latest) > 0) {

@@ -17,9 +17,7 @@ const MAX_BLOCKS = 2 * ALIGNED;
 /** A filter poll stops after the block that brings its result to this many logs or headers. */
 const MAX_ITEMS = 10_000;
 
-/**
- * Recomputes a filter's results for one block on demand, so that filters share the block instead of copying its logs.
- */
+/** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
 type Items = () => unknown[];
 
 /**
@@ -80,8 +78,8 @@ export class Filter {
   }
 
   /**
-   * Polls the filter: returns the logs removed by a reorg, then the new results. After a failed fetch, the next poll
-   * returns what this one missed.
+   * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results: the
+   * next poll returns them.
    */
   changes(): Promise<unknown[]> {
     return this.polling.run(async () => {

@@ -2,7 +2,10 @@ import type { LogContract } from './log-contract.js';
 
 /** Limits on how much chain history is fetched. */
 export interface HistoryLimits {
-  /** Maximum number of blocks to search for a transaction that this wallet did not send, or for one eth_getLogs. */
+  /**
+   * Maximum number of blocks scanned by one eth_getLogs request, or by one search for a transaction that this wallet
+   * did not send.
+   */
   readonly searchBlocks: number;
   /**
    * Maximum number of blocks to verify by following parent hashes back from the head. Older blocks need a trusted hash
@@ -14,6 +17,9 @@ export interface HistoryLimits {
    * searched blocks.
    */
   readonly nullReceipts: boolean;
-  /** The contracts whose older logs are taken from the upstream RPC provider, unverified. */
+  /**
+   * The contracts for which eth_getLogs may return the upstream RPC provider's unverified logs, if the block range is
+   * too long or too old to verify.
+   */
   readonly publicLogs: readonly LogContract[];
 }

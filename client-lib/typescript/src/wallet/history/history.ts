@@ -16,8 +16,8 @@ import type { SentStore } from './sent-store.js';
 import { TransactionQueries } from './transaction-queries.js';
 
 /**
- * The entry point for JSON-RPC requests about blocks, logs, transactions and fees, which are answered from the blocks
- * and receipts of the PIR servers or an upstream RPC provider.
+ * Answers JSON-RPC requests about blocks, logs, transactions and fees. The underlying blocks and receipts come from the
+ * PIR servers or an upstream RPC provider.
  */
 export class History {
   readonly blocks: BlockQueries;
@@ -55,8 +55,8 @@ export class History {
   }
 
   /**
-   * Returns this object, or rejects the JSON-RPC method if neither the PIR servers nor an RPC provider supply blocks.
-   * At startup, waits for the PIR servers to report whether they do.
+   * Rejects the JSON-RPC method unless the PIR servers or an RPC provider supply blocks. At startup, waits to learn
+   * whether the PIR servers supply blocks. Returns `this`.
    */
   async require(method: string): Promise<History> {
     const lacksSource = (): boolean => this.store.upstream === undefined && !this.store.areFromParties;
@@ -73,8 +73,8 @@ export class History {
   }
 
   /**
-   * Returns whether a filter last polled at block `number` can still get all later blocks. Also true if no server
-   * supplies block bodies, since a block filter needs only headers.
+   * Returns whether the blocks after block `number` are still available to a JSON-RPC filter. Also returns true if no
+   * server supplies block bodies, since a filter for new blocks needs only headers.
    */
   canResumeAfter(latest: Block, number: number): boolean {
     const { store } = this;
@@ -82,8 +82,8 @@ export class History {
   }
 
   /**
-   * Keeps prefetching blocks from the upstream RPC provider, for a pending transaction or an open log filter. Does
-   * nothing if blocks come from the PIR servers, since those blocks are prefetched anyway.
+   * Keeps prefetching blocks from the upstream RPC provider while a transaction is pending or a log filter is open.
+   * Does nothing if the PIR servers supply blocks: a wallet in use already prefetches all of their new blocks.
    */
   keepFollowing(latest: Block): void {
     if (!this.store.areFromParties) {

@@ -5,7 +5,7 @@ import { bytesOfLogs, type PublicLog } from './public-log.js';
 
 /**
  * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream RPC
- * provider does not learn their exact bounds.
+ * provider does not learn the exact range that the user requested.
  */
 export const SECTION_BLOCKS = 1 << 16;
 export const MAX_CACHE_BYTES = 128 << 20;
@@ -34,8 +34,8 @@ export function endOf(number: number, blocks = SECTION_BLOCKS): number {
 }
 
 /**
- * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers its section
- * from the start, without gaps. Eviction is first in, first out.
+ * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. A section may be cached in part,
+ * but always from its first block and without gaps. Eviction is first in, first out.
  */
 export class LogCache {
   private readonly sections = new Recent<string, Page & { readonly bytes: number }>(
@@ -44,8 +44,8 @@ export class LogCache {
   );
 
   /**
-   * Returns the contract's cached logs from block `first` on, at most to the end of its 65,536-block section; undefined
-   * on a cache miss.
+   * Returns the contract's cached logs from block `first` on, at most to the end of the aligned 65,536-block section
+   * that contains `first`; undefined on a cache miss.
    */
   from(contract: LogContract, first: number): Page | undefined {
     const section = this.sections.get(keyOf(contract, first));
@@ -55,8 +55,8 @@ export class LogCache {
   }
 
   /**
-   * Caches an eth_getLogs result for `range`. Each 65,536-block section of the cache is filled from its start, so logs
-   * that would leave a gap are skipped.
+   * Caches an eth_getLogs result for `range`. The cache stores logs in sections of 65,536 blocks, and fills each
+   * section in block order. Logs are skipped unless they start at a section's first uncached block.
    */
   add(contract: LogContract, range: Range, page: Page): void {
     for (let first = range.first; first <= range.last; first = endOf(first) + 1) {

@@ -47,7 +47,7 @@ export class LogFilter {
     );
   }
 
-  /** Returns whether a block number lies within fromBlock and toBlock. A bound given as a tag does not restrict it. */
+  /** Returns whether a block number lies between fromBlock and toBlock. A bound given as a tag is ignored. */
   covers(number: number): boolean {
     return !(typeof this.from === 'number' && number < this.from) && !(typeof this.to === 'number' && number > this.to);
   }

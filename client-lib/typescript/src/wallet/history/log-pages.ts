@@ -8,25 +8,29 @@ import { endOf, type Page } from './log-cache.js';
 import { publicLogsOf } from './public-log.js';
 
 const MAX_BLOCKS = 1 << 20;
-/** Maximum number of eth_getLogs pages per request: enough for all of mainnet at a provider's limit of 2,000 blocks. */
+/**
+ * Maximum number of eth_getLogs calls to the RPC provider per wallet request. At 2,000 blocks per call, this covers all
+ * of mainnet.
+ */
 export const MAX_PAGES = 1 << 15;
 /** After a timeout or an unclassified error, eth_getLogs is retried with a smaller range, down to this many blocks. */
 const MIN_GUESSED_BLOCKS = 1024;
 /**
- * A failed eth_getLogs is retried with half the block range. After a timeout, the range is also divided by this, since
- * each further timeout would cost 30 s.
+ * A failed eth_getLogs is retried with half the block range. After a timeout, the halved range is also divided by this
+ * factor, since each further timeout would cost 30 s.
  */
 const TIMEOUT_DIVISOR = 16;
 /**
- * The eth_getLogs block range may double after a page with fewer logs than this: a quarter of most providers' limit.
+ * If an eth_getLogs call returns fewer logs than this, the next call may cover twice as many blocks. Most RPC providers
+ * allow 10,000 logs per call.
  */
 const FEW_LOGS = 2500;
 /** Some providers silently truncate eth_getLogs results, so a log count that is a multiple of this is suspect. */
 const TRUNCATION_MULTIPLE = 1000;
 
 /**
- * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two, whose size
- * adapts to the RPC provider's limits and to the number of logs. Calls must not overlap.
+ * Pages through one contract's logs with eth_getLogs. Each page is a block range aligned to a power of two. The page
+ * size adapts to the RPC provider's limits and to the number of logs. Calls must not overlap.
  */
 export class LogPages {
   private blocks = MAX_BLOCKS;
@@ -76,8 +80,8 @@ export class LogPages {
   }
 
   /**
-   * Forgets the eth_getLogs range limit inferred from the RPC provider's errors: an outage may have caused them, or the
-   * provider may raise its limit.
+   * Forgets the eth_getLogs range limit that was inferred from the RPC provider's errors. The errors may have come from
+   * an outage, or the provider may raise its limit.
    */
   private resetLimits(): void {
     this.allowedBlocks = this.blocks = MAX_BLOCKS;

@@ -36,12 +36,15 @@ interface Search {
  */
 export class PublicLogs {
   private readonly cache = new LogCache();
-  /** Allows one eth_getLogs call at a time, so that a concurrent request for the same logs finds them in the cache. */
+  /**
+   * Serializes eth_getLogs calls to the RPC provider. If two requests need the same logs, the second finds the logs in
+   * the cache.
+   */
   private readonly fetching = new Turns(1);
   private readonly pages: ReadonlyMap<LogContract, LogPages>;
   /**
-   * The RPC provider's last eth_getLogs timeout. Requests that were queued at the time fail with it too, so that the
-   * wallet's retries do not pile up.
+   * The error from the last eth_getLogs call that timed out at the RPC provider. Requests queued behind that call fail
+   * with the same error, so that the wallet's retries do not pile up.
    */
   private lastTimeout: Error | undefined;
 
@@ -64,8 +67,8 @@ export class PublicLogs {
   }
 
   /**
-   * Answers eth_getLogs by fetching all logs of the filter's contracts, and matching the topics locally to hide them
-   * from the RPC provider.
+   * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the RPC provider never
+   * sees the requested topics.
    */
   async logs(filter: LogFilter, range: Range, latest: Block): Promise<Json[]> {
     this.cache.forgetIfBeyond(latest.number);
@@ -97,8 +100,8 @@ export class PublicLogs {
             this.cache.from(contract, rest.first) ??
             this.sharingTimeouts(search, () => this.fetch(search, contract, rest, end)),
         ));
-      // Reject a request whose logs do not fit in the cache. A timed-out request resumes from the cache when it is
-      // retried, so this one might never complete.
+      // Reject a request whose logs do not fit in the cache. Retries after a timeout resume from the cached logs, so a
+      // request that overflows the cache might never complete.
       search.bytes += bytesOfLogs(between(page, at, end));
       if (search.bytes > MAX_CACHE_BYTES) {
         throw tooMany(MAX_CACHE_BYTES);

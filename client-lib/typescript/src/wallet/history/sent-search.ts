@@ -11,18 +11,21 @@ import type { SentStore } from './sent-store.js';
 import { NONE, type Outcome, outcomeOf, type SentTransaction } from './sent-transaction.js';
 
 /**
- * The search for a transaction starts this many blocks before it was sent, since a lagging RPC endpoint may accept one
- * that is already mined.
+ * The search for a transaction starts this many blocks before the submission, since a lagging node may accept a
+ * transaction that is already mined.
  */
 const LOOKBACK_BLOCKS = 2;
 /**
- * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep. The
- * wallet keeps prefetching blocks for longer than this after a receipt request, so it sees these confirmations.
+ * Number of confirmations after which a transaction is treated as final; far deeper than any reorg since the Merge.
+ * After a receipt request, the wallet prefetches new blocks for long enough to see all of these confirmations.
  */
 const SETTLED_DEPTH = 32;
 const MAX_WAIT_MILLIS = 25_000;
 
-/** Finds out whether the user's transactions were mined or replaced, by scanning all blocks since each was sent. */
+/**
+ * Finds out whether the user's transactions were mined or replaced, by scanning all blocks since each transaction's
+ * submission.
+ */
 export class SentSearch {
   private readonly searching = new Map<Hex, Promise<SentTransaction | undefined>>();
 
@@ -76,10 +79,10 @@ export class SentSearch {
     return search;
   }
 
-  /** Searches from the block at which a transaction was sent up to the latest one. */
+  /** Searches for a transaction in the blocks from its submission up to the chain head. */
   private async searchOwn(hash: Hex): Promise<SentTransaction | undefined> {
-    // Read the chain head only after the previous search for this transaction has ended. That search may get past a
-    // head read earlier, which would then look like a reorg.
+    // Read the chain head only after the previous search for this transaction has ended. A head read earlier could be
+    // behind that search's last block, and the chain would seem to have reorged.
     const latest = await this.blocks.names.head.latest();
     const known = this.sent.find(hash);
     if (known === undefined) {
@@ -110,9 +113,9 @@ export class SentSearch {
   }
 
   /**
-   * Searches the cached blocks for a sent transaction when some blocks since its sending are missing. Fetching those
-   * would reveal the user activity that constant-rate cover traffic hides. Without a match, throws and records no
-   * progress.
+   * Searches only cached blocks for a sent transaction, although some blocks since the submission are missing. The
+   * wallet is hiding user activity behind constant-rate traffic, and fetching the missing blocks would show the servers
+   * that the user is active. Without a match, throws and records no progress.
    */
   private async searchAfterGap(one: SentTransaction, latest: Block): Promise<SentTransaction> {
     for (const found of await this.blocks.store.suffix(latest)) {
@@ -135,7 +138,7 @@ export class SentSearch {
     if (!one.isSettled) {
       return (await this.blocks.store.headerSinceSent(latest, number)).hash === hash;
     }
-    // The block is too deep for a reorg, but a devnet may have been reset, so check it against cached headers.
+    // The block is too deep for a reorg. Still compare it with cached headers, in case a devnet was reset.
     const known = chain.cachedAncestry(latest.hash, latest.number - number + 1).at(-1);
     return known?.number !== number || known.hash === hash;
   }

@@ -9,11 +9,11 @@ import { isRecent, type SentTransaction } from './sent-transaction.js';
  */
 const MAX_TRANSACTIONS = 256;
 /**
- * Each of the user's mined transactions is stored with its block. This caps the total number of transaction hashes in
- * those blocks (about 20 mainnet blocks); the oldest blocks are dropped first.
+ * Each of the user's mined transactions is stored with its block. Together, the stored blocks may list this many
+ * transaction hashes (about 20 mainnet blocks' worth). Beyond that limit, the oldest blocks are dropped.
  */
 const MAX_KEPT_HASHES = 8192;
-/** The size of stored blocks is measured in transaction hashes. A block's header counts as this many. */
+/** The limit on stored blocks counts their transaction hashes. Each header counts as this number of hashes. */
 const HEADER_HASHES = 64;
 
 /**
@@ -49,14 +49,17 @@ export class SentStore {
     return this.all().find((one) => one.hash === hash);
   }
 
-  /** Returns the number of the block with this hash, if one of the user's transactions was mined or replaced in it. */
+  /**
+   * Returns the number of the block with this hash, if that block contains one of the user's transactions or a
+   * replacement for one.
+   */
   numberOfBlock(hash: Hex): number | undefined {
     return this.all().find(({ outcome, searched }) => outcome && searched?.hash === hash)?.searched?.number;
   }
 
   /**
-   * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
-   * user's transactions, and is too deep for a reorg. Makes no network request.
+   * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
+   * only). Ignores blocks that could still be reorged out. Makes no network request.
    */
   settledBlock(hash: Hex): Json | undefined {
     return this.all().find(({ isSettled, outcome }) => isSettled && outcome?.block?.hash === hash)?.outcome?.block;
@@ -68,7 +71,7 @@ export class SentStore {
     this.save([...this.all().filter(({ hash }) => hash !== sent.hash), { ...sent, sequence }].slice(-MAX_TRANSACTIONS));
   }
 
-  /** Saves how far the chain has been searched for a transaction, unless it was resent or removed meanwhile. */
+  /** Saves the progress of the search for a transaction, unless the transaction was resent or removed meanwhile. */
   update(sent: SentTransaction): void {
     const all = this.all().map((one) => (one.hash === sent.hash && one.sequence === sent.sequence ? sent : one));
     this.save(withoutOldBlocks(all));
@@ -79,7 +82,8 @@ export class SentStore {
   }
 
   /**
-   * Returns whether an unmined transaction should still be in the mempool: it was accepted recently, and not replaced.
+   * Returns whether an unmined transaction is probably still in the mempool: a node accepted it recently, and the user
+   * has not replaced it.
    */
   isPending(one: SentTransaction, block: Block): boolean {
     const replaces = (other: SentTransaction): boolean =>
@@ -90,7 +94,7 @@ export class SentStore {
     return isRecent(one, block) && !this.all().some(replaces);
   }
 
-  /** Returns the sender's pending nonce: the first from `nonce` on that none of its pending transactions uses. */
+  /** Returns the lowest nonce, starting at `nonce`, that none of the sender's pending transactions uses. */
   nextNonce(sender: Hex, nonce: number, block: Block): number {
     const own = this.all().filter((one) => isRecent(one, block) && one.pending?.from === sender);
     const used = new Set(own.map(({ pending }) => Number(pending?.nonce)));

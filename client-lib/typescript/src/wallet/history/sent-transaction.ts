@@ -4,19 +4,22 @@ import { ALIGNED } from '../blocks/block-range.js';
 import type { BlockReceipts } from '../blocks/block-receipts.js';
 import type { Json } from '../blocks/rlp-shape.js';
 
-/** Number of blocks (about three hours) for which a sent transaction counts as pending. Mempools drop it about then. */
+/**
+ * Number of blocks for which a sent transaction counts as pending. This is about three hours, roughly as long as
+ * mempools keep a transaction.
+ */
 export const PENDING_BLOCKS = 1024;
 
 /**
  * The results of eth_getTransactionByHash and eth_getTransactionReceipt for one hash. Both are JSON null if the
- * transaction does not exist, as when another with its nonce was mined.
+ * transaction does not exist, for example because another transaction with the same nonce was mined.
  */
 export interface Outcome {
   readonly transaction: Json | null;
   readonly receipt: Json | null;
   /**
-   * The block that contains the transaction, with transaction hashes only. MetaMask fetches it before accepting a
-   * receipt.
+   * The block that contains the transaction, with transaction hashes only. MetaMask fetches this block before accepting
+   * a receipt.
    */
   readonly block?: Json | undefined;
 }
@@ -42,15 +45,21 @@ export interface SentTransaction {
    * hash.
    */
   readonly pending?: Json | undefined;
-  /** Submission order: among transactions with the same sender and nonce, the highest replaces the others. */
+  /**
+   * The transaction's position in submission order. A later transaction replaces earlier ones with the same sender and
+   * nonce.
+   */
   readonly sequence: number;
   /** Whether the RPC endpoint to which the transaction was sent has acknowledged it. */
   readonly isAccepted: boolean;
-  /** The latest block number when the transaction was first sent, if known. */
+  /** The chain height at the transaction's first submission, if known. */
   readonly sentAt?: number | undefined;
-  /** The latest block number when the transaction was last sent. */
+  /** The chain height at the transaction's most recent submission. */
   readonly resentAt?: number | undefined;
-  /** The last block searched for the transaction. Once it is mined or replaced, the block in which that happened. */
+  /**
+   * The last block searched for the transaction. The search stops at the block that contains the transaction or its
+   * replacement.
+   */
   readonly searched?: Pick<Block, 'number' | 'hash'> | undefined;
   readonly outcome?: Outcome | undefined;
   /**

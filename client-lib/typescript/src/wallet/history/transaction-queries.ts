@@ -42,8 +42,8 @@ export class TransactionQueries {
   /** Answers eth_getTransactionByHash. */
   async transaction(hash: Hex): Promise<Json | null> {
     const outcome = await this.find(hash);
-    // An unknown hash is an error, since the transaction may be older than the searched blocks. But if its receipt was
-    // polled before, the caller is waiting for it to be mined, so answer null.
+    // An unknown hash is an error, since the transaction may be older than the searched blocks. But a caller that has
+    // already polled for the receipt is waiting for the transaction to be mined, and gets null.
     if (outcome === undefined && !this.awaited.get(hash)) {
       throw this.notFound();
     }
@@ -66,7 +66,10 @@ export class TransactionQueries {
     }
   }
 
-  /** Looks up a transaction and its receipt; undefined if it is not found but may be older than the searched blocks. */
+  /**
+   * Looks up a transaction and its receipt. Returns undefined if the search is inconclusive: the transaction may be
+   * older than the searched blocks.
+   */
   private async find(hash: Hex): Promise<Outcome | undefined> {
     const { store, names } = this.blocks;
     const latest = await names.head.latest();
@@ -107,8 +110,8 @@ export class TransactionQueries {
     const last = store.areFromParties ? store.firstOfSuffix(latest) - 1 : latest.number;
     const searched = { first: this.searchedFrom(latest), last };
     for (const block of store.findCached(hash)) {
-      // Use a cached block with this transaction only if it is older than `searched`. The loop below scans that range
-      // whether or not the cache has a match.
+      // A cached block contains the transaction. Return early only if that block precedes the `searched` range. The
+      // loop below scans that range regardless of cache hits.
       if (block.number < searched.first && (await names.chain.header(latest, block.number)).hash === block.hash) {
         return outcomeIn([await store.blockWithReceipts(latest, block.number)], hash);
       }
@@ -163,9 +166,10 @@ function outcomeIn(
 }
 
 /**
- * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. If so, only
- * blocks since then are searched. Later, earlier blocks are searched too, in case it was already mined when submitted.
- * That leaks nothing new: the continued block fetches have shown the RPC provider that it is pending.
+ * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. During that
+ * period, the search covers only blocks since the submission. Afterwards the search also covers older blocks, in case
+ * the transaction was mined before the submission. The wider search tells the RPC provider nothing new: the wallet's
+ * continued block fetches already show that a transaction is pending.
  */
 function isRecentlyAccepted({ isAccepted, sentAt }: SentTransaction, latest: Block): boolean {
   const since = around(latest.number, latest.number).first - ALIGNED;

@@ -21,10 +21,11 @@ import org.morphogen.snapshot.BlockInfo;
  * Tracks the wallet's {@code latest} block: the newest that both PIR servers (parties) have and that the user's light
  * client or own node, if any, confirms.
  *
- * <p>PIR lookups are sent in padded bursts, which hide when each JSON-RPC request finishes. During a burst,
- * {@code latest} is pinned ("held"), and resolving it never waits for a server. Otherwise a server could release new
- * blocks one by one, and infer from the next burst's block or length when the previous request finished. With
- * constant-rate cover traffic, {@code latest} is always pinned. Thread-safe.
+ * <p>The wallet sends PIR lookups in bursts, padded with dummy lookups so that the servers cannot tell when a JSON-RPC
+ * request finishes. During a burst, {@code latest} is pinned ("held"), so no request waits for a server to resolve the
+ * tag. Without pinning, a server could announce new blocks one by one. The block or length of the next burst would then
+ * tell that server when the previous request finished. If the wallet sends lookups at a constant rate (cover traffic),
+ * {@code latest} is always pinned. Thread-safe.
  */
 public final class ChainHead {
     private static final Duration STEP = Duration.ofMillis(250);
@@ -52,7 +53,10 @@ public final class ChainHead {
             new HeadPoller.Result(Optional.empty(), 0, Optional.of("The gateway has no block yet."));
     private Optional<Head> lastGood = Optional.empty();
     private Optional<Head> held = Optional.empty();
-    /** Our head block, with an error message, if the user's light client or own node says that it is not canonical. */
+    /**
+     * The head block, if any, that the user's light client or own node has rejected as not canonical, with the error
+     * message.
+     */
     private Map<BlockInfo, String> conflict = Map.of();
     /** While no head block is known, JSON-RPC requests wait for one until this deadline, and then fail. */
     private Instant waitUntil;
@@ -80,8 +84,8 @@ public final class ChainHead {
 
     /**
      * Asks the user's light client or own node for its latest block number, and whether our head is still canonical.
-     * Runs on its own timer thread, because the PIR servers can stall {@link #poll}, and polling does not recheck an
-     * older block to which {@code latest} is pinned.
+     * This check has its own timer thread, because the PIR servers can stall {@link #poll}. Also, {@code latest} may be
+     * pinned to an older block, which polling does not recheck.
      */
     public void checkSources() throws InterruptedException {
         Optional<BlockInfo> newest = heldOrLastGood().map(Head::newest);
@@ -130,8 +134,8 @@ public final class ChainHead {
     }
 
     /**
-     * Keeps the {@code latest} block from advancing until {@link #release}. It uses the last successfully polled head,
-     * so a PIR server cannot prevent this by making a poll fail.
+     * Pins the {@code latest} tag to the head from the last successful poll, until {@link #release}. A PIR server
+     * therefore cannot prevent the pinning by making a poll fail.
      */
     public synchronized void hold() {
         held = lastGood;
@@ -149,8 +153,8 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the latest block from the last poll of the chain head, even if the {@code latest} tag is pinned ("held")
-     * at an older one. Never blocks.
+     * Returns the latest block from the last poll of the chain head, even while JSON-RPC requests are pinned ("held")
+     * to an older block. Never blocks.
      */
     public synchronized Optional<BlockInfo> unheld() {
         return live.head().map(Head::latest);
@@ -162,16 +166,17 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the chain head for JSON-RPC requests: the one pinned ("held") for PIR lookups, else the last polled one.
-     * Constant-rate cover traffic always pins a head, so in that mode the result is empty until it starts.
+     * Returns the chain head for JSON-RPC requests: the head pinned ("held") for PIR lookups, else the last polled
+     * head. A wallet that sends lookups at a constant rate (cover traffic) uses only pinned heads, so the result is
+     * empty until those lookups start.
      */
     private Optional<Head> current() {
         return hasCoverTraffic ? held : held.or(live::head);
     }
 
     /**
-     * Returns whether the constant-rate PIR lookups (cover traffic) may keep reading state at {@code head} although a
-     * newer head exists. Its block must be canonical, not stale, and still served by the PIR servers.
+     * Returns whether the wallet's constant-rate PIR lookups (cover traffic) may stay at {@code head} instead of moving
+     * to {@code newest}. The block of {@code head} must be canonical, not stale, and still served by the PIR servers.
      */
     public synchronized boolean mayStay(Head head, Head newest) {
         return newest.window().contains(head.latest())
@@ -181,9 +186,9 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the head at which to redo the PIR lookups made at {@code block}, if headers show that this block is
-     * reorged out or too old. A PIR server's claim is not enough: it could fake a reorg, and learn from the traffic
-     * that follows whether a JSON-RPC request was still unanswered.
+     * If headers show that {@code block} is reorged out or too old, returns the head at which to repeat that block's
+     * PIR lookups. A PIR server's claim of a reorg is not enough. The server could fake a reorg, and learn from the
+     * subsequent traffic whether a JSON-RPC request was still unanswered.
      */
     public synchronized Optional<Head> replacementOf(BlockInfo block) {
         return live.head()
@@ -222,9 +227,9 @@ public final class ChainHead {
     }
 
     /**
-     * Returns the latest block for a state read. A stale block normally throws. While PIR lookups are in progress, the
-     * error is returned for the caller to throw after its own lookups, since the servers would notice if it skipped
-     * them.
+     * Returns the latest block for a state read. If the block is stale and no PIR lookups are in progress, throws. If
+     * lookups are in progress, the result carries the error instead. The caller must make its own lookups before
+     * throwing that error, since the PIR servers would notice missing lookups.
      */
     synchronized ChosenBlock latestToRead() throws InterruptedException {
         Head head = await(_ -> true);
@@ -238,8 +243,8 @@ public final class ChainHead {
     }
 
     /**
-     * Waits until the list of blocks whose state the PIR servers serve (the window) satisfies the predicate, or the
-     * timeout expires, and returns the head. Throws if no head is known.
+     * Returns the head once the predicate holds or the timeout expires. The predicate receives the blocks whose state
+     * the PIR servers serve. Throws if no head is known.
      */
     synchronized Head await(Predicate<List<BlockInfo>> wanted) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -259,8 +264,8 @@ public final class ChainHead {
     }
 
     /**
-     * Waits up to {@code maxWait} for {@code view} to return a block other than {@code known}, and returns its current
-     * value.
+     * Waits up to {@code maxWait} for {@code view} to supply a block other than {@code known}. Returns the current
+     * value of {@code view}, even after a timeout.
      */
     synchronized Optional<BlockInfo> awaitOther(
             Supplier<Optional<BlockInfo>> view, Optional<BlockInfo> known, Duration maxWait)

@@ -7,9 +7,9 @@ import org.morphogen.snapshot.BlockInfo;
 /**
  * The block at which a JSON-RPC request reads state.
  *
- * @param staleness if the block is stale, the error to throw after the request has made its PIR lookups. If the request
- *     failed at once, a PIR server could let the block go stale, and tell from the number of lookups whether the
- *     request came before or after that moment
+ * @param staleness if the block is stale, the error to throw after the request has made its PIR lookups. Skipping the
+ *     lookups would leak timing: a PIR server could withhold new blocks, then count lookups to learn whether the
+ *     request arrived before the block went stale
  */
 public record ChosenBlock(BlockInfo block, Optional<String> staleness) {
     public void requireFresh() {

@@ -5,21 +5,21 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides whether a block is fresh enough to serve as {@code latest}, by its age and its lag behind the user's light
- * client or own node. Thread-safe.
+ * Decides whether a block is fresh enough to serve as {@code latest}. The block must be neither too old nor too far
+ * behind the user's light client or own node. Thread-safe.
  */
 record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
     /**
-     * Maximum number of blocks by which {@code latest} may lag the user's light client or own node before it is stale.
-     * It is also stale if that client lags the PIR servers by this many.
+     * The {@code latest} block is stale if it lags the user's light client or own node by more than this many blocks,
+     * or if the light client or node lags the PIR servers by at least this many.
      */
     static final int MAX_LAG = 8;
     /** Number of blocks behind the head at which the PIR servers usually stop serving a block's state. */
     static final int STATE_WINDOW_BLOCKS = 32;
 
     /**
-     * Relaxes the limits on block age and lag if the wallet sends PIR lookups at a constant rate (cover traffic),
-     * because {@code latest} then advances only once in 16 send intervals (ticks).
+     * Allows the {@code latest} block more age and lag if the wallet sends batches of PIR lookups at a constant rate
+     * (cover traffic). In that mode, {@code latest} advances only once every 16 batches.
      */
     static Freshness of(HeaderTrust trust, HeadSettings settings) {
         Duration maxAge = settings.maxAge();

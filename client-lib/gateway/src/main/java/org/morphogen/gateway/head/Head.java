@@ -22,7 +22,7 @@ public record Head(List<BlockInfo> window, BlockInfo latest, Optional<Instant> t
         return window.getLast();
     }
 
-    /** Returns a copy with the same latest block, but another list of blocks whose state the PIR servers serve. */
+    /** Returns a copy in which {@code other} replaces the list of blocks whose state the PIR servers serve. */
     Head within(List<BlockInfo> other) {
         return new Head(other, latest, time);
     }

@@ -15,20 +15,22 @@ public final class HeadChanges {
     private Optional<BlockInfo> known = Optional.empty();
 
     /**
-     * @param view selects the block to watch: {@link ChainHead#last} for the one to which the {@code latest} tag
-     *     resolves, or {@link ChainHead#unheld} for the newest one polled
+     * @param view selects the block to watch. {@link ChainHead#last} gives the block that JSON-RPC requests see as
+     *     {@code latest}. {@link ChainHead#unheld} gives the last polled block, which may be newer
      */
     public HeadChanges(ChainHead head, Function<ChainHead, Optional<BlockInfo>> view) {
         this.head = head;
         this.view = () -> view.apply(head);
     }
 
-    /** Waits up to a few seconds for a latest block other than the one last returned, and returns it. */
+    /** Waits up to a few seconds for the latest block to differ from the last result, then returns the latest block. */
     public Optional<BlockInfo> await() throws InterruptedException {
         return await(MAX_WAIT);
     }
 
-    /** Waits up to {@code maxWait} for a latest block other than the one last returned, and returns it. */
+    /**
+     * Waits up to {@code maxWait} for the latest block to differ from the last result, then returns the latest block.
+     */
     public Optional<BlockInfo> await(Duration maxWait) throws InterruptedException {
         known = head.awaitOther(view, known, maxWait);
         return known;

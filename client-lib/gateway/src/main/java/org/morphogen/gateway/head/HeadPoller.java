@@ -38,13 +38,16 @@ final class HeadPoller {
     private Instant headersDue = Instant.MIN;
     private long firstNumber = Long.MAX_VALUE;
     /**
-     * The newest chain head found. {@code latest} may be older, since the --refresh option limits how often it
-     * advances.
+     * The newest chain head found. The {@code latest} tag may lag this head, since the --refresh option limits how
+     * often the tag advances.
      */
     private Optional<Head> found = Optional.empty();
 
     private Optional<Head> chosen = Optional.empty();
-    /** The earliest time at which {@code latest} normally advances again; the --refresh option sets the interval. */
+    /**
+     * Until this time, the {@code latest} tag stays at its block unless that block becomes unusable. The --refresh
+     * option sets the interval.
+     */
     private Instant refreshDue = Instant.MIN;
 
     /**
@@ -126,8 +129,8 @@ final class HeadPoller {
     }
 
     /**
-     * Fetches missing ancestor headers. Updating the wallet's cached state takes every block's header and state diff,
-     * so a PIR server could otherwise invalidate the cache, and force new lookups, by omitting one block.
+     * Fetches missing ancestor headers. The wallet needs every block's header and state diff to keep its cached state
+     * current. Without this fetch, a PIR server could omit one block to invalidate the cache and force new PIR lookups.
      */
     private void fetchAncestors(BlockInfo newest) {
         Optional<BlockHeader> child = chain.known(newest.hash());
@@ -155,8 +158,8 @@ final class HeadPoller {
         if (trust.hasSources()) {
             return confirmed.time();
         }
-        // Without a header, the block's time is only the PIR servers' claim, which could make a stalled chain look
-        // fresh. So cap it at the time when we first saw the block.
+        // Without a header, only the PIR servers vouch for the block's time, and they could make a stalled chain look
+        // fresh. So never use a time later than when we first saw the block.
         Instant seen = found.filter(before -> before.latest().equals(block))
                 .flatMap(Head::time)
                 .orElseGet(clock::instant);
@@ -175,8 +178,9 @@ final class HeadPoller {
     }
 
     /**
-     * Returns whether {@code latest} may stay at its block despite a newer one: the user's update interval (--refresh)
-     * has not expired, and the block is canonical and stays fresh until the next poll.
+     * Returns whether the {@code latest} tag may stay at the block of {@code before} instead of moving to
+     * {@code newest}. The user's update interval (--refresh) must not have expired, and the older block must be
+     * canonical and stay fresh until the next poll.
      */
     private boolean revalidate(Head before, Head newest) throws InterruptedException {
         Instant now = clock.instant();
@@ -193,7 +197,7 @@ final class HeadPoller {
         }
     }
 
-    /** Records a failed poll. The previously confirmed head is retained if the PIR servers still serve its block. */
+    /** Records a failed poll. Keeps the last confirmed head block if the PIR servers still serve that block. */
     private Result recordFailure(List<BlockInfo> listed, String why) {
         due = clock.instant().plus(RETRY.multipliedBy(2));
         chosen = chosen.filter(head -> listed.contains(head.latest()) && listed.contains(head.newest()))

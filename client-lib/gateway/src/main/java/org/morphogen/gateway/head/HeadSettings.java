@@ -4,21 +4,22 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Settings for choosing the {@code latest} block, and for updating cached state to it.
+ * Settings for choosing the {@code latest} block, and for keeping cached state current.
  *
- * @param refresh how long {@code latest} stays at one block despite newer ones, unless it goes stale
+ * @param refresh how long {@code latest} stays at one block although newer blocks exist. A stale block is replaced
+ *     sooner
  * @param maxAge the age beyond which the latest block is rejected as stale; zero for no limit
  * @param timeout how long a JSON-RPC request waits for a block that is not available yet
  * @param trustsChangeLists whether to apply the PIR servers' unproven state diffs (change lists) even if the user has a
- *     light client or own node, which cannot verify them
+ *     light client or own node. Neither can verify the diffs
  * @param cover the interval between the batches of PIR lookups sent as constant-rate cover traffic; empty if that is
  *     off
  */
 public record HeadSettings(
         Duration refresh, Duration maxAge, Duration timeout, boolean trustsChangeLists, Optional<Duration> cover) {
     /**
-     * With cover traffic, the wallet sends one batch of PIR lookups per fixed interval (tick). {@code latest} advances
-     * once in this many ticks.
+     * In cover-traffic mode, the wallet sends a batch of PIR lookups on every tick of a fixed timer. This is the number
+     * of ticks between updates of the {@code latest} block.
      */
     public static final int COVER_TICKS = 16;
 

@@ -25,8 +25,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     private final Map<TrustedSource, Long> newestNumbers = new ConcurrentHashMap<>();
 
     /**
-     * Thrown when the user's light client or own node contradicts the PIR servers, which are thus on another fork, or
-     * lie. None of their blocks is used.
+     * Thrown when the user's light client or own node contradicts the PIR servers. The servers are then on another
+     * fork, or lying. The wallet uses none of the servers' blocks.
      */
     static final class Conflict extends Exception {
         @Serial
@@ -60,10 +60,7 @@ public final class HeaderTrust implements HeaderChain.Anchors {
         return sources.stream().flatMap(source -> source.caveat().stream()).toList();
     }
 
-    /**
-     * Returns an error message for each source of headers (the user's light client or own node) that is unavailable,
-     * keyed by its name.
-     */
+    /** Maps the name of each unavailable light client or node to an error message. */
     SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = new LinkedHashMap<>();
         sources.forEach(source -> source.problem().ifPresent(why -> problems.put(source.name(), why)));
@@ -78,9 +75,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Fetches the latest block number of each source of headers (the user's light client or own node), and throws
-     * unless {@code block} is canonical for all of them. An unreachable source does not stop the others from being
-     * checked.
+     * Asks each of the user's light clients and own nodes for its latest block number, and throws unless all of them
+     * consider {@code block} canonical. If one is unreachable, the others are still asked.
      */
     void check(Optional<BlockInfo> block, HeaderChain chain) throws Conflict, InterruptedException {
         Optional<RpcError> failure = Optional.empty();
@@ -106,8 +102,9 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Cuts off the PIR servers' recent blocks ({@code window}) after the newest one that the user's light client or own
-     * node has, and checks that block against it. Throws RpcError if it is behind all of these blocks.
+     * Takes the PIR servers' recent blocks ({@code window}), and drops those that the user's light client or own node
+     * has not reached. The light client or node must confirm the newest remaining block. Throws RpcError if no block
+     * remains.
      */
     Head confirmed(List<BlockInfo> window) throws Conflict, InterruptedException {
         Map<TrustedSource, TrustedSource.Block> heads = new LinkedHashMap<>();
@@ -135,8 +132,8 @@ public final class HeaderTrust implements HeaderChain.Anchors {
     }
 
     /**
-     * Throws unless {@code block} is canonical: cached headers link it to the {@code confirmed} block, or else the
-     * user's light client or own node has it.
+     * Throws unless {@code block} is canonical. Asks the user's light client or own node only if cached headers do not
+     * link {@code block} to {@code confirmed}, a block known to be canonical.
      */
     void requireAncestor(BlockInfo block, BlockInfo confirmed, HeaderChain chain)
             throws Conflict, InterruptedException {

@@ -19,11 +19,14 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public record NamedBlocks(
         ChainHead head, HeaderTrust trust, HeaderChain chain, PartyHistory parties, Optional<Upstream> upstream) {
-    /** A request for a block at most this far ahead of the head waits for it; one further ahead fails at once. */
+    /**
+     * A request for a future block waits if that block is at most this far past the head, and otherwise fails at once.
+     */
     private static final int MAX_AHEAD = 64;
 
     /**
-     * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly if they may get it soon.
+     * Resolves a block parameter to a block whose state both PIR servers serve. Waits briefly for a block that may be
+     * about to reach the servers.
      */
     public ChosenBlock withState(BlockName name) throws InterruptedException {
         return switch (name) {

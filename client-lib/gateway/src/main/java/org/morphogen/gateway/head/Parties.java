@@ -12,7 +12,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The wallet's interface to the two PIR servers (parties). Methods throw MorphogenException if they are unreachable.
+ * The wallet's interface to the two PIR servers (parties). Methods throw MorphogenException if the servers are
+ * unreachable.
  */
 public interface Parties extends PartyHistory {
     /** Returns the blocks whose state both PIR servers serve, oldest first. Makes no network request once connected. */
@@ -21,7 +22,7 @@ public interface Parties extends PartyHistory {
     /** Fetches the headers of these blocks, omitting any that the PIR servers do not have. */
     List<BlockHeader> headers(List<BlockInfo> blocks);
 
-    /** Fetches a block's access list (EIP-7928), checked against its header. */
+    /** Fetches a block's access list (EIP-7928), and verifies the list against the block's header. */
     Optional<byte[]> accessList(BlockHeader header);
 
     /**
@@ -37,8 +38,8 @@ public interface Parties extends PartyHistory {
     ProvenWave wave(BlockInfo block, Wave wave);
 
     /**
-     * Returns a state reader that bypasses PIR, so the servers see what it reads. Only for the configured list of
-     * well-known contracts, which are read regardless of what the user does.
+     * Returns a state reader that bypasses PIR, so the servers see every read. Use the reader only for the configured
+     * well-known contracts, which the wallet reads regardless of what the user does.
      */
     PlainReader inTheClear(BlockInfo block);
 

@@ -16,14 +16,14 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The connection to both PIR servers (parties). It opens lazily, so the gateway can start before they do. Thread-safe.
+ * The connection to both PIR servers (parties). The connection opens on first use, so this process can start before the
+ * servers are up. Thread-safe.
  */
 public final class PartyConnection implements Parties, AutoCloseable {
     private final Supplier<MorphogenClient> connect;
     private volatile Optional<MorphogenClient> client = Optional.empty();
     /**
-     * The chain metadata that the PIR servers reported at the last poll, cached so that no JSON-RPC request waits for
-     * them.
+     * The chain metadata from the last poll of the PIR servers, cached so that no JSON-RPC request waits for a server.
      */
     private volatile StatedChain chain = StatedChain.NOTHING;
 

@@ -35,7 +35,7 @@ public interface TrustedSource {
         return Optional.empty();
     }
 
-    /** Returns a warning for the user about the trust assumptions of this light client or node, if it has any. */
+    /** Returns a warning for the user, if one is needed, about this light client's or node's trust assumptions. */
     default Optional<String> caveat() {
         return Optional.empty();
     }
@@ -45,7 +45,7 @@ public interface TrustedSource {
         return Optional.empty();
     }
 
-    /** Parses the result of eth_getBlockByNumber for the tag or hex number {@code name}; empty if it is null. */
+    /** Parses the result of eth_getBlockByNumber for {@code name}, a tag or hex number. A null result yields empty. */
     static Optional<Block> read(String name, JsonNode block) {
         if (block.isNull()) {
             return Optional.empty();

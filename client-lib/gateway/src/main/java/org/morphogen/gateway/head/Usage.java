@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Tracks whether the wallet is in use: it has made a JSON-RPC request in the last ten minutes. While it is, both state
- * diffs and blocks are prefetched. Separate idle timeouts for the two would show the servers whether the user reads
- * state or awaits a receipt. Thread-safe.
+ * Tracks whether the wallet is in use, meaning that it made a JSON-RPC request in the last ten minutes. Any request
+ * keeps the prefetching of both state diffs and blocks active. If only the needed kind were prefetched, the PIR servers
+ * would learn whether the user is reading state or awaiting a receipt. Thread-safe.
  */
 public final class Usage {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
@@ -20,8 +20,8 @@ public final class Usage {
     private final AtomicLong period = new AtomicLong();
 
     /**
-     * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. It then never counts
-     *     as idle, since the servers would see it stop prefetching blocks
+     * @param hasCoverTraffic whether the wallet hides user activity behind constant-rate traffic. Such a wallet never
+     *     counts as idle, since a pause in block prefetching would show the PIR servers that the user is inactive
      */
     public Usage(MonotonicClock clock, boolean hasCoverTraffic) {
         this.hasCoverTraffic = hasCoverTraffic;

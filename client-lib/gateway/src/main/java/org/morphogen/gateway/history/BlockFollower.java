@@ -7,8 +7,9 @@ import org.morphogen.snapshot.BlockInfo;
 
 /**
  * Prefetches every new block and its receipts from the upstream RPC provider while a transaction is pending or a log
- * filter is open. It then continues to the end of the next 64-block range, so the provider cannot see which block had
- * the user's transaction or log. One thread calls {@link #follow}; any may call {@link #keepFollowing}.
+ * filter is open. Afterwards, prefetching continues for at least 64 blocks and stops at a multiple of 64, so the
+ * provider cannot tell which block had the user's transaction or log. One thread calls {@link #follow}; any may call
+ * {@link #keepFollowing}.
  */
 public final class BlockFollower {
     private final BlockStore store;
@@ -20,7 +21,8 @@ public final class BlockFollower {
     }
 
     /**
-     * Extends block prefetching to at least 64 blocks past this one, for a pending transaction or an open log filter.
+     * Keeps block prefetching active for at least 64 blocks after {@code latest}. Called while a transaction is pending
+     * or a log filter is open.
      */
     void keepFollowing(BlockInfo latest) {
         long end = Math.ceilDiv(latest.number() + BlockRange.ALIGNED, BlockRange.ALIGNED) * BlockRange.ALIGNED;

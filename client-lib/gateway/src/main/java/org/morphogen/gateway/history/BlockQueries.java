@@ -21,8 +21,9 @@ public record BlockQueries(
     private static final int MAX_LOGS = 10_000;
 
     /**
-     * A block parameter resolved to a canonical number. {@code taggedHeader} is set if the parameter was a tag, which
-     * reveals nothing about the user, so the block may be fetched alone, without its neighbours as decoys.
+     * A block parameter resolved to the number of a canonical block. {@code taggedHeader} is set only for a tag such as
+     * {@code latest}. A tag tells the server nothing about the user, so the wallet may fetch that block without
+     * fetching neighbouring blocks as decoys.
      */
     private record ResolvedBlock(BlockInfo latest, long number, Optional<BlockHeader> taggedHeader) {}
 
@@ -41,8 +42,8 @@ public record BlockQueries(
     }
 
     /**
-     * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
-     * user's transactions, and is too deep for a reorg. Makes no network request.
+     * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
+     * only). Ignores blocks that could still be reorged out. Makes no network request.
      */
     public Optional<JsonNode> ownBlock(Bytes32 hash) {
         return sent.settledBlock(hash);
@@ -112,8 +113,8 @@ public record BlockQueries(
                         .numberOf(hash)
                         .filter(one -> store.isFollowed(latest, one))
                         .isEmpty()) {
-            // Download the whole range of recent blocks (the chain suffix): stopping at the wanted hash would reveal
-            // its block to the PIR servers.
+            // Download the whole range of recent blocks. Stopping at the requested hash would show the PIR servers
+            // which block the user wants.
             var _ = store.suffix(latest);
             if (store.upstream().isEmpty()) {
                 Optional<Long> number = names.chain().numberOf(hash);
@@ -134,7 +135,10 @@ public record BlockQueries(
                         + " blocks (--history-blocks). It may be newer than the latest one, or older.")));
     }
 
-    /** Returns "no such block", but throws if the head is stale, since the block might then exist after all. */
+    /**
+     * Returns empty to report that the requested block does not exist. Throws instead if our chain head is stale, since
+     * the block may just be newer than that head.
+     */
     private Optional<ResolvedBlock> notFound() throws InterruptedException {
         var _ = names.head().latest();
         return Optional.empty();
@@ -189,7 +193,7 @@ public record BlockQueries(
         }
         requireReach(latest, range.first());
         List<JsonNode> logs = new ArrayList<>();
-        // Keep fetching even past the result limit, so that the traffic does not reveal how many logs match.
+        // Keep fetching blocks past the result limit. Stopping early would tell the server roughly how many logs match.
         for (BlockRange piece : range.pieces()) {
             for (BlockReceipts block : store.withReceipts(latest, piece)) {
                 logs.addAll(logs.size() > MAX_LOGS ? List.of() : filter.select(block));

@@ -49,10 +49,7 @@ public final class Filter {
         List<Items> of(BlockInfo latest, List<BlockHeader> blocks) throws InterruptedException;
     }
 
-    /**
-     * Recomputes a filter's results for one block on demand, so that filters share the block instead of copying its
-     * logs.
-     */
+    /** Recomputes a filter's results for one block on demand, so that no filter stores its own copy of the logs. */
     interface Items {
         List<JsonNode> make();
     }
@@ -60,7 +57,8 @@ public final class Filter {
     private record Delivered(BlockInfo block, Items items) {}
 
     /**
-     * @param canResumeAfter given the latest block and a block number, whether all later blocks can still be fetched
+     * @param canResumeAfter takes the latest block and a block number, and returns whether all blocks after that number
+     *     can still be fetched
      */
     Filter(
             HeaderChain chain,
@@ -114,8 +112,8 @@ public final class Filter {
     }
 
     /**
-     * Polls the filter: returns the logs removed by a reorg, then the new results. After a failed fetch, the next poll
-     * returns what this one missed.
+     * Polls the filter: returns the logs removed by a reorg, then the new results. A failed poll loses no results: the
+     * next poll returns them.
      */
     public List<JsonNode> changes(ChainHead head) throws InterruptedException {
         polling.lockInterruptibly();

@@ -15,8 +15,8 @@ import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * The entry point for JSON-RPC requests about blocks, logs, transactions and fees, which are answered from the blocks
- * and receipts of the PIR servers or an upstream RPC provider. Thread-safe.
+ * Answers JSON-RPC requests about blocks, logs, transactions and fees. The underlying blocks and receipts come from the
+ * PIR servers or an upstream RPC provider. Thread-safe.
  */
 public final class History {
     private final BlockQueries blocks;
@@ -54,8 +54,8 @@ public final class History {
     }
 
     /**
-     * Returns this object, or rejects the JSON-RPC method if neither the PIR servers nor an RPC provider supply blocks.
-     * At startup, waits for the PIR servers to report whether they do.
+     * Rejects the JSON-RPC method unless the PIR servers or an RPC provider supply blocks. At startup, waits to learn
+     * whether the PIR servers supply blocks. Returns {@code this}.
      */
     public History require(String method) throws InterruptedException {
         if (upstreamFollower.isEmpty() && !blocks.store().areFromParties()) {
@@ -71,8 +71,8 @@ public final class History {
     }
 
     /**
-     * Returns whether a filter last polled at block {@code number} can still get all later blocks. Also true if no
-     * server supplies block bodies, since a block filter needs only headers.
+     * Returns whether the blocks after block {@code number} are still available to a JSON-RPC filter. Also returns true
+     * if no server supplies block bodies, since a filter for new blocks needs only headers.
      */
     boolean canResumeAfter(BlockInfo latest, long number) {
         ChainBlocks store = blocks.store();
@@ -80,8 +80,8 @@ public final class History {
     }
 
     /**
-     * Keeps prefetching blocks from the upstream RPC provider, for a pending transaction or an open log filter. Does
-     * nothing if blocks come from the PIR servers, since those blocks are prefetched anyway.
+     * Keeps prefetching blocks from the upstream RPC provider while a transaction is pending or a log filter is open.
+     * Does nothing if the PIR servers supply blocks: a wallet in use already prefetches all of their new blocks.
      */
     void keepFollowing(BlockInfo latest) {
         if (!blocks.store().areFromParties()) {
@@ -90,8 +90,8 @@ public final class History {
     }
 
     /**
-     * Starts prefetching new blocks from the PIR servers if the wallet is in use; the future completes when that is
-     * done. Call it periodically.
+     * Starts prefetching new blocks from the PIR servers if the wallet is in use. The future completes when the fetch
+     * ends. Call this method periodically.
      */
     public CompletableFuture<Void> followParties(BlockInfo latest) throws InterruptedException {
         if (usage.isInUse() && blocks.store().areFromParties()) {

@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 import org.morphogen.gateway.blocks.BlockRange;
 
 /**
- * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. Each entry covers its section
- * from the start, without gaps. Eviction is first in, first out. Thread-safe.
+ * Caches contracts' logs from finalized blocks, in aligned sections of 65,536 blocks. A section may be cached in part,
+ * but always from its first block and without gaps. Eviction is first in, first out. Thread-safe.
  */
 final class LogCache {
     /**
      * eth_getLogs ranges are widened to aligned sections of this many blocks (nine days of mainnet), so the upstream
-     * RPC provider does not learn their exact bounds.
+     * RPC provider does not learn the exact range that the user requested.
      */
     static final long SECTION_BLOCKS = 1 << 16;
 
@@ -48,8 +48,8 @@ final class LogCache {
     }
 
     /**
-     * Returns the contract's cached logs from block {@code first} on, at most to the end of its 65,536-block section;
-     * empty on a cache miss.
+     * Returns the contract's cached logs from block {@code first} on, at most to the end of the aligned 65,536-block
+     * section that contains {@code first}; empty on a cache miss.
      */
     synchronized Optional<Page> from(LogContract contract, long first) {
         return Optional.ofNullable(sections.get(new Key(contract, startOf(contract, first))))
@@ -58,8 +58,8 @@ final class LogCache {
     }
 
     /**
-     * Caches an eth_getLogs result for {@code range}. Each 65,536-block section of the cache is filled from its start,
-     * so logs that would leave a gap are skipped.
+     * Caches an eth_getLogs result for {@code range}. The cache stores logs in sections of 65,536 blocks, and fills
+     * each section in block order. Logs are skipped unless they start at a section's first uncached block.
      */
     synchronized void add(LogContract contract, BlockRange range, Page page) {
         for (long first = range.first(); first <= range.last(); first = endOf(first) + 1) {

@@ -26,9 +26,7 @@ public record LogContract(String address, long firstBlock) {
         return all;
     }
 
-    /**
-     * Returns a warning for each contract whose older logs are taken unverified from the RPC provider (--public-logs).
-     */
+    /** Returns a warning for each contract whose logs may come unverified from the RPC provider (--public-logs). */
     public static List<String> caveats(HistoryLimits limits) {
         return limits.publicLogs().stream()
                 .map(one ->

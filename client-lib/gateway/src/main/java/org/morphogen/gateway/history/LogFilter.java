@@ -66,9 +66,7 @@ public record LogFilter(
         return receipts.logs().filter(this::matches).toList();
     }
 
-    /**
-     * Returns whether a block number lies within fromBlock and toBlock. A bound given as a tag does not restrict it.
-     */
+    /** Returns whether a block number lies between fromBlock and toBlock. A bound given as a tag is ignored. */
     boolean covers(long number) {
         return !(from instanceof BlockName.OfNumber(long first) && number < first)
                 && !(to instanceof BlockName.OfNumber(long last) && number > last);
@@ -85,7 +83,7 @@ public record LogFilter(
         return wanted.isEmpty() || wanted.contains(text.asText());
     }
 
-    /** Omits the addresses and topics, which could identify the user if they were logged. */
+    /** Omits the addresses and topics, so that a log message cannot identify the user. */
     @Override
     public String toString() {
         return "LogFilter[hidden]";

@@ -41,14 +41,15 @@ public final class PublicLogs {
     private final HistoryLimits limits;
     private final LogCache cache = new LogCache();
     /**
-     * Allows one eth_getLogs call at a time, so that a concurrent request for the same logs finds them in the cache.
+     * Serializes eth_getLogs calls to the RPC provider. If two requests need the same logs, the second finds the logs
+     * in the cache.
      */
     private final ReentrantLock fetching = new ReentrantLock(true);
 
     private final Map<LogContract, LogPages> pages = new HashMap<>();
     /**
-     * The RPC provider's last eth_getLogs timeout. Requests that were queued at the time fail with it too, so that the
-     * wallet's retries do not pile up.
+     * The error from the last eth_getLogs call that timed out at the RPC provider. Requests queued behind that call
+     * fail with the same error, so that the wallet's retries do not pile up.
      */
     private volatile Optional<RpcError> lastTimeout = Optional.empty();
 
@@ -75,8 +76,8 @@ public final class PublicLogs {
     }
 
     /**
-     * Answers eth_getLogs by fetching all logs of the filter's contracts, and matching the topics locally to hide them
-     * from the RPC provider.
+     * Answers eth_getLogs by fetching all logs of the filter's contracts and filtering locally, so the RPC provider
+     * never sees the requested topics.
      */
     List<JsonNode> logs(LogFilter filter, BlockRange range, BlockInfo latest) throws InterruptedException {
         cache.forgetIfBeyond(latest.number());
@@ -133,8 +134,8 @@ public final class PublicLogs {
                 Optional<LogCache.Page> cached = cache.from(contract, at);
                 LogCache.Page page =
                         cached.isPresent() ? cached.get() : fetch(contract, new BlockRange(at, limit), end);
-                // Reject a request whose logs do not fit in the cache. A timed-out request resumes from the cache when
-                // it is retried, so this one might never complete.
+                // Reject a request whose logs do not fit in the cache. Retries after a timeout resume from the cached
+                // logs, so a request that overflows the cache might never complete.
                 bytes += PublicLog.bytesOf(page.between(at, end));
                 if (bytes > LogCache.MAX_BYTES) {
                     throw tooMany(LogCache.MAX_BYTES);

@@ -25,7 +25,8 @@ import org.morphogen.snapshot.BlockInfo;
  */
 public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> latest) {
     /**
-     * Number of blocks (about three hours) for which a sent transaction counts as pending. Mempools drop it about then.
+     * Number of blocks for which a sent transaction counts as pending. This is about three hours, roughly as long as
+     * mempools keep a transaction.
      */
     static final int PENDING_BLOCKS = 1024;
 
@@ -33,7 +34,8 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
     private static final Pattern IN_POOL = Pattern.compile("(?i)already ?known|\\bknown transaction");
 
     /**
-     * A JSON-RPC endpoint that returns the whole response, result or error. Throws MorphogenException if it gets none.
+     * Calls a JSON-RPC endpoint and returns the whole response, whether result or error. Throws MorphogenException if
+     * no response arrives.
      */
     public interface Node {
         JsonNode reply(String method, Object... parameters);
@@ -74,9 +76,7 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         }
     }
 
-    /**
-     * Returns the sender's pending nonce: the first from {@code nonce} on that none of its pending transactions uses.
-     */
+    /** Returns the lowest nonce, starting at {@code nonce}, that none of the sender's pending transactions uses. */
     public BigInteger nextNonce(String sender, BigInteger nonce, BlockInfo block) {
         Set<BigInteger> used = sent.all().stream()
                 .filter(one ->
@@ -90,7 +90,10 @@ public record Relay(Node node, SentStore sent, Supplier<Optional<BlockInfo>> lat
         return next;
     }
 
-    /** Returns whether a transaction was accepted recently enough to still be in the mempool, unless it was mined. */
+    /**
+     * Returns whether a node accepted the transaction so recently that mempools would not have expired it. Returns
+     * false once the transaction or its replacement is final.
+     */
     static boolean isRecent(SentTransaction one, BlockInfo block) {
         long age = one.age(block);
         return one.accepted() && !one.isSettled() && age <= PENDING_BLOCKS && age >= -BlockRange.ALIGNED;

@@ -23,19 +23,19 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Finds out whether the user's transactions were mined or replaced, by scanning all blocks since each was sent.
- * Thread-safe.
+ * Finds out whether the user's transactions were mined or replaced, by scanning all blocks since each transaction's
+ * submission. Thread-safe.
  */
 final class SentSearch {
     /**
-     * The search for a transaction starts this many blocks before it was sent, since a lagging RPC endpoint may accept
-     * one that is already mined.
+     * The search for a transaction starts this many blocks before the submission, since a lagging node may accept a
+     * transaction that is already mined.
      */
     private static final int LOOKBACK_BLOCKS = 2;
 
     /**
-     * Confirmations after which a transaction is treated as final. No reorg since the Merge was nearly this deep. The
-     * wallet keeps prefetching blocks for longer than this after a receipt request, so it sees these confirmations.
+     * Number of confirmations after which a transaction is treated as final; far deeper than any reorg since the Merge.
+     * After a receipt request, the wallet prefetches new blocks for long enough to see all of these confirmations.
      */
     private static final int SETTLED_DEPTH = 32;
 
@@ -97,8 +97,8 @@ final class SentSearch {
             throw stillSearching();
         }
         try {
-            // Read the chain head only after the previous search for this transaction has ended. That search may get
-            // past a head read earlier, which would then look like a reorg.
+            // Read the chain head only after the previous search for this transaction has ended. A head read earlier
+            // could be behind that search's last block, and the chain would seem to have reorged.
             BlockInfo latest = head.latest();
             Optional<SentTransaction> known = sent.find(hash);
             return known.isEmpty() ? known : Optional.of(advance(known.get(), latest));
@@ -139,9 +139,9 @@ final class SentSearch {
     }
 
     /**
-     * Searches the cached blocks for a sent transaction when some blocks since its sending are missing. Fetching those
-     * would reveal the user activity that constant-rate cover traffic hides. Without a match, throws and records no
-     * progress.
+     * Searches only cached blocks for a sent transaction, although some blocks since the submission are missing. The
+     * wallet is hiding user activity behind constant-rate traffic, and fetching the missing blocks would show the
+     * servers that the user is active. Without a match, throws and records no progress.
      */
     private SentTransaction searchAfterGap(SentTransaction one, BlockInfo latest) throws InterruptedException {
         long number = store.suffix(latest).stream()
@@ -165,7 +165,7 @@ final class SentSearch {
         if (!one.isSettled()) {
             return store.headerSinceSent(latest, block.number()).block().equals(block);
         }
-        // The block is too deep for a reorg, but a devnet may have been reset, so check it against cached headers.
+        // The block is too deep for a reorg. Still compare it with cached headers, in case a devnet was reset.
         return store.chain()
                 .cachedAncestry(latest.hash())
                 .filter(header -> header.block().number() == block.number())

@@ -30,11 +30,11 @@ public final class SentStore {
     private static final int MAX_TRANSACTIONS = 4096;
     private static final long MAX_FILE_BYTES = 64 << 20;
     /**
-     * Each of the user's mined transactions is stored with its block. This caps the total number of transaction hashes
-     * in those blocks (about 20 mainnet blocks); the oldest blocks are dropped first.
+     * Each of the user's mined transactions is stored with its block. Together, the stored blocks may list this many
+     * transaction hashes (about 20 mainnet blocks' worth). Beyond that limit, the oldest blocks are dropped.
      */
     private static final int MAX_KEPT_HASHES = 8192;
-    /** The size of stored blocks is measured in transaction hashes. A block's header counts as this many. */
+    /** The limit on stored blocks counts their transaction hashes. Each header counts as this number of hashes. */
     private static final int HEADER_HASHES = 64;
 
     private final Path folder;
@@ -86,7 +86,8 @@ public final class SentStore {
     }
 
     /**
-     * Returns the number of the block with this hash, if one of the user's transactions was mined or replaced in it.
+     * Returns the number of the block with this hash, if that block contains one of the user's transactions or a
+     * replacement for one.
      */
     synchronized Optional<Long> numberOfBlock(Bytes32 hash) {
         return all.values().stream()
@@ -98,8 +99,8 @@ public final class SentStore {
     }
 
     /**
-     * Returns the block with this hash (JSON, transaction hashes only), if it was saved because it contains one of the
-     * user's transactions, and is too deep for a reorg. Makes no network request.
+     * Looks up a block among those stored with the user's mined transactions, and returns its JSON (transaction hashes
+     * only). Ignores blocks that could still be reorged out. Makes no network request.
      */
     synchronized Optional<JsonNode> settledBlock(Bytes32 hash) {
         return all.values().stream()
@@ -123,13 +124,13 @@ public final class SentStore {
         return true;
     }
 
-    /** Marks a transaction as accepted by the RPC endpoint, so that it supersedes earlier ones with the same nonce. */
+    /** Records that a node accepted the transaction, which now replaces earlier ones with the same nonce. */
     synchronized void accept(Transaction transaction, OptionalLong now) {
         add(transaction, now);
         put(find(transaction.hash()).orElseThrow().accepted(nextSequence(), now), true);
     }
 
-    /** Removes a transaction that the RPC endpoint has rejected, unless another submission of it was accepted. */
+    /** Removes a transaction that a node has rejected, unless another submission of that transaction was accepted. */
     synchronized void refuse(Bytes32 hash) {
         if (find(hash).filter(SentTransaction::accepted).isEmpty()) {
             remove(hash);
@@ -140,7 +141,7 @@ public final class SentStore {
         return all.values().stream().mapToLong(SentTransaction::sequence).max().orElse(0) + 1;
     }
 
-    /** Saves how far the chain has been searched for a transaction, unless it was resent or removed meanwhile. */
+    /** Saves the progress of the search for a transaction, unless the transaction was resent or removed meanwhile. */
     synchronized void update(SentTransaction sent, boolean shouldPersist) {
         if (find(sent.transaction().hash())
                 .filter(known -> known.sequence() == sent.sequence())

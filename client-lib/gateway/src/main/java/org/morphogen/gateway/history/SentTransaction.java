@@ -15,12 +15,14 @@ import org.morphogen.snapshot.BlockInfo;
  * A transaction that the user has sent, and the progress of the search for it on chain. Holds data that could identify
  * the user.
  *
- * @param sequence submission order, which decides among transactions with the same nonce
- * @param accepted whether the RPC endpoint has acknowledged the transaction
- * @param sentAt the latest block number when it was first sent, if known
- * @param resentAt the latest block number when it was last sent, or 0
- * @param searched the last block searched; if there is an outcome, the block in which it was mined or replaced
- * @param isSettled whether that block has enough confirmations to be treated as final
+ * @param sequence the position in submission order. A later transaction replaces earlier ones with the same sender and
+ *     nonce
+ * @param accepted whether the node that received the transaction has acknowledged it
+ * @param sentAt the chain height at the first submission, if known
+ * @param resentAt the chain height at the most recent submission, or 0
+ * @param searched the last block searched. The search stops at the block that contains the transaction or its
+ *     replacement
+ * @param isSettled whether the transaction or its replacement has enough confirmations to be treated as final
  */
 record SentTransaction(
         Transaction transaction,
@@ -33,9 +35,10 @@ record SentTransaction(
         boolean isSettled) {
     /**
      * The results of eth_getTransactionByHash and eth_getTransactionReceipt for one hash. Both are JSON null if the
-     * transaction does not exist, as when another with its nonce was mined.
+     * transaction does not exist, for example because another transaction with the same nonce was mined.
      *
-     * @param block the containing block, with transaction hashes only. MetaMask fetches it before accepting a receipt
+     * @param block the containing block, with transaction hashes only. MetaMask fetches this block before accepting a
+     *     receipt
      */
     record Outcome(JsonNode transaction, JsonNode receipt, Optional<JsonNode> block) {
         static final Outcome NONE = new Outcome(NullNode.getInstance(), NullNode.getInstance());

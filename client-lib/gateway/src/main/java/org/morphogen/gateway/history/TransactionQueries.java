@@ -55,8 +55,8 @@ public final class TransactionQueries {
     /** Answers eth_getTransactionByHash. */
     public JsonNode transaction(Bytes32 hash) throws InterruptedException {
         Optional<SentTransaction.Outcome> outcome = find(hash);
-        // An unknown hash is an error, since the transaction may be older than the searched blocks. But if its receipt
-        // was polled before, the caller is waiting for it to be mined, so answer null.
+        // An unknown hash is an error, since the transaction may be older than the searched blocks. But a caller that
+        // has already polled for the receipt is waiting for the transaction to be mined, and gets null.
         if (outcome.isEmpty() && awaited.find(hash).isEmpty()) {
             throw notFound();
         }
@@ -79,7 +79,10 @@ public final class TransactionQueries {
         }
     }
 
-    /** Looks up a transaction and its receipt; empty if it is not found but may be older than the searched blocks. */
+    /**
+     * Looks up a transaction and its receipt. Returns empty if the search is inconclusive: the transaction may be older
+     * than the searched blocks.
+     */
     private Optional<SentTransaction.Outcome> find(Bytes32 hash) throws InterruptedException {
         BlockInfo latest = blocks.names().head().latest();
         Optional<SentTransaction> own = own(hash, latest);
@@ -110,9 +113,10 @@ public final class TransactionQueries {
     }
 
     /**
-     * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. If so, only
-     * blocks since then are searched. Later, earlier blocks are searched too, in case it was already mined when
-     * submitted. That leaks nothing new: the continued block fetches have shown the RPC provider that it is pending.
+     * Returns whether the user's transaction was submitted successfully within the last 64 to 127 blocks. During that
+     * period, the search covers only blocks since the submission. Afterwards the search also covers older blocks, in
+     * case the transaction was mined before the submission. The wider search tells the RPC provider nothing new: the
+     * wallet's continued block fetches already show that a transaction is pending.
      */
     private static boolean isRecentlyAccepted(SentTransaction one, BlockInfo latest) {
         long since = BlockRange.around(latest.number(), latest.number()).first() - BlockRange.ALIGNED;
@@ -147,8 +151,8 @@ public final class TransactionQueries {
         }
         BlockRange searched = new BlockRange(searchedFrom(latest), last);
         for (BlockInfo block : blocks.store().findCached(hash)) {
-            // Use a cached block with this transaction only if it is older than `searched`. The loop below scans that
-            // range whether or not the cache has a match.
+            // A cached block contains the transaction. Return early only if that block precedes the `searched` range.
+            // The loop below scans that range regardless of cache hits.
             if (block.number() < searched.first()
                     && blocks.names()
                             .chain()
