@@ -9,7 +9,10 @@ export class BlockGas {
   private execution = 0n;
   private state = 0n;
 
-  /** @param capsExecution whether a transaction's execution gas is capped (EIP-7825), regardless of its gas limit */
+  /**
+   * @param capsExecution whether EIP-7825 caps a transaction's execution gas even if the transaction's gas limit is
+   *     higher
+   */
   constructor(
     private readonly limit: bigint,
     private readonly capsExecution: boolean,
@@ -19,7 +22,7 @@ export class BlockGas {
     return this.execution > this.state ? this.execution : this.state;
   }
 
-  /** The maximum gas limit of the block's next call. */
+  /** The highest gas limit with which another call still fits into the block. */
   get available(): bigint {
     const executionFits = this.capsExecution && this.limit - this.execution >= MAX_TRANSACTION_GAS;
     return this.limit - (executionFits ? this.state : this.used);

@@ -16,7 +16,7 @@ const MAX_TRANSIENT_WRITES = 65_536;
 const WITHOUT_GAS_LIMIT = { ...paramsTx, 7825: { maxTransactionGasLimit: Number.MAX_SAFE_INTEGER } };
 
 /**
- * A no-op block access list (EIP-7928). The wallet never reads it, and ethereumjs would copy a real one at every call
+ * A no-op block access list (EIP-7928). The wallet needs none, and ethereumjs would copy a real list at every call
  * frame.
  */
 const NO_ACCESS_LIST = new Proxy({}, { get: () => ignore });
@@ -39,8 +39,8 @@ export interface EvmOptions {
 }
 
 /**
- * Creates ethereumjs EVM and VM instances for one fork. Building them takes milliseconds, so each execution gets a
- * shallow copy of a template.
+ * Creates ethereumjs EVM and VM instances for one fork. Constructing an instance takes milliseconds, so each execution
+ * gets a shallow copy of a template.
  */
 export class Engine {
   private readonly opcodes: Opcode[];
@@ -140,7 +140,9 @@ function withWriteLimit(storage: EVM['transientStorage']): EVM['transientStorage
   return storage;
 }
 
-/** Frees memory: ethereumjs's journal keeps a kilobyte for each finished call frame, even with nothing to undo. */
+/**
+ * Frees memory. ethereumjs's undo journal keeps a kilobyte per finished call frame, even if the frame changed nothing.
+ */
 function dropEmptyEntries({ journal }: EVM, from: number): void {
   const entries = journal['journalDiff'] as [height: number, changes: { size: number }[]][];
   if (entries.slice(from).every(([, changes]) => changes.every(({ size }) => size === 0))) {

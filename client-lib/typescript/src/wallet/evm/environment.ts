@@ -63,8 +63,8 @@ export class Environment {
   }
 
   /**
-   * Implements BLOCKHASH from cached headers or the EIP-2935 contract. It never fetches the block, which would reveal
-   * that a call needs it.
+   * Implements BLOCKHASH from cached headers or the EIP-2935 contract. Never fetches a header, since the server would
+   * learn which block hash the user's call reads.
    */
   hashOf(number: number, reads: ChainState): Hex {
     const { header, ancestors } = this.block;

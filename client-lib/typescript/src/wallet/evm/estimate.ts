@@ -17,8 +17,8 @@ const TOLERANCE = 15n;
 const min = (...values: bigint[]): bigint => values.reduce((one, other) => (one < other ? one : other));
 
 /**
- * Answers eth_estimateGas by binary search for a gas limit at which the transaction succeeds. Its gas used would be too
- * low a limit: refunds come only at the end, and every subcall withholds 1/64 of the gas (EIP-150).
+ * Answers eth_estimateGas by binary search for a gas limit at which the transaction succeeds. A transaction can need
+ * more gas than it finally uses: refunds come only at the end, and every subcall withholds 1/64 of the gas (EIP-150).
  */
 export async function estimate(machine: Machine, message: Message): Promise<Hex> {
   let enough = maxGas(machine, message);
@@ -79,7 +79,7 @@ function maxGas(machine: Machine, { from, gas = 0n, value, feeCap, blobHashes, b
   return min(...limits);
 }
 
-/** Executes the message with this gas limit. Returns undefined if that is below the intrinsic gas. */
+/** Executes the message with the gas limit `gas`. Returns undefined if `gas` is below the intrinsic gas. */
 async function runWithGas(machine: Machine, message: Message, gas: bigint): Promise<Outcome | undefined> {
   const outcome = await machine.run(message, gas).catch((error: unknown) => {
     if (error instanceof InvalidMessage && !error.lacksGas) {

@@ -19,8 +19,8 @@ import { TimeSlices, Turns } from './time-slices.js';
 import { WarmUps } from './warm-up.js';
 
 /**
- * Parses a JSON-RPC method's parameters, and returns a function that executes it once. That function is called again
- * whenever missing state has been fetched.
+ * Parses a JSON-RPC method's parameters, and returns a function that executes the method. The EVM calls the returned
+ * function again after each fetch of missing state.
  */
 type Method = (
   parameters: readonly unknown[],
@@ -50,8 +50,8 @@ const METHODS = {
 } as const;
 
 /**
- * Gas limit for one precompile call when this thread also sends constant-rate cover traffic. A precompile cannot be
- * interrupted, so a slow one would visibly delay that traffic. Enough for ecrecover, too little for a pairing.
+ * Gas limit for one precompile call when the EVM's thread also sends constant-rate cover traffic. A slow precompile
+ * would block the thread, and the servers would see the traffic pause. The limit allows ecrecover, but no pairing.
  */
 const MAX_PRECOMPILE_GAS_UNDER_COVER = 10_000n;
 
@@ -61,18 +61,21 @@ export interface EvmSettings {
   readonly chainId: number;
   readonly fork?: Fork | undefined;
   /**
-   * Whether this thread also sends constant-rate cover traffic, which a contract could delay with a slow precompile.
+   * Whether the EVM's thread also sends constant-rate cover traffic. If so, precompiles get little gas, so that a
+   * contract cannot delay the traffic.
    */
   readonly sendsCover?: boolean;
   /** The clock, in milliseconds, used to share CPU time among concurrent EVM calls. */
   readonly now?: () => number;
 }
 
-/** Supplies the EVM with the accounts, slots and code ("leaves") of a call's block. */
+/** Supplies the EVM with the accounts, slots and code of a call's block. */
 export interface CallState {
   /** The prefetched accounts and slots with which execution starts. */
   readonly first: Found;
-  /** Aborts the call when the EVM next yields to the event loop; the `done` callback is then skipped. */
+  /**
+   * Aborts the call when the EVM next yields to the event loop. An aborted call never invokes {@link CallState.done}.
+   */
   readonly signal?: AbortSignal | undefined;
   /**
    * Fetches the accounts, slots and code in `missing`. Waits for the first `needed` of them (at least one), and also
@@ -87,9 +90,9 @@ export interface CallState {
 }
 
 /**
- * Executes calls on state verified by Merkle proofs. Execution never blocks on state that is not fetched yet: it
- * continues speculatively with placeholders, to discover all missing state at once. After that is fetched, the call
- * restarts. Only an execution that used verified state alone yields a result or an error.
+ * Executes calls on state verified by Merkle proofs. When a call reads unfetched state, the EVM continues with
+ * placeholders, to discover what else is missing. The EVM then fetches all the missing state and restarts the call. A
+ * result or error counts only if the execution read nothing but verified state.
  */
 export class Evm {
   private readonly remembered = new LeafCache();
@@ -141,10 +144,10 @@ export class Evm {
   }
 
   /**
-   * Runs `balanceOf` and `decimals` on the well-known contracts that are read without PIR, and returns the state that
-   * each one read, its own account first. Their code is cached for later calls.
+   * Finds the state to prefetch for well-known contracts, by running `balanceOf` and `decimals` on each. Returns, per
+   * contract, the state that the two calls read, starting with the contract's account. Caches the fetched code.
    *
-   * @param read must fetch all of `missing`, which never depends on the user's calls and so needs no PIR
+   * @param read must fetch all of `missing`. It needs no PIR, since `missing` never depends on the user's calls.
    */
   async warmUp(
     contracts: readonly Hex[],
@@ -152,8 +155,8 @@ export class Evm {
     read: (missing: readonly Leaf[]) => Promise<Found>,
   ): Promise<Record<Hex, Leaf[]>> {
     const fork = forkOf(header, this.settings.chainId, this.settings.fork);
-    // The servers see which state this prefetch reads, so it must not depend on the user's activity. The cache of
-    // ancestor block hashes does, so pass none.
+    // Pass no ancestor hashes: the user's activity determines which ones are cached. They could change what this
+    // prefetch reads, and the servers see those reads.
     const environment = new Environment(fork, { header, ancestors: [] }, NO_BLOCK_OVERRIDES);
     const warmUps = new WarmUps(await this.engineOf(fork), environment, this.newTurns().first());
     const leaves = await warmUps.run(contracts, read);
@@ -173,8 +176,8 @@ export class Evm {
 }
 
 /**
- * Converts an execution failure to an EIP-1193 error. ethereumjs's messages are dropped, since they may reveal what the
- * call read.
+ * Converts an execution failure to an EIP-1193 error. Drops ethereumjs's message, which could tell anyone who sees the
+ * error what state the call read.
  */
 function explained(error: unknown, sendsCover: boolean): ProviderError {
   if (error instanceof PrecompileTooLong) {

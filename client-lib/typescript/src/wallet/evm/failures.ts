@@ -35,10 +35,7 @@ const RETURNDATACOPY = 0x3e;
 const INVALID = 0xfe;
 const WORD = 32;
 
-/**
- * Returns an exception that halts only the current call frame. EVMError does not extend Error, so it costs no stack
- * trace.
- */
+/** Returns an exception that halts only the current call frame. It is cheap to create: EVMError has no stack trace. */
 export function endOfFrame(why: EVMError['error']): Error {
   return new EVMError(why) as unknown as Error;
 }

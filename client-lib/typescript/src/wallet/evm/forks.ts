@@ -21,8 +21,8 @@ export const FORKS = Object.keys(FIELD_COUNTS) as readonly Fork[];
 type Schedule = Readonly<Partial<Record<Fork, number>> & Record<'bpo1' | 'bpo2', number>>;
 
 /**
- * Fork activation timestamps of mainnet, Sepolia and Hoodi, by chain id. Other forks are inferred from the header's
- * fields.
+ * Activation timestamps of recent forks on mainnet, Sepolia and Hoodi, by chain id. A fork that is not listed here is
+ * recognised by the fields of the block header.
  */
 export const SCHEDULES: Readonly<Partial<Record<number, Schedule>>> = {
   1: { osaka: 1764798551, bpo1: 1765290071, bpo2: 1767747671 },
@@ -34,8 +34,8 @@ export const SCHEDULES: Readonly<Partial<Record<number, Schedule>>> = {
 export const BLOB_FRACTIONS = { cancun: 3338477n, prague: 5007716n, bpo1: 8346193n, bpo2: 11684671n } as const;
 
 /**
- * Returns the hard fork of a block: the one that the user has set, or else the newest that matches the header's fields
- * and is active at its timestamp.
+ * Returns a block's hard fork. A fork that the user has configured (`set`) takes precedence. The default is the newest
+ * fork that matches the header's fields and is active at the block's timestamp.
  */
 export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: number, set?: Fork): Fork {
   const fitting = FORKS.filter((fork) => FIELD_COUNTS[fork] === fieldCount);
@@ -56,8 +56,8 @@ export function forkOf({ fieldCount, timestamp, fields }: BlockHeader, chainId: 
     fork === 'paris' ? fields.difficulty === '0x0' : (schedule[fork] ?? 0) <= timestamp;
   const fork = fitting.filter(hasCome).at(-1);
   const missed = FORKS.some((later) => later in schedule && hasCome(later) && FIELD_COUNTS[later] > fieldCount);
-  // Reject a header that lacks the fields of a fork scheduled before it, except on chain 1: development chains often
-  // use mainnet's id with older rules.
+  // If the chain's schedule says that a fork is active, the header must have that fork's fields. Chain 1 is exempt:
+  // development chains often use mainnet's id with older rules.
   if (fork === undefined || (missed && chainId !== 1)) {
     throw failed(`The block's header does not fit the forks of chain ${chainId}. Check the chain id, or set the fork.`);
   }

@@ -1,5 +1,5 @@
-// A faster interpreter loop for one call frame. That of ethereumjs awaits every instruction, and analyses the whole
-// bytecode for every frame. This one implements PUSH, JUMP, MLOAD and MSTORE itself, and delegates other opcodes to
+// Replaces ethereumjs's interpreter loop, which is slow: it awaits every instruction, and analyses the whole bytecode
+// for every call frame. The replacement implements PUSH, JUMP, MLOAD and MSTORE, and leaves other opcodes to
 // ethereumjs.
 import type { Common } from '@ethereumjs/common';
 import { type EVM, EVMError, type EVMOpts } from '@ethereumjs/evm';
@@ -12,7 +12,7 @@ export type Frame = Parameters<Custom['logicFunction']>[0];
 export type Opcode = EVM['_opcodeMap'][number];
 
 /**
- * A tracer hook. It is called only before instructions on the interpreter's slow path, such as those with dynamic gas.
+ * A tracer hook that runs before instructions such as SLOAD and CALL. Simple ones, such as ADD and PUSH, skip the hook.
  */
 export type StepHook = (frame: Frame) => void;
 
@@ -44,7 +44,7 @@ const WORK = { ofStep: 20, ofFrame: 2000, ofHashGas: 4, ofDecodedByte: 4 };
 const { INVALID_JUMP, OUT_OF_GAS } = EVMError.errorMessages;
 
 export async function runFrame(frame: Frame, common: Common, { opcodes, meter, watch }: FrameContext): Promise<void> {
-  // Count the CPU cost of ethereumjs's jump analysis, which has already run if the code starts with a jump.
+  // If the code starts with a jump, ethereumjs has already scanned the code for JUMPDESTs. Count that scan's CPU cost.
   meter.instructions += frame.shouldDoJumpAnalysis ? 0 : WORK.ofDecodedByte * frame.code.length;
   frame.programCounter = 0;
   while (frame.programCounter < frame.code.length) {
@@ -66,8 +66,8 @@ export async function runFrame(frame: Frame, common: Common, { opcodes, meter, w
 }
 
 /**
- * The interpreter's fast path: runs synchronous instructions with static gas. Returns whether it stopped at one that
- * needs the slow path.
+ * The interpreter's fast path: runs synchronous instructions with static gas. Returns true on reaching an instruction
+ * that ethereumjs's own interpreter must run.
  */
 function runFastPath(frame: Frame, common: Common, opcodes: readonly Opcode[], meter: Meter): boolean {
   const { code, stack } = frame;
@@ -168,8 +168,8 @@ function checkedDestination(code: Uint8Array, at: number): number {
 }
 
 /**
- * Returns the bitmap of valid jump destinations. EIP-8024's immediates are never PUSH or JUMPDEST bytes, so they need
- * no special case.
+ * Returns the bitmap of valid jump destinations. DUPN, SWAPN and EXCHANGE (EIP-8024) need no special case: a valid
+ * immediate operand never equals a PUSH or JUMPDEST opcode.
  */
 function destinationsOf(code: Uint8Array): Uint8Array {
   const bits = new Uint8Array((code.length >> 3) + 1);

@@ -15,8 +15,8 @@ export interface AccountLeaf {
 export type Leaf = string;
 
 /**
- * Verified accounts, slots and code of one block; a nonexistent account is null. The key `warm-up <address>` holds the
- * accounts and slots that were prefetched without PIR for a well-known contract. Must not be logged.
+ * Verified accounts, slots and code of one block. A nonexistent account is null. An entry with the key `warm-up
+ * <address>` is a nested map: the state prefetched without PIR for that contract. Must not be logged.
  */
 export interface Found {
   readonly [leaf: Leaf]: AccountLeaf | Hex | null | Found;
@@ -27,13 +27,13 @@ export const WARM_UP_OF = 'warm-up ';
 
 export type Value = AccountLeaf | null | bigint;
 
-/** The accounts and slots that a well-known contract's `balanceOf` and `decimals` read, prefetched without PIR. */
+/** The prefetched state of a well-known token: the accounts and slots that its `balanceOf` and `decimals` read. */
 export type WarmUp = ReadonlyMap<Leaf, Value>;
 
 export interface CachedValue {
   /**
-   * The block at which the cached account or slot was verified. A state root would not identify the block, since any
-   * header can claim any root.
+   * The hash of the block at which the cached account or slot was verified. A state root would not identify the block,
+   * since a forged header can repeat another block's state root.
    */
   readonly blockHash: Hex;
   readonly value: Value;
@@ -45,22 +45,22 @@ const REMEMBERED_CODE_BYTES = 16 << 20;
 const PUBLIC_CODE_BYTES = 48 << 20;
 
 /**
- * Caches the accounts, slots and code ("leaves") that earlier calls read. An account or slot is exact at the block
- * where it was verified; at other blocks it only serves as a prediction for speculative execution. Must not be logged.
+ * Caches the accounts, slots and code that earlier calls read. A cached account or slot is valid only at the block
+ * where it was verified. A call at another block uses the value only to predict what to fetch. Must not be logged.
  */
 export class LeafCache {
   readonly values = new Recent<Leaf, CachedValue>(REMEMBERED_LEAVES, ({ warmUp }) => 1 + (warmUp?.size ?? 0));
   readonly codes = new Recent<Hex, Uint8Array>(REMEMBERED_CODE_BYTES, (code) => code.length);
   /**
-   * Code prefetched without PIR for well-known contracts, by code hash. Only calls into those contracts use it:
-   * elsewhere, a skipped PIR lookup would hint at which code the user needs.
+   * Code prefetched without PIR for well-known contracts, by code hash. Only calls into those contracts use this cache.
+   * If other calls did, the servers could notice a skipped PIR lookup and guess which code the user needs.
    */
   readonly publicCodes = new Recent<Hex, Uint8Array>(PUBLIC_CODE_BYTES, (code) => code.length);
 }
 
 /**
- * One RPC request's view of the shared cache of accounts, slots and code. It retains the entries verified at its block,
- * even if other requests evict them from the shared cache. Must not be logged.
+ * One RPC request's view of the shared cache of accounts, slots and code. The view keeps every entry that it has seen
+ * verified at the request's block, even after the shared cache evicts the entry. Must not be logged.
  */
 export class Leaves {
   private readonly values = new Map<Leaf, CachedValue>();
@@ -96,8 +96,10 @@ export class Leaves {
   }
 
   /**
-   * @param isPublic whether code prefetched without PIR may be used: only for a well-known contract or one that it
-   *     reads
+   * Returns the cached code with this hash.
+   *
+   * @param isPublic whether to also search the code that was prefetched without PIR. Pass true only for well-known
+   *     contracts and their dependencies, such as a proxy's implementation.
    */
   code(hash: Hex, isPublic = false): Uint8Array | undefined {
     const code = this.codes.get(hash) ?? this.remembered.codes.get(hash);
@@ -107,10 +109,7 @@ export class Leaves {
     return code ?? (isPublic ? this.remembered.publicCodes.get(hash) : undefined);
   }
 
-  /**
-   * Caches contract code by its hash. The code is already verified, so the account's `codeHash`, if known, saves
-   * hashing it again.
-   */
+  /** Caches verified contract code by its hash. Computes the hash only if the account's `codeHash` is unknown. */
   private addCode(address: Leaf, text: Hex): void {
     const stated = (this.values.get(address)?.value as AccountLeaf | null | undefined)?.codeHash;
     if (text === '0x' || (stated !== undefined && this.code(stated) !== undefined)) {

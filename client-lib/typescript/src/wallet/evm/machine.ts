@@ -27,9 +27,7 @@ export interface Outcome {
   readonly gasUsed: bigint;
   /** The gas used before refunds. */
   readonly peakGas: bigint;
-  /**
-   * The gas that counts towards the block's gas limit. From Amsterdam on, state gas is counted separately (EIP-8037).
-   */
+  /** The gas that counts towards the block's gas limit, excluding gas for state creation (EIP-8037). */
   readonly executionGas: bigint;
   readonly stateGas: bigint;
   readonly logs: readonly Log[];
@@ -40,10 +38,7 @@ export interface RunOptions {
   readonly isCall?: boolean;
   /** Whether the contract sees the block's real base fees even if the message's fee caps are zero. */
   readonly seesFees?: boolean;
-  /**
-   * Whether to collect logs. Otherwise they are discarded during execution, since the gas cap would allow 35 MB of
-   * them.
-   */
+  /** Whether to collect event logs. Off by default to save memory: one call can emit 35 MB of logs. */
   readonly keepsLogs?: boolean;
   /** Called with the EVM instance before execution starts. */
   readonly observe?: (evm: EVM) => void;

@@ -1,16 +1,16 @@
 import { failed } from '../rpc/rpc-error.js';
 
 /**
- * CPU budget of one attempt to answer an RPC request, in simple EVM instructions. Gas already bounds a single
- * execution; this bounds methods that execute repeatedly, such as eth_estimateGas.
+ * CPU budget of one attempt to answer an RPC request, in simple EVM instructions. The gas limit is not enough, since
+ * methods such as eth_estimateGas execute a transaction many times.
  */
 const MAX_INSTRUCTIONS = 1_000_000_000;
 /** Number of instructions between checks of the clock and the CPU budget. */
 const CHECK_INTERVAL = 4096;
 
 /**
- * Maximum gas of one precompile call, limited because it blocks the thread. This allows about thirty pairings, which
- * take a second or two.
+ * Maximum gas of one precompile call. A precompile blocks the thread while it runs. The limit allows about thirty
+ * pairings, which together take a second or two.
  */
 export const MAX_PRECOMPILE_GAS = 1_100_000n;
 

@@ -1,12 +1,15 @@
 import { CODE_OF, type Leaf } from './leaves.js';
 
-/** Number of contract bytecodes and storage slots that fit into one large batch of PIR lookups (a "wave"). */
+/** The capacity of one large batch of PIR lookups, in contract bytecodes and storage slots. */
 const WAVE = { codes: 8, slots: 32 };
 const ADDRESS_LENGTH = 42;
 
 /**
- * Fetch priority of state that a speculative execution found missing: the more surely the call needs it, the higher. A
- * proxy's implementation ranks below `sure`, since running it rarely uncovers more code to fetch.
+ * Fetch priorities for the state that a speculative execution found missing. Higher ranks are fetched first.
+ * - `sure`: the call almost surely needs the state.
+ * - `implementation`: a proxy's implementation. The call needs it too, but it rarely leads to more code to fetch.
+ * - `guess`: the read may have depended on a placeholder for other missing state.
+ * - `spare`: the call has not read the slot, but might.
  */
 export const RANK = { spare: 0, guess: 1, implementation: 2, sure: 3 } as const;
 
@@ -19,8 +22,8 @@ export interface Wanted {
 }
 
 /**
- * The accounts, slots and code that a speculative execution found missing, in order of access. The first is certainly
- * needed, since execution up to it used only real state. Must not be logged.
+ * The unfetched accounts, slots and code that a speculative execution read, in order of access. The call certainly
+ * needs the first entry, since all earlier reads returned real state. Must not be logged.
  */
 export class MissingLeaves {
   private readonly ranks = new Map<Leaf, Rank>();
@@ -40,9 +43,10 @@ export class MissingLeaves {
   }
 
   /**
-   * Returns the state to fetch, by priority, and how many entries to await before re-executing the call. Normally these
-   * are all that the call almost surely needs, which saves re-executions. But if the missing code takes several batches
-   * ("waves") of PIR lookups, only half are awaited: running that code uncovers more reads while the rest arrives.
+   * Returns the state to fetch, by priority, and how many entries must arrive before the call runs again. Normally the
+   * call waits for every entry that it almost surely needs, to save re-executions. If the missing code fills several
+   * batches of PIR lookups, the call waits for only half of the batches. It can then discover more missing state while
+   * the other batches arrive.
    */
   wanted(): Wanted {
     const ranked = (rank: Rank): Leaf[] => [...this.ranks.keys()].filter((leaf) => this.ranks.get(leaf) === rank);

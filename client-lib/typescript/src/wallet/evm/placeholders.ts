@@ -3,8 +3,8 @@ import { word } from '../rpc/parameters.js';
 import type { AccountLeaf } from './leaves.js';
 
 /**
- * Placeholder for an account that is not fetched yet. It has a huge balance, code and storage, so that speculative
- * execution gets past balance and existence checks.
+ * Placeholder for an account that is not fetched yet. The placeholder has code, storage and a huge balance, so that
+ * speculative execution gets past existence and balance checks.
  */
 export const UNKNOWN_ACCOUNT: AccountLeaf = {
   nonce: '0x0',
@@ -33,9 +33,10 @@ export function isTokenView(data: Uint8Array): boolean {
 }
 
 /**
- * Returns placeholder return data for a subcall whose state is not fetched yet, chosen so that the caller continues:
- * true for a transfer or approval, exactly one word for a token view (some callers check the length), and otherwise
- * zeros, which ABI-decode as most types.
+ * Returns placeholder return data for a subcall whose state is not fetched yet. The data lets the caller continue:
+ * - A transfer or approval returns true.
+ * - A token getter such as `balanceOf` returns exactly one word, since some callers check the length.
+ * - Any other function returns zeros, which ABI-decode as most types.
  */
 export function placeholderResult(data: Uint8Array): Uint8Array {
   if (ACTIONS.has(selectorOf(data))) {

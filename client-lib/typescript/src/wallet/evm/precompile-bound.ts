@@ -22,8 +22,8 @@ const INVALID_INPUT = 'invalid input';
 const MODEXP_TOO_LONG = `one or more of base/exponent/modulus length exceeded ${MAX_MODEXP_BYTES} bytes`;
 
 /**
- * Wraps a precompile so that a call that costs more than `meter.maxPrecompileGas` aborts the whole RPC request. Out of
- * gas or invalid input fails only the precompile's call frame, as usual.
+ * Wraps a precompile to limit its CPU time. A call that costs more than `meter.maxPrecompileGas` aborts the whole RPC
+ * request. A call with too little gas or with invalid input fails only its own call frame, as usual.
  */
 export function bounded(address: number, precompile: Precompile, meter: Meter): Precompile {
   const maxGas = meter.maxPrecompileGas;
@@ -46,8 +46,8 @@ export function bounded(address: number, precompile: Precompile, meter: Meter): 
     if (address === MODEXP && exceedsModexpLimit(input)) {
       return failure(input, MODEXP_TOO_LONG);
     }
-    // A call that is too expensive to run should still fail normally if its input is invalid, so check its curve points
-    // one by one. Skip that if `maxGas` was lowered: even one point would then block the thread too long.
+    // A call that is too expensive to run should still fail normally on invalid input, so check the curve points one by
+    // one. Skip the check if `maxGas` is below the default: even one point would then block the thread too long.
     if (
       price <= maxGas ||
       (maxGas === MAX_PRECOMPILE_GAS && (await probeForInvalidItem(address, precompile, input, meter)))
@@ -65,8 +65,8 @@ function failure({ gasLimit }: PrecompileInput, why: string): ExecResult {
 }
 
 /**
- * Returns a precompile call's gas cost without running it. ethereumjs exposes the cost only to its debug hook; parsing
- * that avoids duplicating every fork's gas schedule.
+ * Returns a precompile call's gas cost without running the call. ethereumjs reports the cost only in a debug message.
+ * Parsing the message avoids duplicating every fork's gas schedule.
  */
 async function priceOf(precompile: Precompile, input: PrecompileInput): Promise<bigint> {
   const said: string[] = [];
@@ -88,8 +88,8 @@ function exceedsModexpLimit({ common, data }: PrecompileInput): boolean {
 }
 
 /**
- * Runs a pairing or MSM precompile on each input element separately, yielding to other requests in between. Returns
- * whether any is invalid, which makes the whole input invalid.
+ * Returns whether the input of a pairing or MSM precompile is invalid. Runs the precompile on one input element at a
+ * time, so that other requests can run in between.
  */
 async function probeForInvalidItem(
   address: number,

@@ -7,7 +7,7 @@ import type { Meter } from './meter.js';
 import { bounded } from './precompile-bound.js';
 import type { AccountOverride } from './request.js';
 
-/** The secret of Ethereum's KZG ceremony times the generator of G2: all of the trusted setup that a verifier needs. */
+/** The G2 point [tau]G2 from Ethereum's KZG ceremony. A verifier needs nothing else from the trusted setup. */
 const TAU_G2 =
   'b5bfd7dd8cdeb128843bc287230af38926187075cbfbefa81009a2ce615ac53d2914e5870cb452d2afaaab24f3499f72' +
   '185cbfee53492714734429b7b38608e23926c911cceceac9a36851477ba4c60b087041de621000edc98edada20c1def2';

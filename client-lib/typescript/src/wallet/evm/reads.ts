@@ -13,21 +13,21 @@ const MAX_LEAVES = 65_536;
 const MAX_CODE_BYTES = 64 << 20;
 const MAX_MISSING = 16_384;
 /**
- * Number of unfetched slots that a call frame may speculatively read as zero before it is stopped. Without a limit,
- * Uniswap V3 would scan hundreds of seemingly empty tick bitmap words. The limit rises to the number of verified slots
- * that the frame has read.
+ * A speculative execution reads unfetched slots as zero. A call frame is stopped after this many such reads, or Uniswap
+ * V3 would scan hundreds of seemingly empty tick bitmap words. If the frame has read a larger number of verified slots,
+ * that number is the limit.
  */
 const MAX_GUESSES_PER_FRAME = 40;
 /**
- * A call frame that has read this many verified slots is assumed to iterate over an array, so its next missing slots
- * are fetched with top priority.
+ * A call frame that has read this many verified slots is probably scanning an array. The unfetched slots that the frame
+ * reads next are then fetched with top priority.
  */
 const ARRAY_SCAN_SLOTS = 128;
 /** Number of leading storage slots that usually hold a contract's simple state variables. */
 const FIRST_SLOTS = 8n;
 /**
- * Number of instructions that a call may run speculatively after it first reads unfetched state: `base`, plus
- * `perMissing` for each missing account, slot or code that it discovers.
+ * Limits how many instructions a call may run after its first read of unfetched state. The limit is `base`, plus
+ * `perMissing` for each unfetched account, slot or code that the call has read.
  */
 const SPECULATION_BUDGET = { base: 20_000_000, perMissing: 30_000 };
 
@@ -45,7 +45,7 @@ interface FrameSpeculation {
   readonly isDoubtful: boolean;
   readonly isDelegated: boolean;
   readonly isCreation: boolean;
-  /** The accounts and slots prefetched without PIR for each well-known contract on the call stack. */
+  /** The prefetched accounts and slots of the contracts on the call stack. Only well-known contracts have any. */
   readonly warmUps: readonly WarmUp[];
   provenSlots: number;
   /** Number of storage slots that this call frame speculatively read as zero, because they are not fetched yet. */
@@ -55,18 +55,18 @@ interface FrameSpeculation {
    */
   hasGuessedResult: boolean;
   /**
-   * The contract, if any, in which this call frame read an unfetched slot below FIRST_SLOTS. If the frame then fails,
-   * all those slots are prefetched.
+   * A contract's address, set when this call frame reads one of the contract's lowest storage slots and the slot is
+   * unfetched. If the frame then fails, slots 0 to FIRST_SLOTS - 1 may be fetched as a guess at what the frame needs.
    */
   unread?: Hex;
 }
 
 /**
- * The state reader of one speculative execution. It never blocks: for an account, slot or code not yet fetched at this
- * block, it records a miss, and returns the last known value or a placeholder. Must not be logged.
+ * Serves state to one speculative execution, without ever waiting for a fetch. A read of an unfetched account, slot or
+ * code is recorded as missing, and returns a placeholder or a value cached at another block. Must not be logged.
  */
 export class Reads implements ChainState {
-  /** All state read so far, except the accounts and slots prefetched without PIR for well-known contracts. */
+  /** All state read so far. Omits accounts and slots that were served from a well-known contract's prefetched state. */
   readonly all = new Set<Leaf>();
   readonly missing = new MissingLeaves();
   private path: FrameSpeculation = {
@@ -103,8 +103,8 @@ export class Reads implements ChainState {
     if (known !== undefined) {
       return known.value as AccountLeaf | null;
     }
-    // During contract creation, assume that an unfetched account does not exist unless the RPC request mentions it. The
-    // usual placeholder has code, so at the new contract's address it would cause an address collision.
+    // UNKNOWN_ACCOUNT has code, so it would make a contract creation fail with an address collision. During a creation,
+    // therefore assume that an unfetched account does not exist, unless the RPC request contains its address.
     return this.path.isCreation && address !== ZERO_ADDRESS && !this.text.names(address) ? null : UNKNOWN_ACCOUNT;
   }
 
@@ -153,8 +153,8 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Runs a call frame. If a subcall fails or returns nothing after reading unfetched state, its caller gets a
-   * placeholder result, so that speculative execution goes on and discovers what later subcalls read.
+   * Runs a call frame. A subcall that read unfetched state may wrongly fail or return nothing. The calling contract
+   * then gets a placeholder result, so that execution continues and discovers what later subcalls read.
    */
   async within({ message, ...first }: EVMRunCallOpts, run: () => Promise<EVMResult>): Promise<EVMResult> {
     const { to, data = new Uint8Array(), delegatecall = false } = message ?? first;
@@ -162,8 +162,8 @@ export class Reads implements ChainState {
     const path = this.pathOf(to && hexOf(to), data, delegatecall);
     this.path = path;
     if (to !== undefined && path.warmUps !== caller.warmUps) {
-      // The callee's prefetched state may be from another block. Reading its account detects that: it is then recorded
-      // as missing, so the call is executed again with current state.
+      // The callee's prefetched state may be from another block. If so, this read marks the callee's account as
+      // missing, and the call later restarts with the right block's state.
       this.account(hexOf(to));
     }
     const result = await run().finally(() => (this.path = caller));
@@ -182,7 +182,7 @@ export class Reads implements ChainState {
     return { execResult: { returnValue: placeholderResult(data), executionGasUsed: 0n, gasRefund: message.gasRefund } };
   }
 
-  /** Aborts a speculative execution that keeps running without discovering enough new state to fetch. */
+  /** Stops a speculative execution that has run too many instructions for the amount of missing state it has found. */
   requireProgress(instructions: number): void {
     if (this.isProven) {
       this.provenUntil = instructions;
@@ -195,8 +195,9 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Creates the record of how much a subcall depends on placeholders for unfetched state. Token views and calls to
-   * addresses in the RPC request, as in a Multicall, are assumed not to depend on earlier subcalls' results.
+   * Creates the record of how much a subcall depends on placeholders for unfetched state. Two kinds of subcall, typical
+   * of a Multicall, count as independent of earlier subcalls' results: token getters such as `balanceOf`, and calls to
+   * an address that appears in the RPC request.
    */
   private pathOf(to: Hex | undefined, data: Uint8Array, isDelegated: boolean): FrameSpeculation {
     const { isDoubtful, guessedSlots, hasGuessedResult, warmUps } = this.path;
@@ -213,9 +214,10 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Returns an account or slot that was prefetched without PIR for a well-known contract on the call stack. Addresses
-   * in the RPC request, unless well-known themselves, always need a PIR lookup. Otherwise a malicious contract could
-   * have a suspected user's address prefetched, and the skipped lookup would confirm the suspicion.
+   * Returns an account or slot that was prefetched without PIR for a well-known contract on the call stack. Returns
+   * undefined if `address` appears in the RPC request and is not itself a well-known contract. That rule stops an
+   * attack: a malicious contract gets Alice's account prefetched, and a server that sees a wallet skip a PIR lookup
+   * concludes that the wallet is Alice's.
    */
   private fromWarmUp(address: Hex, leaf: Leaf): Value | undefined {
     const value = this.path.warmUps.find((warmUp) => warmUp.has(leaf))?.get(leaf);
@@ -254,8 +256,8 @@ export class Reads implements ChainState {
   }
 
   /**
-   * Prefetches a contract's first storage slots, as a guess at what it reads. Speculative execution cannot find that
-   * out if the contract reverts when an unfetched slot, such as a reentrancy lock, reads as zero.
+   * Queues a contract's first storage slots for fetching, in case the call needs them. A contract may revert when an
+   * unfetched slot, such as a reentrancy lock, reads as zero. The revert hides which slots the contract reads next.
    */
   private guessFirstSlots(address: Hex): void {
     for (let slot = 0n; slot < FIRST_SLOTS; slot++) {

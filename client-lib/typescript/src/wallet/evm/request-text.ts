@@ -1,12 +1,9 @@
 import type { Hex } from '../../hex.js';
 
-/** Number of an address's trailing hex digits that form its hash key when it is searched for in an RPC request. */
+/** The index for finding addresses in an RPC request hashes only this many trailing hex digits of an address. */
 const KEY_DIGITS = 7;
 
-/**
- * Tests whether an address occurs anywhere in a request's parameters, using an index instead of a scan per address.
- * Must not be logged.
- */
+/** An RPC request's parameters as text, indexed to test quickly whether they contain an address. Must not be logged. */
 export class RequestText {
   private readonly text: string;
   private index: Index | undefined;
@@ -40,8 +37,8 @@ export class RequestText {
 }
 
 /**
- * A chained hash table of all positions in a text, keyed by the KEY_DIGITS characters that end there. `last` holds each
- * bucket's head, and `before` each position's link.
+ * A chained hash table for substring search. Each position in the text is keyed by the KEY_DIGITS characters before it.
+ * `last[bucket]` is a bucket's last position, and `before[position]` is the previous position in the same bucket.
  */
 interface Index {
   readonly last: Int32Array;

@@ -20,10 +20,7 @@ import { RunState } from './state.js';
 import { TransferLogs } from './transfer-logs.js';
 import { InvalidMessage, requireFeesCovered } from './validation.js';
 
-/**
- * The system contract that stores beacon block roots (EIP-4788). Its ring buffer is as long as EIP-2935's
- * (HISTORY_BLOCKS).
- */
+/** The system contract that stores the last HISTORY_BLOCKS beacon block roots (EIP-4788). */
 const BEACON_ROOTS: Hex = '0x000f3df6d732807ef1319fb7b8bb8522d0beac02';
 /** The maximum account nonce (EIP-2681). */
 const MAX_NONCE = (1n << 64n) - 1n;
@@ -167,8 +164,8 @@ function refusal({ message }: InvalidMessage, gas: bigint): ProviderError {
 }
 
 /**
- * Returns the storage writes of the system calls at a block's start (EIP-4788, EIP-2935). As state overrides, they need
- * no PIR lookup unless a call reads these contracts.
+ * Returns the storage writes of the system calls at a block's start (EIP-4788, EIP-2935). The writes take the form of
+ * state overrides, so a system contract is fetched only if a simulated call reads it.
  */
 function systemWrites({ fields, number, parentHash }: BlockHeader): Map<Hex, AccountOverride> {
   const [writes, ring] = [new Map<Hex, AccountOverride>(), BigInt(HISTORY_BLOCKS)];

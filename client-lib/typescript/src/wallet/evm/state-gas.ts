@@ -1,6 +1,7 @@
-// Patches in two rules of state-creation gas (EIP-8037) that geth 1.17.11 has and @ethereumjs/evm 10.1.3 lacks: refunds
-// after subcalls, without which a swap's gas estimate is 40% too high, and no charge for a CREATE that fails early.
-// test/state-gas.test.ts fails once ethereumjs implements either.
+// Adds two rules of state-creation gas (EIP-8037) that geth 1.17.11 has and @ethereumjs/evm 10.1.3 lacks:
+// 1. A subcall that frees state refunds gas to its caller. Without this rule, a swap's gas estimate is 40% too high.
+// 2. A CREATE that fails early pays nothing for the new account.
+// test/state-gas.test.ts fails once ethereumjs implements either rule.
 import type { Opcode } from './frame.js';
 
 const CREATES = [0xf0, 0xf5];
@@ -13,8 +14,8 @@ const PLENTY = 1n << 32n;
 export function patchStateGas(opcodes: Opcode[]): void {
   for (const opcode of [...CALLS, ...CREATES]) {
     const { opHandler } = opcodes[opcode];
-    // EIP-8037: a frame pays state gas out of `gasLeft` once the state gas reservoir is empty. If a subcall refills the
-    // reservoir by freeing state, repay `gasLeft` first.
+    // EIP-8037 charges state creation to a separate gas reservoir, and takes any shortfall from `gasLeft`. A subcall
+    // that frees state refills the reservoir. Repay the shortfall from the reservoir to `gasLeft`.
     opcodes[opcode].opHandler = async (frame, common) => {
       await opHandler(frame, common);
       const evm = frame.interpreter._evm;

@@ -63,7 +63,7 @@ export class RunState implements StateManagerInterface {
   private readonly accounts = new Map<Hex, AccountState | null>();
   /** Pending state overrides. They are applied lazily, so that an account that is never read needs no PIR lookup. */
   private readonly overrides = new Map<Hex, AccountOverride[]>();
-  /** Storage written by state overrides and earlier transactions: the current transaction's original values. */
+  /** The slots that state overrides and earlier transactions wrote, as of the start of the current transaction. */
   private readonly slotsBefore = new Map<string, bigint>();
   private readonly slots = new Map<string, bigint>();
   private readonly journal: (() => void)[] = [];
@@ -83,8 +83,8 @@ export class RunState implements StateManagerInterface {
   }
 
   /**
-   * Marks the start of fee payment. Crediting a fee recipient that was never read cannot change the result, so no PIR
-   * lookup is made for it.
+   * Marks the end of execution and the start of fee payment. No account is fetched from here on: crediting a fee
+   * recipient that the call never read cannot change the call's result.
    */
   endExecution(): void {
     this.phase = 'fees';
@@ -95,8 +95,8 @@ export class RunState implements StateManagerInterface {
     if (this.phase === 'fees') {
       return this.accounts.get(address) ?? null;
     }
-    // Read from the chain's state even if the account is already loaded. An account prefetched for a well-known
-    // contract may be used only within calls to it, so another call frame may still need a PIR lookup.
+    // Repeat the read even if the account is loaded. The earlier read may have used state that was prefetched for one
+    // contract. Outside calls to that contract, the same account needs a PIR lookup.
     const leaf = this.chain.account(address);
     let current = this.accounts.get(address);
     if (current === undefined || this.overrides.has(address)) {
@@ -108,8 +108,8 @@ export class RunState implements StateManagerInterface {
 
   async getAccount(address: Address): Promise<Account | undefined> {
     const current = this.loadAccount(hexOf(address));
-    // ethereumjs first reads the sender, to reject one with code (EIP-3607). Hide the code, since eth_call allows any
-    // sender.
+    // The first account that ethereumjs reads is the sender. ethereumjs rejects a sender with code (EIP-3607), but
+    // eth_call allows any sender, so hide the code.
     const hidesCode = this.phase === 'sender';
     this.phase = hidesCode ? 'execution' : this.phase;
     if (current === null) {

@@ -43,8 +43,8 @@ export class Turns {
   ) {}
 
   /**
-   * Gives this task top CPU priority. Used when prefetching well-known contracts: the servers see those reads, so a
-   * delay caused by the user's calls would reveal how busy the wallet is.
+   * Gives this task top CPU priority. The prefetch of well-known contracts needs it: if the user's calls could delay
+   * the prefetch, the servers would learn from the delay how busy the wallet is.
    */
   first(): this {
     this.spent = -Number.MAX_VALUE;

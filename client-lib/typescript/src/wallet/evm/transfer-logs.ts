@@ -10,10 +10,7 @@ const TRANSFER = hexToBytes('0xddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a1162
 const CALLCODE = 0xf2;
 const SELFDESTRUCT = 0xff;
 
-/**
- * Adds a synthetic log for each ether transfer, for eth_simulateV1's `traceTransfers`. A call frame that fails drops
- * its logs.
- */
+/** Adds a synthetic log for each successful ether transfer, for eth_simulateV1's `traceTransfers`. */
 export class TransferLogs {
   private lastOpcode = 0;
 

@@ -1,6 +1,6 @@
-// A warm-up prefetches the state that a well-known contract reads for every user, such as a proxy's implementation. Its
-// reads bypass PIR, so they must depend only on the contracts, the block and the fetched state: never on the user's
-// calls, nor on placeholders for unfetched state.
+// A warm-up prefetches the state that a well-known contract reads for every user, such as a proxy's implementation. A
+// warm-up does not use PIR, so the servers see what it fetches. The fetches must therefore depend only on the
+// contracts, the block and verified state: never on the user's calls, nor on guessed values.
 import { createAddressFromString, hexToBytes, KECCAK256_NULL_S } from '@ethereumjs/util';
 import type { Hex } from '../../hex.js';
 import type { Engine } from './engine.js';
@@ -13,37 +13,37 @@ import type { Turns } from './time-slices.js';
 const MAX_GAS = 200_000n;
 const MAX_LEAVES = 32;
 const MAX_ROUNDS = 10;
-/** Maximum total size of the bytecode prefetched for the well-known contracts that are read without PIR. */
+/** Prefetching stops once the fetched bytecode exceeds this total size. */
 const MAX_CODE_BYTES = 96 << 20;
 
 /**
- * The dummy sender and `balanceOf` argument. Not the zero address, which some tokens reject and some proxies treat as
- * their admin.
+ * The dummy address for dry runs of token calls, used as the sender and as the argument of `balanceOf`. The zero
+ * address would not do: some tokens reject it, and some proxies treat it as their admin.
  */
 const HOLDER: Hex = `0x${'77'.repeat(20)}`;
 const SENDER = createAddressFromString(HOLDER);
 /** Calldata of `balanceOf(HOLDER)` and `decimals()`. */
 const CALLS = [`0x70a08231${HOLDER.slice(2).padStart(64, '0')}` as const, '0x313ce567' as const].map(hexToBytes);
 
-/** Thrown to stop a call when it needs an unfetched account or slot (a "leaf"), or would read more than MAX_LEAVES. */
+/** Thrown to stop a call that needs an unfetched account or slot, or that reads too much state. */
 const STOPPED = new Error('a warm-up lacks a leaf, or has read too many');
 
-/** A `balanceOf` or `decimals` call that is run to discover which of a contract's state to prefetch. */
+/** A dry run of a token's `balanceOf` or `decimals`, which shows what state to prefetch. */
 interface Call {
   readonly contract: Hex;
   readonly data: Uint8Array;
   /** The accounts, slots and code read so far; shared by a contract's `balanceOf` and `decimals` calls. */
   readonly leaves: Set<Leaf>;
   /**
-   * The unfetched slot that the call's last execution read as zero, if that execution finished. If the slot really is
-   * zero, the call need not run again.
+   * Set if the call ran to its end by assuming that an unfetched slot is zero: the key of that slot. If the fetched
+   * value is zero too, the call need not run again.
    */
   endsWithZeroAt?: Leaf | undefined;
 }
 
 /**
- * Finds the state to prefetch for well-known contracts, by running their `balanceOf` and `decimals` at one block. It
- * alternates between executing all calls and fetching, in one batch, the state that they lack. Single-use.
+ * Finds the state to prefetch for well-known contracts, by calling `balanceOf` and `decimals` on each at one block.
+ * Each round fetches the missing state in one batch, then executes the unfinished calls again. Single-use.
  */
 export class WarmUps {
   private readonly values = new Map<Leaf, Value>();
@@ -102,11 +102,11 @@ export class WarmUps {
     }
   }
 
-  /** Executes a call on the state fetched so far. Returns whether it found missing state, and so must run again. */
+  /** Executes a call on the state fetched so far. Returns true if the call needs more state and must run again. */
   private async advance(call: Call): Promise<boolean> {
     const { contract, data, leaves, endsWithZeroAt } = call;
-    // The last execution assumed that an unfetched slot was zero. If it really is, skip re-execution. That is the usual
-    // case, since `balanceOf` is called for a dummy address.
+    // The previous execution assumed that an unfetched slot was zero. If the fetched value is zero, skip re-execution.
+    // The value usually is zero, since `balanceOf` is called for a dummy address.
     if (endsWithZeroAt !== undefined && this.values.get(endsWithZeroAt) === 0n) {
       if (leaves.size < MAX_LEAVES) {
         leaves.add(endsWithZeroAt);
@@ -141,8 +141,8 @@ export class WarmUps {
 }
 
 /**
- * The state reader of a call that discovers what to prefetch without PIR. It reads the first unfetched slot as zero,
- * and stops the call at any new read after that, so that no fetch depends on this assumption.
+ * Serves state to a dry run that finds which accounts and slots to prefetch. The first unfetched slot reads as zero.
+ * That zero may be wrong and must not decide what is fetched, so any new read after it stops the dry run.
  */
 class PublicReads implements ChainState {
   missing: Leaf | undefined;
@@ -169,7 +169,7 @@ class PublicReads implements ChainState {
     return this.take(leaf, this.values.get(leaf)) as bigint;
   }
 
-  /** Code is always fetched together with its account, so it is already available. */
+  /** Returns an account's code. Code is never missing here, because each account is fetched together with its code. */
   code(address: Hex, hash: Hex): Uint8Array {
     return this.take(CODE_OF + address, this.codes.get(hash));
   }

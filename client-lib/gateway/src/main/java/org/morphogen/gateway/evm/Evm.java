@@ -10,8 +10,8 @@ import org.morphogen.gateway.rpc.Cancellation;
 /** Executes eth_call and related methods locally. Thread-safe. */
 public interface Evm {
     /**
-     * Supplies the EVM with the accounts, slots and code ("leaves") of one block, in the JSON format of the TypeScript
-     * file {@code evm/leaves.ts}. Must not be logged.
+     * Supplies the EVM with the accounts, slots and code of one block. The TypeScript file {@code evm/leaves.ts}
+     * defines the JSON format. Must not be logged.
      */
     interface State {
         /**
@@ -35,10 +35,10 @@ public interface Evm {
     }
 
     /**
-     * Executes a JSON-RPC method such as eth_call, or the internal method {@code warmUp}, which finds the state to
-     * prefetch for well-known contracts.
+     * Executes a JSON-RPC method such as eth_call. Also accepts the internal method {@code warmUp}, which finds the
+     * state to prefetch for well-known contracts.
      *
-     * @param headers the header of the call's block, then its known ancestors, newest first
+     * @param headers the header of the call's block, then the headers of that block's known ancestors, newest first
      */
     JsonNode answer(String method, JsonNode parameters, List<BlockHeader> headers, State state)
             throws InterruptedException;

@@ -25,12 +25,12 @@ public final class EvmBundle {
     private EvmBundle() {}
 
     /**
-     * Returns the path of the EVM's JavaScript bundle. Fails with UNAVAILABLE if it cannot be built, and with
-     * SETTINGS_INVALID if another user could have changed it. A release's bundle is as safe as the jars beside it, and
-     * is not checked.
+     * Returns the path of the EVM's JavaScript bundle. In a source checkout, fails with UNAVAILABLE if the bundle
+     * cannot be built, and with SETTINGS_INVALID if another OS user could have changed the bundle. A release's bundle
+     * is not checked: whoever can change it can also change the release's jars.
      *
      * @param launcher the gateway's start script
-     * @param folder where a source checkout caches the bundle, keyed by a hash of its sources
+     * @param folder where a source checkout caches the bundle, keyed by a hash of the bundle's sources
      */
     public static Path find(Path launcher, Path folder, Npm.Source packages) {
         Path sources = launcher.toAbsolutePath().resolveSibling("client-lib/typescript");

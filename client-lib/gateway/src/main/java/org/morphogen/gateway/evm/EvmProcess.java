@@ -27,9 +27,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String HEAP_LIMIT = "--max-old-space-size=256";
-    /**
-     * Timeout for the subprocess's next message. Long calls do not hit it: they are time-sliced, and send heartbeats.
-     */
+    /** Timeout for the subprocess's next message. During a long call, the subprocess sends heartbeats. */
     private static final Duration MESSAGE_TIMEOUT = Duration.ofMinutes(3);
 
     private final NodeScript script;
@@ -81,7 +79,7 @@ public final class EvmProcess implements Evm, AutoCloseable {
         }
     }
 
-    /** Serves the EVM's requests for missing state until it sends a result or an error, and returns that message. */
+    /** Waits for the EVM's result or error message. Meanwhile, answers the EVM's requests for missing state. */
     private static JsonNode awaitResponse(NodeScript.Exchange exchange, State state) throws InterruptedException {
         while (true) {
             JsonNode message = exchange.next(MESSAGE_TIMEOUT);
