@@ -6,7 +6,7 @@ export interface Clock {
   now(): number;
   /** Unix time, for the age of blocks and for persisted timestamps. */
   wallTime(): number;
-  /** Runs a task later, and returns a function that cancels it. */
+  /** Runs a task later, and returns a function that cancels the task. */
   after(millis: number, task: () => void): () => void;
 }
 

@@ -1,8 +1,8 @@
 const { setImmediate } = globalThis as { setImmediate?: (task: () => void) => unknown };
 
 /**
- * Runs a task after the event loop's pending events. Browsers lack setImmediate and throttle timers in hidden tabs, so
- * a MessageChannel is used there.
+ * Runs a task after the event loop's pending events. Uses a MessageChannel in browsers, which lack setImmediate and
+ * throttle timers in hidden tabs.
  */
 export function afterPendingEvents(task: () => void): void {
   if (setImmediate !== undefined) {

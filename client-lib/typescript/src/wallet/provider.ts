@@ -13,13 +13,16 @@ import { requireValid, type WalletSettings } from './settings.js';
 import { type Peers, WalletNode } from './wallet-node.js';
 
 /**
- * An EIP-1193 provider that answers as an execution client would. It emits three additional events. `problem` (a
- * MorphogenError): a PIR server sent a wrong answer, even if no request failed. `suspectContract` (a SuspectContract):
- * a contract may be leaking data by triggering PIR lookups. Show both to the user. `publicContracts` (a ListProgress):
- * the progress of prefetching well-known contracts without PIR.
+ * An EIP-1193 provider that answers as an execution client would. The provider emits three non-standard events:
+ *
+ * - `problem` (a MorphogenError): a PIR server sent a wrong answer. Fires even if no request failed.
+ * - `suspectContract` (a SuspectContract): a contract may be signalling data to the PIR servers by triggering lookups.
+ * - `publicContracts` (a ListProgress): the progress of prefetching well-known contracts without PIR.
+ *
+ * Show `problem` and `suspectContract` to the user.
  */
 export interface WalletProvider extends Requests, Events {
-  /** Sends an EIP-1193 request. The signal aborts state reads. */
+  /** Sends an EIP-1193 request. Aborting `signal` cancels the request's state reads. */
   request(call: Parameters<Requests['request']>[0], options?: { signal?: AbortSignal | undefined }): Promise<any>;
   /** The underlying PIR client. Its reads bypass the provider's traffic shaping (dummy lookups and cover traffic). */
   readonly client: Client;
@@ -35,14 +38,15 @@ export interface WalletProvider extends Requests, Events {
 type Listener = (...args: any[]) => void;
 
 /**
- * The polling interval for new blocks. It is fixed, so that header requests reveal nothing about the user's activity.
+ * The polling interval for new blocks. The interval is fixed, so that servers cannot infer the user's activity from the
+ * timing of header requests.
  */
 const TICK_MILLIS = 500;
 const TIMEOUT_MILLIS = 12_000;
 
 /**
- * Connects to both PIR servers (parties), and returns a provider that executes calls locally and does not trust the
- * upstream RPC provider.
+ * Connects to both PIR servers (parties), and returns an EIP-1193 provider that executes calls locally. The upstream
+ * RPC endpoint, which supplies old blocks, is not trusted.
  *
  * @example
  * const ethereum = await connectProvider({ parties: [['https://a.example'], ['https://b.example']] });
@@ -63,8 +67,8 @@ class Provider implements WalletProvider {
   private readonly fallback: (Requests & Partial<Events>) | undefined;
   private readonly node: WalletNode;
   /**
-   * Listeners for the events that this provider emits. Others, such as accountsChanged, are registered on the
-   * `fallback` wallet.
+   * Listeners for the events that this provider emits. Listeners for other events, such as accountsChanged, go to the
+   * wallet in the `fallback` setting.
    */
   private readonly listeners = new Map<string, Set<Listener>>([
     ['message', new Set()],
@@ -82,8 +86,8 @@ class Provider implements WalletProvider {
     const peers: Peers = {
       parties: { ...partiesOf(client), inTheClear: (block) => plainReader(client, block) },
       headers: settings.headers,
-      // With cover traffic, use no upstream RPC provider: requests to it for old blocks would reveal when the wallet is
-      // active.
+      // Cover traffic hides when the wallet is active. An upstream RPC provider would learn those times from requests
+      // for old blocks, so cover traffic disables the upstream.
       upstream: settings.coverSeconds ? undefined : (requestsOf(settings.upstream) ?? this.fallback),
       fallback: this.fallback,
       evm: new Evm({
@@ -146,7 +150,7 @@ class Provider implements WalletProvider {
     this.client.close();
   }
 
-  /** Calls each listener in its own microtask, so that one that throws does not affect the others. */
+  /** Calls each listener in its own microtask, so that a throwing listener does not affect the others. */
   private emit(event: string, value: object): void {
     this.listeners.get(event)!.forEach((listener) => queueMicrotask(() => listener(value)));
   }

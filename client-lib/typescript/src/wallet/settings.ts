@@ -14,50 +14,56 @@ export interface WalletSettings extends Settings {
   /** The id of the chain that the PIR servers follow. Default: 1 (mainnet). */
   readonly chainId?: number | undefined;
   /**
-   * A wallet, or an execution client or its URL. It handles the methods for accounts, signing and sending transactions.
+   * Handles the methods for accounts, signing and sending transactions. Give a wallet, an execution client, or an
+   * execution client's URL.
    */
   readonly fallback?: (Requests & Partial<Events>) | string | undefined;
   /** An untrusted RPC provider for the blocks and receipts that the PIR servers do not serve. Default: `fallback`. */
   readonly upstream?: Requests | string | undefined;
   /**
-   * Whether to update cached state from the PIR servers' state diffs ("change lists") even when `headers` names your
-   * own node or light client. That saves PIR lookups, but no header commits to these diffs, so the two servers together
-   * could forge one. Default: false.
+   * Whether to update cached state from the PIR servers' state diffs ("change lists") even when the `headers` setting
+   * names your own node or light client. The diffs save PIR lookups. But no block header commits to the diffs, so the
+   * two servers could collude to forge a diff. Default: false.
    */
   readonly trustChangeLists?: boolean | undefined;
-  /** Additional JSON-RPC methods to forward to `fallback`, which then sees their parameters. */
+  /** Additional JSON-RPC methods to forward to the `fallback` provider. That provider sees the calls' parameters. */
   readonly forward?: readonly string[] | undefined;
   /** Maximum age of the latest block before requests fail. Default: 120. Use 0 (no limit) for test chains. */
   readonly maxAgeSeconds?: number | undefined;
-  /** Maximum number of blocks searched for logs, or for a transaction not sent through this provider. Default: 256. */
+  /**
+   * Maximum number of blocks that a search for logs or for a transaction covers. The limit does not apply to
+   * transactions sent through this provider. Default: 256.
+   */
   readonly searchBlocks?: number | undefined;
-  /** Maximum depth to which old blocks are verified by following parent hashes. Default: 8192. */
+  /** How many blocks back from the head the wallet follows parent hashes to verify an old block. Default: 8192. */
   readonly historyBlocks?: number | undefined;
   /**
-   * Whether to return null instead of an error for a transaction that is not found, although it may just be older than
-   * the searched blocks. Default: false.
+   * Whether to return null instead of an error when a transaction is not found. A null can mislead, because the
+   * transaction may be older than the searched blocks. Default: false.
    */
   readonly nullReceipts?: boolean | undefined;
   /**
-   * Contracts, such as shielded pools, whose older logs are taken unverified from the `upstream` RPC provider:
-   * `ADDRESS`, or `ADDRESS@BLOCK` with the block of its deployment. That provider learns the address, but no topic.
+   * Contracts, such as shielded pools, whose logs may be requested beyond the `searchBlocks` limit. The `upstream` RPC
+   * provider supplies these logs unverified, and learns the contract's address but no topic. Each entry is `ADDRESS` or
+   * `ADDRESS@DEPLOYMENT_BLOCK`.
    */
   readonly publicLogs?: readonly string[] | undefined;
   /**
-   * Well-known contracts whose code is read without PIR, which is much faster: `'none'`, `'default'`, a token list as
-   * text or parsed JSON, or an array of addresses or of those. Default: `'default'`, which covers only mainnet. The PIR
-   * servers see this list, and an unusual one identifies its user, so give all users the same one.
+   * Well-known contracts whose code is read without PIR, for speed. Give `'none'`, `'default'`, a token list (text or
+   * parsed JSON), or an array that mixes addresses, token lists and `'default'`. Default: `'default'`, a built-in list
+   * for mainnet only. The PIR servers see the list and can recognise a user by an unusual list, so give all users the
+   * same list.
    */
   readonly publicContracts?: PublicContracts | undefined;
   /**
-   * Whether to persist contract code, and which accounts and slots were read, in the `notes` store, so that a page
-   * loads faster next time. Default: true.
+   * Whether to save contract code and a list of the accounts and slots that the wallet read. The saved data speeds up
+   * the next page load. The `notes` setting says where to save. Default: true.
    */
   readonly remember?: boolean | undefined;
   /**
-   * Enables cover traffic: one fixed-size batch of PIR lookups at this interval (1 to 60), whatever the wallet does, so
-   * that the servers do not see when it reads. Each batch takes a few megabytes, reads are slow, and `upstream` is
-   * unavailable. Default: off.
+   * Enables cover traffic, and sets its interval in seconds (1 to 60). The wallet sends one fixed-size batch of PIR
+   * lookups per interval, even when idle, so the PIR servers cannot tell when the wallet reads state. Each batch
+   * transfers a few megabytes, reads are slow, and the `upstream` setting is unavailable. Default: off.
    */
   readonly coverSeconds?: number | undefined;
   /** The hard fork whose rules the EVM applies. Default: the newest that matches a block's header and timestamp. */
@@ -93,8 +99,8 @@ export function requireValid(settings: WalletSettings): void {
 }
 
 /**
- * Rejects `cover` and `proxy`: the command-line gateway has such flags, but this library's settings have other names.
- * Ignoring them would silently leave the user without cover traffic or Tor.
+ * Rejects settings named `cover` and `proxy`. These are the gateway's command-line flags; this library uses
+ * `coverSeconds` and `tor`. Ignoring a misnamed setting would silently leave the user without cover traffic or Tor.
  */
 function requireNoFlagNames(settings: object): void {
   const advice = { cover: "Use 'coverSeconds'.", proxy: "Use 'tor', as the README shows." };

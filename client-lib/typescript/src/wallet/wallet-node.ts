@@ -59,8 +59,8 @@ export class WalletNode {
   private readonly subscriptions: Subscriptions;
   private readonly relay: Relay | undefined;
   /**
-   * JSON-RPC methods about the endpoint itself, such as eth_chainId. Unlike the others, they do not count as wallet
-   * activity, which starts the download of new blocks.
+   * JSON-RPC methods about the endpoint itself, such as eth_chainId. These methods do not mark the wallet as active.
+   * Only an active wallet downloads new blocks.
    */
   private readonly ownMethods: Readonly<Record<string, Method>>;
   private readonly methods: Readonly<Record<string, Method>>;
@@ -86,8 +86,9 @@ export class WalletNode {
     this.relay = fallback && new Relay(fallback, sent, () => head.last?.number);
     const limits = { searchBlocks, historyBlocks, nullReceipts, publicLogs: logContractsOf(settings.publicLogs) };
     this.history = new History(names, sent, limits, chainId, usage, clock);
-    // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. Otherwise an
-    // early fetch would show the PIR servers that the request needed the block.
+    // Fetch new blocks right after every poll of the chain head, even a poll caused by an RPC request. If only the
+    // timer started these fetches, a request could fetch a block before the timer did. The PIR servers would then learn
+    // that the user needed that block.
     head.onPolled = () => this.followParties();
     const kept = { notes, chainId, remembers: remember };
     const trustsLists = !trust.hasSource || settings.trustChangeLists === true;
@@ -134,8 +135,8 @@ export class WalletNode {
   }
 
   /**
-   * Polls the chain's head and fetches new blocks. Call periodically. Failures are reported later, to the RPC requests
-   * that need the data.
+   * Polls the chain's head and fetches new blocks. Call periodically. If a fetch fails, the RPC requests that need the
+   * missing data get the error.
    */
   async tick(): Promise<void> {
     this.state.tick();
@@ -148,8 +149,8 @@ export class WalletNode {
     void this.state.follow();
     if (unheld !== undefined && !this.isFollowingBlocks) {
       this.isFollowingBlocks = true;
-      // Follow the real chain head, not the "latest" block, which is held fixed while PIR lookups run. Otherwise block
-      // fetches would pause, and show the upstream RPC provider when the wallet reads state.
+      // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
+      // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
       await this.history.follow(unheld).catch(() => {});
       await this.subscriptions.notify();
       this.isFollowingBlocks = false;
@@ -173,8 +174,8 @@ export class WalletNode {
     const wasInUse = this.usage.isInUse;
     this.usage.note();
     if (!wasInUse) {
-      // The wallet was idle, so reset the block fetcher before restarting it. A timer normally does that, but browsers
-      // may suspend timers.
+      // The wallet was idle, so reset the block fetcher to skip the idle period's blocks. A timer normally resets the
+      // fetcher, but browsers may suspend timers.
       this.history.blocks.store.parties.stopFollowing();
       this.followParties();
       void this.state.follow();
@@ -182,9 +183,9 @@ export class WalletNode {
   }
 
   /**
-   * Fetches new blocks from the PIR servers (parties). It follows the real chain head, not `latest`, which is held
-   * fixed while PIR lookups run: a pause in block fetches would show when the lookups end. Failures are reported to the
-   * RPC requests that need the block.
+   * Fetches new blocks from the PIR servers (parties), up to the real chain head. The wallet freezes its `latest` block
+   * during PIR lookups, so following `latest` would pause block fetches. The PIR servers would learn from the pause
+   * when the lookups end. If a fetch fails, the RPC requests that need the block get the error.
    */
   private followParties(): void {
     const { unheld } = this.head;

@@ -31,8 +31,8 @@ const MAX_CHARS = 8 << 20;
 const FILE_NAME = /^[^\n#]{1,200}\.(?:json|txt|csv)$/i;
 
 /**
- * Parses `publicContracts`, the setting that lists the contracts to read without PIR. The addresses are in lower case,
- * distinct and sorted, so that the PIR servers cannot tell which sources they came from.
+ * Parses `publicContracts`, the setting that lists the contracts to read without PIR. The PIR servers see the
+ * addresses, so the result is lower-cased, deduplicated and sorted to hide which token lists the user combined.
  */
 export function contractListOf(setting: PublicContracts | undefined, chainId: number): readonly Hex[] {
   const isArray = Array.isArray(setting);
@@ -43,8 +43,8 @@ export function contractListOf(setting: PublicContracts | undefined, chainId: nu
     }
     return [];
   }
-  // Collect individually given tokens into one list. A list with no token on this chain is an error, which a single
-  // token of another chain should not cause.
+  // Collect all individually given tokens into one list. Every list must have a token on this chain, so a list per
+  // token would fail for any token of another chain.
   const loose = new ListEntries(SETTING, chainId);
   const listed = sources.flatMap((source, i) => {
     if (!isToken(source)) {

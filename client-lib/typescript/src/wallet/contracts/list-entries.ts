@@ -5,7 +5,7 @@ import { parseAddress } from '../../read/address.js';
 export const MAX_CONTRACTS = 5000;
 /**
  * Field names under which a token list may give the contract's address, in order of preference. "address" is last,
- * because next to a "contract" field it means the token holder.
+ * because a list that also has a "contract" field uses "address" for the token holder.
  */
 export const ADDRESS_FIELDS: readonly string[] = ['contractaddress', 'tokenaddress', 'contract', 'address'];
 export const CHAIN_FIELDS: readonly string[] = ['chainid', 'networkid', 'chain', 'network'];
@@ -19,8 +19,8 @@ export function isAddress(text: string): boolean {
 }
 
 /**
- * Finds a column or JSON key: returns the index in `names` of the first candidate in `fields` that matches, ignoring
- * case and punctuation.
+ * Finds a CSV column or JSON key. Searches `names` for each of `fields` in turn, ignoring case and punctuation. Returns
+ * the first match's index in `names`.
  */
 export function findField(fields: readonly string[], names: readonly string[]): number | undefined {
   const plain = names.map((name) => name.toLowerCase().replace(/[^a-z0-9]/g, ''));
@@ -41,7 +41,10 @@ export class ListEntries {
     private readonly chainId: number,
   ) {}
 
-  /** Adds a contract, unless it belongs to another chain. `place` locates it in error messages, such as "line 3". */
+  /**
+   * Adds a contract, unless it belongs to another chain. `place` is the entry's position (such as "line 3") for error
+   * messages.
+   */
   add(place: string, address: string, chain?: string): void {
     if (chain !== undefined && !this.isThisChain(place, address, chain)) {
       this.hasOtherChains = true;
@@ -58,8 +61,8 @@ export class ListEntries {
 
   private isThisChain(place: string, address: string, chain: string): boolean {
     const id = CHAIN.exec(chain);
-    // An entry with a non-numeric chain id is skipped if its address has a non-EVM format. With an Ethereum address it
-    // might be meant for this chain, so reject it.
+    // The entry's chain id is not a number. An Ethereum address might be meant for this chain, so report an error. Any
+    // other address belongs to a non-EVM chain, so skip the entry.
     if (id === null && isAddress(address)) {
       throw this.refusal('its chain is not a number. Give the chain id, such as 1 for mainnet.', place);
     }

@@ -10,7 +10,7 @@ const COMMENT = /^[ \t"]*(?:#(?![,;\t|"])|\/\/)/;
 
 /** Parses a CSV token list with an address column and an optional chain id column. */
 export class TableList {
-  /** @param firstRow the index of the line below the header */
+  /** @param firstRow the index of the line below the CSV header */
   private constructor(
     private readonly lines: readonly string[],
     readonly firstRow: number,

@@ -6,8 +6,8 @@ const HISTORY_METHODS = /^eth_(get(Block|Uncle|TransactionBy|TransactionReceipt|
 const MAX_OPEN_POLLS = 256;
 
 /**
- * An eth_getFilterChanges in progress. It consumes the filter's events, so a retry after a timeout joins it instead of
- * starting another, and exactly one caller takes the result.
+ * An eth_getFilterChanges call in progress. The call consumes the filter's events even if its caller times out. A retry
+ * therefore waits for the same call, and exactly one caller takes the result.
  */
 interface Poll {
   readonly work: Promise<unknown>;
@@ -15,8 +15,8 @@ interface Poll {
 }
 
 /**
- * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs, since the upstream RPC provider's rate
- * limit can stall them. After a timeout, the download continues in the background.
+ * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs. These methods can stall on the upstream RPC
+ * provider's rate limit. A call that times out keeps downloading in the background.
  */
 export function deadlineMethods(
   methods: Readonly<Record<string, Method>>,

@@ -26,9 +26,9 @@ export class EvmCalls implements WarmUpRunner {
   }
 
   /**
-   * Runs `balanceOf` and `decimals` on well-known contracts, to find the state to prefetch without PIR. The servers see
-   * these reads, so they must not depend on the user's activity. The header cache does, so the EVM gets no ancestor
-   * headers.
+   * Runs `balanceOf` and `decimals` on well-known contracts, to find the state to prefetch without PIR. The PIR servers
+   * see which state these calls read, so the calls must not depend on the user's activity. The EVM therefore gets no
+   * ancestor headers: the user's activity determines which headers are cached.
    */
   async warmUp(...[contracts, block, read]: Parameters<WarmUpRunner['warmUp']>): Promise<Record<Hex, Leaf[]>> {
     const header = await this.names.header(block);
@@ -62,8 +62,8 @@ async function callState(reading: Reading): Promise<CallState> {
 }
 
 /**
- * Returns the state that was prefetched without PIR for each well-known contract in `leaves`, in the EVM's input
- * format.
+ * Returns the prefetched state of each well-known contract whose account is in `leaves`, encoded for the EVM. The
+ * wallet prefetches the state of these contracts without PIR.
  */
 function warmUpsOf(leaves: readonly Leaf[], reading: Reading): Found {
   return Object.fromEntries(

@@ -29,8 +29,9 @@ export function stateMethods(
   calls: EvmCalls,
   sent: SentStore,
 ): Record<string, Method> {
-  // Runs a state read at the requested block. A read at "latest" is retried at the new head if the PIR servers no
-  // longer serve its block, as after a reorg. Retries depend only on the chain, so they do not reveal what is read.
+  // Runs a state read at the requested block. If the PIR servers stop serving the block, as after a reorg, a read at
+  // "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the servers what
+  // the wallet reads.
   const at = async <T>(given: unknown, reading: Reading, use: (block: Block) => Promise<T>): Promise<T> => {
     const name = blockNameOf(given);
     const namesLatest = name === 'latest';
@@ -43,7 +44,7 @@ export function stateMethods(
           requireFresh(chosen);
           return result;
         } catch (error) {
-          // An error such as a revert depends on the state, so check that its block is not stale, as for a result.
+          // An error such as a revert depends on the block's state, so errors need the staleness check too.
           if (error instanceof ProviderError) {
             requireFresh(chosen);
           }

@@ -5,7 +5,7 @@ import { Turns } from '../../turns.js';
  * receipts of a block that spends 60 million gas on empty logs.
  */
 const DEFAULT_MAX_VALUES = 5_000_000;
-/** Assumed bytes per JSON value, used to scale the limit on the number of values for replies that may exceed 64 MiB. */
+/** Assumed bytes per JSON value. When a caller raises a reply's size limit, the limit on values grows at this rate. */
 const BYTES_PER_VALUE = 16;
 const MAX_DEPTH = 64;
 /** Replies larger than this are read one at a time, to limit memory use. */
@@ -18,7 +18,7 @@ const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLO
 
 /**
  * Parses a JSON response, and throws a RangeError if it is too long, too deep or has too many values. A length limit is
- * not enough: once parsed, `{}` takes twenty times its size.
+ * not enough: a parsed empty object takes twenty times as much memory as its text.
  */
 export async function boundedJson(response: Response, maxBytes: number): Promise<unknown> {
   const text = new BoundedText(maxBytes);
@@ -94,8 +94,8 @@ class BoundedText {
   }
 
   /**
-   * Returns undefined for invalid JSON. The parser's error is dropped: it quotes the reply, which may quote the private
-   * request.
+   * Returns undefined for invalid JSON. Drops the parser's error, because the error quotes the reply, and the reply may
+   * quote the user's private request.
    */
   parse(): unknown {
     try {

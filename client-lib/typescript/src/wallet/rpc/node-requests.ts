@@ -10,7 +10,7 @@ const MAX_BYTES = 64 << 20;
  * takes several times this size.
  */
 const MAX_EXPECTED_BYTES = 256 << 20;
-/** Maximum size of a node's reply when a transaction is submitted; it holds only a hash or an error. */
+/** Maximum size of a node's reply to a submitted transaction. The reply holds only a hash or an error. */
 const MAX_RELAY_BYTES = 32 << 10;
 const SENDING = /^eth_send(Raw)?Transaction$/;
 /** URL path or query segments shorter than this, such as "v2", are not treated as API keys. */
@@ -50,8 +50,8 @@ class HttpNode implements Requests {
       body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
       signal: AbortSignal.timeout(DEADLINE_MILLIS),
     };
-    // A server may close an idle keep-alive connection just as it is reused, so a read request that gets no reply at
-    // all is retried once.
+    // Retry a read request once if the connection fails before any reply: a server may close an idle keep-alive
+    // connection just as the client reuses the connection.
     const response = await fetch(this.url, post).catch((error: unknown) => {
       if (SENDING.test(method) || post.signal.aborted) {
         throw error;

@@ -19,7 +19,7 @@ export function isAbsent(value: unknown): value is null | undefined {
   return value === undefined || value === null;
 }
 
-/** Parses an optional parameter with `read`; returns undefined if it is absent. */
+/** Parses an optional parameter with `read`; returns undefined if the parameter is absent. */
 export function optional<T>(what: string, value: unknown, read: (what: string, value: unknown) => T): T | undefined {
   return isAbsent(value) ? undefined : read(what, value);
 }

@@ -20,8 +20,8 @@ export const CODE = {
   unsupported: 4200,
   disconnected: 4900,
   /**
-   * The generic error code, chosen because client libraries do not retry on it. A retry would show a malicious PIR
-   * server that it had corrupted a real lookup rather than a dummy.
+   * The generic error code, chosen because client libraries do not retry such errors. If a malicious PIR server
+   * corrupted a lookup and then saw a retry, the server would learn that the lookup was real and not a dummy.
    */
   failed: -32000,
 } as const;
@@ -37,8 +37,8 @@ export function invalid(message: string): ProviderError {
 /**
  * Converts any error into an EIP-1193 error. The message of an unexpected exception is dropped.
  *
- * @param codes overrides the generic error code, by failure reason. Use with care: a malicious PIR server can trigger
- *     these codes by refusing a query with that reason
+ * @param codes maps failure reasons to error codes that replace the generic code. Use with care: a malicious PIR server
+ *     can refuse a query with a reason of its choice, and so trigger these codes
  */
 export function asProviderError(error: unknown, codes: Partial<Record<Reason, number>> = {}): unknown {
   if (typeof (error as { code?: unknown } | undefined)?.code === 'number') {
@@ -49,7 +49,8 @@ export function asProviderError(error: unknown, codes: Partial<Record<Reason, nu
 }
 
 /**
- * Returns a "method not found" error (-32601). Client libraries match on this wording to fall back to another method.
+ * Returns a "method not found" error (-32601). Keep the message's wording: client libraries match the text to decide
+ * whether to try another method.
  */
 export function refused(method: string, why: string): ProviderError {
   const name = /^[a-z0-9]{1,16}_\w{1,48}$/i.test(method) ? method : 'that was asked for';

@@ -80,10 +80,11 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts a gateway. If the PIR servers, the user's light client or own node, or the EVM are unavailable, it logs
-     * that and keeps retrying in the background.
+     * Starts a gateway. If a dependency is unavailable, the gateway logs the problem and keeps retrying in the
+     * background. The dependencies are the PIR servers, the EVM, and the user's light client or node.
      *
-     * @param connect connects to both PIR servers; retried until it succeeds. The gateway closes the client
+     * @param connect opens a client to both PIR servers. The gateway retries a failed attempt, and closes the client at
+     *     shutdown
      */
     public static Gateway start(Supplier<MorphogenClient> connect, GatewaySettings settings)
             throws InterruptedException {

@@ -26,9 +26,9 @@ import org.morphogen.transport.Endpoint;
  * @param peers the Ethereum nodes to use besides the PIR servers
  * @param evm how to start the local EVM; empty disables eth_call and related methods
  * @param folder the data directory, for relayed transactions, the EVM and the Helios light client
- * @param remembers whether to also persist contract code, and which accounts and slots were read
+ * @param remembers whether to also persist contract code and a list of the accounts and slots that the wallet read
  * @param roundPause the PIR client's pause after each round trip; the gap between batches of lookups is a multiple of
- *     it
+ *     this pause
  * @param publicContracts the well-known contracts that are read without PIR
  */
 public record GatewaySettings(
@@ -49,7 +49,7 @@ public record GatewaySettings(
     /**
      * The Ethereum nodes that the gateway uses besides the PIR servers.
      *
-     * @param upstream an execution client for old blocks; it sees which ones are requested
+     * @param upstream an execution client that serves old blocks, and so sees which blocks the wallet requests
      * @param relay an execution client that broadcasts the user's transactions
      * @param headers an execution client that is trusted to identify the canonical chain
      * @param helios a light client that is trusted to identify the canonical chain
@@ -74,8 +74,9 @@ public record GatewaySettings(
     /**
      * How the EVM's subprocess is started.
      *
-     * @param launcher the gateway's start script; the EVM's JavaScript bundle or its sources are found relative to it
-     * @param fork the hard fork whose rules apply; if empty, it is inferred from each block header
+     * @param launcher the gateway's start script. The gateway finds the EVM's JavaScript bundle or sources relative to
+     *     this path
+     * @param fork the hard fork whose rules apply. If empty, the EVM infers the fork from each block header
      */
     public record Evm(Path launcher, Optional<String> fork) {}
 
@@ -101,7 +102,10 @@ public record GatewaySettings(
                 listen, secret, origins, chainId, peers, evm, folder, remembers, roundPause, head, limits, list);
     }
 
-    /** Returns a status message that says whether cover traffic hides the timing of reads from the PIR servers. */
+    /**
+     * Returns a status message that says whether cover traffic is on. Without cover traffic, the PIR servers see when
+     * the wallet reads state.
+     */
     String coverDescription() {
         return head.cover()
                 .map(tick ->

@@ -20,8 +20,8 @@ final class ProblemLog {
 
     private final InstantSource clock;
     /**
-     * When each problem was first seen. The key is its topic and its message without numbers, so that a changing count
-     * or block number does not make it a new problem.
+     * When each problem was first seen. The key is the problem's topic and message. The key omits numbers, so that a
+     * changing count or block number does not look like a new problem.
      */
     private final Map<String, Instant> since = new HashMap<>();
 

@@ -110,8 +110,8 @@ final class WalletNode implements AutoCloseable {
     }
 
     /**
-     * Returns a status message that says who is trusted to keep cached state up to date. That matters on chains without
-     * block access lists (EIP-7928), where state diffs cannot be verified against a header.
+     * Returns a status message that says whether the wallet trusts the PIR servers' state diffs to update its cache. On
+     * chains without block access lists (EIP-7928), the wallet cannot verify a state diff against a header.
      */
     String cacheTrustDescription() {
         if (!trust.hasSources()) {
@@ -133,19 +133,19 @@ final class WalletNode implements AutoCloseable {
     }
 
     /**
-     * Starts fetching new blocks from the PIR servers (parties); the future completes when that is done. Call
+     * Starts fetching new blocks from the PIR servers (parties); the future completes when the fetches end. Call
      * periodically.
      */
     CompletableFuture<Void> followParties() throws InterruptedException {
-        // Follow the real chain head, not the "latest" block, which is held fixed while PIR lookups run. Otherwise
-        // block fetches would pause, and show the PIR servers when the lookups end.
+        // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
+        // would pause block fetches. The PIR servers would learn from the pause when the lookups end.
         Optional<BlockInfo> latest = head.unheld();
         return latest.isPresent() ? followParties(latest.get()) : CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Fetches new blocks and their state diffs from the PIR servers when constant-rate cover traffic is on. A block may
-     * become "latest" only after its state diff was fetched.
+     * Fetches new blocks and their state diffs from the PIR servers when constant-rate cover traffic is on. The wallet
+     * reports a block as "latest" only after fetching the block's state diff.
      */
     CompletableFuture<Void> followWithCoverTraffic(CoverStream cover) throws InterruptedException {
         Optional<Head> newest = head.found();

@@ -92,7 +92,7 @@ final class WalletService implements GatewayStatus, AutoCloseable {
 
     /**
      * Creates the client that broadcasts transactions. Behind a proxy, each transaction gets a fresh HTTP client, so
-     * that no Tor circuit or TLS session links it to another.
+     * that the receiving node cannot link two transactions by their Tor circuit or TLS session.
      */
     private Relay.Node relay(URI url) {
         if (!proxy().covers(url)) {
@@ -146,8 +146,8 @@ final class WalletService implements GatewayStatus, AutoCloseable {
         repeat("header-sources", SOURCE_POLL, node.head()::checkSources);
         repeat("health", HEALTH_POLL, () -> log.update(problems()));
         repeat("private-state", HEALTH_POLL, node.state()::tick);
-        // Follow the real chain head, not the "latest" block, which is held fixed while PIR lookups run. Otherwise
-        // block fetches would pause, and show the upstream RPC provider when the wallet reads state.
+        // Follow the real chain head. The wallet freezes its "latest" block during PIR lookups, so following "latest"
+        // would pause block fetches. The upstream RPC provider would learn from the pause when the wallet reads state.
         followHead("block-follower", ChainHead::unheld, node::followBlocks);
         node.state().bursts().ifPresent(this::start);
         node.state().cover().ifPresent(this::start);
@@ -167,22 +167,23 @@ final class WalletService implements GatewayStatus, AutoCloseable {
     private void start(BurstStream bursts) {
         repeat("waves", Duration.ZERO, bursts::sendNextWave);
         repeat("portfolio-waves", Duration.ZERO, bursts::sendNextPortfolioWave);
-        // The state of well-known contracts is fetched without PIR. Do so on a timer and at each new block, never on
-        // demand, so that the timing does not reveal when the user makes a call.
+        // Fetch the state of well-known contracts, without PIR, on a timer and at each new block. A fetch on demand
+        // would tell the PIR servers when the user makes a call.
         HeadChanges latest = new HeadChanges(node.head(), ChainHead::last);
         repeat("public-contracts", Duration.ZERO, () -> {
             var _ = latest.await(HEAD_POLL);
             node.state().contracts().update();
         });
         followHead("list-follower", ChainHead::last, node.state().stateDiffs()::follow);
-        // Fetch each new block as soon as it appears. Log searches and subscriptions do that too, so a slower
-        // background fetch would let the PIR servers tell from the timing whether the user has one open.
+        // Fetch each new block as soon as it appears, as log searches and subscriptions do. If this task lagged behind,
+        // a prompt fetch would tell the PIR servers that the user has a search or subscription open.
         HeadChanges newBlocks = new HeadChanges(node.head(), ChainHead::unheld);
         repeat("party-blocks", Duration.ZERO, () -> {
             var _ = newBlocks.await(HEAD_POLL);
             var _ = node.followParties();
         });
-        // After an idle period, fetch the missed state diffs as soon as the wallet is used, not only at the next block.
+        // An idle wallet fetches no state diffs. Catch up as soon as the wallet is used again, without waiting for the
+        // next block.
         repeat("list-catch-up", HEAD_POLL, node::followStateDiffs);
     }
 

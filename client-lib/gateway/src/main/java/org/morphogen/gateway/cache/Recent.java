@@ -7,8 +7,8 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /**
- * A bounded cache with FIFO eviction. Unlike in an LRU cache, reads do not affect eviction, so refetches do not reveal
- * which entries the user has read. Thread-safe.
+ * A bounded cache with FIFO eviction. With LRU eviction, a server could infer from refetches which entries the user has
+ * read. Thread-safe.
  */
 public final class Recent<K, V> {
     private final SequencedMap<K, V> entries = new LinkedHashMap<>();

@@ -9,9 +9,9 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.gateway.rpc.Hex;
 
 /**
- * The well-known ("public") contracts whose code the wallet reads without PIR, which is faster.
+ * The well-known ("public") contracts whose code the wallet reads without PIR, for speed.
  *
- * @param addresses distinct and sorted, so that the PIR servers cannot tell which files they came from
+ * @param addresses distinct and sorted, so that the PIR servers cannot tell which token lists the user combined
  */
 public record ContractList(List<Address> addresses) {
     public static final int MAX_CONTRACTS = 5000;

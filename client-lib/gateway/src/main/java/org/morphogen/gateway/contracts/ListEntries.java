@@ -20,7 +20,7 @@ import org.morphogen.hash.AddressChecksum;
 final class ListEntries {
     /**
      * Field names under which a token list may give the contract's address, in order of preference. "address" is last,
-     * because next to a "contract" field it means the token holder.
+     * because a list that also has a "contract" field uses "address" for the token holder.
      */
     static final List<String> ADDRESS_FIELDS = List.of("contractaddress", "tokenaddress", "contract", "address");
 
@@ -49,8 +49,8 @@ final class ListEntries {
     }
 
     /**
-     * Finds a column or JSON key: returns the index in {@code names} of the first candidate in {@code fields} that
-     * matches, ignoring case and punctuation.
+     * Finds a CSV column or JSON key. Searches {@code names} for each of {@code fields} in turn, ignoring case and
+     * punctuation. Returns the first match's index in {@code names}.
      */
     static Optional<Integer> find(List<String> fields, List<String> names) {
         List<String> plain = names.stream()
@@ -60,8 +60,8 @@ final class ListEntries {
     }
 
     /**
-     * Adds a contract, unless it belongs to another chain. {@code place} locates it in error messages, such as "line
-     * 3".
+     * Adds a contract, unless it belongs to another chain. {@code place} is the entry's position (such as "line 3") for
+     * error messages.
      */
     void add(String place, String address, Optional<String> chain) {
         if (chain.isPresent() && !isThisChain(place, address, chain.get())) {
@@ -92,8 +92,8 @@ final class ListEntries {
             BigInteger number = id.group(1) == null ? new BigInteger(id.group(2), 16) : new BigInteger(id.group(1));
             return number.equals(BigInteger.valueOf(chainId));
         }
-        // An entry with a non-numeric chain id is skipped if its address has a non-EVM format. With an Ethereum address
-        // it might be meant for this chain, so reject it.
+        // The entry's chain id is not a number. An Ethereum address might be meant for this chain, so report an error.
+        // Any other address belongs to a non-EVM chain, so skip the entry.
         if (isAddress(address)) {
             throw refusal(place, "its chain is not a number. Give the chain id, such as 1 for mainnet.");
         }

@@ -16,7 +16,7 @@ import org.morphogen.server.text.CsvTable;
 /**
  * Parses a CSV token list with an address column and an optional chain id column.
  *
- * @param firstRow the index of the line below the header
+ * @param firstRow the index of the line below the CSV header
  */
 record TableList(List<String> lines, int firstRow, char separator, List<String> header) {
     /** The body of a regex character class that matches spaces and quotes, including invisible and typographic ones. */
@@ -92,8 +92,9 @@ record TableList(List<String> lines, int firstRow, char separator, List<String> 
     }
 
     /**
-     * Prepares a line for the CSV parser, which supports only a one-character comment marker. A space serves as that
-     * marker: all spaces are removed (addresses and chain ids have none), and one is prepended to a comment line.
+     * Prepares a line for the CSV parser. The parser's comment marker must be one character, and is set to a space. So
+     * this method removes all spaces, then puts a space before a comment line. Addresses and chain ids contain no
+     * spaces.
      */
     private static String normalize(String line) {
         return (COMMENT.matcher(line).lookingAt() ? " " : "") + line.replace(" ", "");

@@ -14,8 +14,8 @@ import org.morphogen.failure.FailureReason;
 
 /**
  * Checks that no other user can have put a program into the gateway's folder. Files and folders must belong to the user
- * or to root, and nobody else may write to them. Group write access is allowed for a user private group (one named
- * after the owner), since systems with such groups use umask 002.
+ * or to root, and nobody else may write to them. As an exception, a group named after the owner may write, because
+ * systems with per-user groups use umask 002.
  *
  * <p>A failed check throws SETTINGS_INVALID with advice. File systems without Unix owners are not checked.
  */
@@ -47,8 +47,8 @@ public final class OwnFiles {
         }
         require(folder);
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(folder);
-        // npm may create world-writable files, depending on the umask. That is harmless if others cannot enter the
-        // folder.
+        // npm may create world-writable files, depending on the umask. Such files are harmless if other users cannot
+        // enter the folder.
         boolean isOpen =
                 mode.contains(PosixFilePermission.GROUP_EXECUTE) || mode.contains(PosixFilePermission.OTHERS_EXECUTE);
         try (Stream<Path> inside = Files.walk(folder.toRealPath())) {
@@ -83,7 +83,10 @@ public final class OwnFiles {
         }
     }
 
-    /** Returns the current uid. /proc/self works even for a user without a name or home folder, as in containers. */
+    /**
+     * Returns the current uid. Prefers the owner of /proc/self, because a user in a container may have no name or home
+     * folder.
+     */
     private static int user() throws IOException {
         Path process = Path.of("/proc/self");
         return (Integer) Files.getAttribute(

@@ -23,8 +23,8 @@ public final class PrivateFolder {
     }
 
     /**
-     * Creates the folder and its parents with mode 0700. Existing folders keep their mode, since the user may have
-     * chosen them.
+     * Creates the folder and its parents with mode 0700. An existing folder keeps its mode, since the user may have set
+     * that folder up.
      */
     public static Path createIfMissing(Path folder) throws IOException {
         return hasModes(folder)

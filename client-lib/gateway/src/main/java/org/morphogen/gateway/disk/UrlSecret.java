@@ -14,7 +14,10 @@ public final class UrlSecret {
 
     private UrlSecret() {}
 
-    /** Returns the secret stored in the gateway's folder, generating it on first use; fails with STORAGE_FAILED. */
+    /**
+     * Returns the secret path segment of the gateway's URL. The first call generates the secret and stores it in
+     * {@code folder}. Fails with STORAGE_FAILED on an I/O error.
+     */
     public static String in(Path folder) {
         Path file = folder.resolve("private/url-secret");
         try {

@@ -30,14 +30,14 @@ import org.morphogen.transport.Route;
 
 /**
  * A JSON-RPC client for an execution client. Replies are limited to {@value #MAX_BYTES} bytes unless the caller expects
- * more, and {@link ReplyMemory} limits their size once parsed. Exceptions carry the details that
- * {@link UpstreamFailure} uses to classify them. Thread-safe.
+ * more, and {@link ReplyMemory} limits the memory of a parsed reply. Exceptions carry enough detail for
+ * {@link UpstreamFailure} to classify the failure. Thread-safe.
  */
 public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MAX_BYTES = 64 << 20;
     private static final long MAX_EXPECTED_BYTES = 512 << 20;
-    /** Maximum size of a node's reply when a transaction is submitted; it holds only a hash or an error. */
+    /** Maximum size of a node's reply to eth_sendRawTransaction. The reply holds only a hash or an error. */
     private static final long MAX_RELAY_BYTES = 32 << 10;
     /**
      * Maximum length of a node's error message when quoted in an exception. It is generous because the node may be a
@@ -46,8 +46,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     private static final int MAX_REASON_CHARS = 1000;
 
     /**
-     * Fields that receipts repeat in every log and that the wallet can recompute. Skipping them saves two thirds of the
-     * memory for a large block.
+     * Fields that every log in a receipt carries, and that the wallet can recompute. Without these fields, a large
+     * block's receipts take a third of the memory.
      */
     private static final Set<String> DERIVED_FIELDS = Set.of(
             "blockHash", "blockNumber", "blockTimestamp", "transactionHash", "transactionIndex", "logIndex", "removed");
@@ -64,15 +64,15 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
 
     /**
      * Creates a client for a JSON-RPC URL; credentials in the URL are sent by HTTP Basic authentication. Fails with
-     * SETTINGS_INVALID unless it is an http or https URL. The error omits the URL, which may be secret.
+     * SETTINGS_INVALID unless the scheme is http or https. The error omits the URL, which may be secret.
      */
     public EthereumNodeClient(URI url) {
         this(url, NodeProxy.NONE);
     }
 
     /**
-     * Creates a client that connects through the SOCKS proxy, on a Tor circuit of its own, unless no proxy is set or
-     * the URL is exempt.
+     * Creates a client that connects through the SOCKS proxy, on a Tor circuit of its own. The client connects directly
+     * if no proxy is set, or if the user has exempted this node from the proxy.
      */
     public EthereumNodeClient(URI url, NodeProxy proxy) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null) {
@@ -109,7 +109,7 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
         }
     }
 
-    /** Returns the node's whole reply, with a result or an error; fails with UNAVAILABLE if there is none. */
+    /** Returns the node's whole reply, with a result or an error. Fails with UNAVAILABLE if the node does not reply. */
     public JsonNode reply(String method, Object... params) {
         long maxBytes = method.equals(SEND) ? MAX_RELAY_BYTES : MAX_BYTES;
         try (ReplyMemory memory = new ReplyMemory()) {
@@ -144,8 +144,8 @@ public final class EthereumNodeClient implements Upstream.Node, AutoCloseable {
     }
 
     /**
-     * A server may close an idle keep-alive connection just as it is reused, so a read request that gets no reply at
-     * all is retried once.
+     * Posts a request. If {@code mayRepeat} is set and the connection fails before any reply, retries once: a server
+     * may close an idle keep-alive connection just as the client reuses the connection.
      */
     private Reply post(String json, long maxBytes, boolean mayRepeat, EthereumNodeHttp.StatusReader<Reply> reader)
             throws IOException, InterruptedException {

@@ -13,8 +13,8 @@ import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
 
 /**
- * Reads state roots from the headers of a trusted execution client, usually the user's own. Waiting for a block that it
- * does not have yet does not delay requests for other blocks. Thread-safe.
+ * Reads state roots from the headers of a trusted execution client, usually the user's own. A request may wait for the
+ * execution client to receive a block; requests for other blocks proceed meanwhile. Thread-safe.
  */
 public final class NodeHeaders implements HeaderSource, AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);

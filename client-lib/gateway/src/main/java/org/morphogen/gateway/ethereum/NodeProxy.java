@@ -11,8 +11,8 @@ import org.morphogen.transport.Route;
 import org.morphogen.transport.SocksProxy;
 
 /**
- * Decides which Ethereum nodes are called through the SOCKS proxy. PIR servers are never exempt: they advertise their
- * own hosts, and could name an exempt one to make the wallet bypass the proxy.
+ * Decides which Ethereum nodes are called through the SOCKS proxy. The exceptions never apply to PIR servers: a PIR
+ * server advertises its own hosts, and could name a host in {@code except} to make the wallet bypass the proxy.
  *
  * @param except the user's own nodes, which are called directly
  */

@@ -17,10 +17,11 @@ import org.morphogen.server.disk.MeteredInputStream;
 import org.morphogen.server.ethereum.ReplyTooLargeException;
 
 /**
- * Parses one JSON reply while limiting the memory of the parsed tree. Any reply may use 1/64 of the heap. A larger one
- * waits for the single process-wide permit, and may then use 2/5. Closing releases the permit.
+ * Parses one JSON reply, and limits the memory of the parsed tree. Any reply may use 1/64 of the heap. Only one reply
+ * at a time may exceed that share: the reply waits for a process-wide permit, and may then use 2/5 of the heap.
+ * {@link #close} releases the permit.
  *
- * <p>One thread reads; another may close meanwhile.
+ * <p>One thread parses; another thread may call {@link #close} meanwhile.
  */
 final class ReplyMemory implements AutoCloseable {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
@@ -32,8 +33,8 @@ final class ReplyMemory implements AutoCloseable {
     private static final int COPIED_CHAR_BYTES = 3 * CHAR_BYTES;
 
     /**
-     * Allows three times as many JSON tokens as fit in memory, because up to two thirds of a reply may be redundant log
-     * fields, which are dropped while parsing.
+     * The parser's token limit is three times the number of JSON tokens that fit in memory. The parser drops redundant
+     * log fields, which make up as much as two thirds of a reply.
      */
     private static final ObjectMapper JSON = BoundedJson.mapper(3 * MAX_BYTES / BoundedJson.TOKEN_BYTES + 1);
 

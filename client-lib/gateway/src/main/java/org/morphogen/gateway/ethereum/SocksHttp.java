@@ -28,7 +28,7 @@ import org.morphogen.transport.SocksProxy;
 
 /**
  * HTTP through a SOCKS proxy, using Jetty because the JDK's HttpClient ignores SOCKS proxies. Instances share no
- * connection or TLS session, which could link their requests.
+ * connection or TLS session, so that a server cannot link the requests of two instances.
  */
 final class SocksHttp implements HttpTransport {
     private final SocksProxy proxy;
@@ -44,7 +44,8 @@ final class SocksHttp implements HttpTransport {
 
     SocksHttp(SocksProxy proxy, String credential, Duration deadline) {
         this.proxy = proxy;
-        // The caller enforces the deadline and reports the timeout, so Jetty's own timeouts must fire later.
+        // The caller enforces the deadline and reports the timeout, so Jetty's own timeouts must fire after the
+        // deadline.
         this.backstop = deadline.multipliedBy(2);
         Socks5Proxy socks = new Socks5Proxy(
                 proxy.address().getAddress().getHostAddress(), proxy.endpoint().port());
@@ -91,7 +92,7 @@ final class SocksHttp implements HttpTransport {
         }
     }
 
-    /** Converts a Jetty failure to an IOException with a short message for the user; Jetty's own is verbose. */
+    /** Converts a Jetty failure to an IOException with a short message for the user. */
     private IOException failure(Request request, boolean hasTunnel, Throwable cause) {
         if (cause instanceof SSLException tls) {
             return tls;
@@ -107,7 +108,7 @@ final class SocksHttp implements HttpTransport {
 
     @Override
     public void close() {
-        // Clear the interrupt flag while stopping Jetty, which would otherwise abort its shutdown and leak threads.
+        // Clear the interrupt flag while stopping Jetty. An interrupted Jetty aborts its shutdown and leaks threads.
         boolean wasInterrupted = Thread.interrupted();
         try {
             LifeCycle.stop(client);

@@ -7,9 +7,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Redacts the API keys and password of an RPC URL from error messages, in which a provider may echo them. Immutable.
- */
+/** Redacts an RPC URL's API keys and password, which an RPC provider may echo in error messages. Immutable. */
 final class UrlSecrets {
     /** URL path or query segments shorter than this, such as "v2", are not treated as API keys. */
     private static final int MIN_KEY_CHARS = 8;

@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the weak subjectivity checkpoint from which the Helios light client syncs. Old checkpoints are rejected,
- * since their validators may have exited and can no longer be slashed; Helios itself only warns. Thread-safe.
+ * Chooses the weak subjectivity checkpoint from which the Helios light client syncs. Rejects an old checkpoint, whose
+ * validators may have exited and so escaped slashing. Helios itself only warns about old checkpoints. Thread-safe.
  */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
     private static final Duration MAX_AGE = Duration.ofDays(14);
     /**
-     * Advice appended to checkpoint errors. It asks for a checkpoint root because consensus clients need not serve a
-     * light client bootstrap for other finalized blocks.
+     * Advice appended to checkpoint errors. The advice asks for a checkpoint root, because consensus clients need not
+     * serve a light client bootstrap for a finalized block that is not a checkpoint.
      */
     private static final String ADVICE = " Take a finalized checkpoint root of the last two weeks, as "
             + ConsensusClient.FINALITY_PATH + " gives it, from a source that you trust, and add --checkpoint 0xROOT.";
@@ -49,9 +49,9 @@ final class Checkpoints {
     }
 
     /**
-     * Returns the checkpoint root for Helios: the configured one, or else the one saved earlier. Only if none is
-     * configured and no recent one is saved is the consensus client trusted to name one; it cannot force that by
-     * withholding a light client bootstrap.
+     * Returns the checkpoint root for the Helios light client. Prefers the configured root, then a recently saved root.
+     * Only if neither exists does the gateway trust the consensus client to name a root. The consensus client cannot
+     * force this fallback by withholding a light client bootstrap.
      *
      * @throws MorphogenException SETTINGS_INVALID if the user's checkpoint is too old; UNAVAILABLE if the consensus
      *     client does not serve the bootstrap
@@ -123,8 +123,8 @@ final class Checkpoints {
     }
 
     /**
-     * Returns the saved checkpoint, unless its file's age already shows that it has expired. That avoids asking the
-     * consensus client for a block that it may have pruned.
+     * Returns the saved checkpoint, unless the file's age shows that the checkpoint has expired. The consensus client
+     * may have pruned an expired checkpoint's block, and so could not report the block's age.
      */
     private Optional<Bytes32> savedIfRecent() {
         try {

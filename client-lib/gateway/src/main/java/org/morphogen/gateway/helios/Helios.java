@@ -45,8 +45,8 @@ public final class Helios implements TrustedSource, AutoCloseable {
     /**
      * Starts the Helios light client in the background, first installing it in {@code folder} if necessary.
      *
-     * @throws MorphogenException SETTINGS_INVALID for a chain that it cannot follow, or if the user's checkpoint is too
-     *     old
+     * @throws MorphogenException SETTINGS_INVALID if Helios does not support the chain, or if the user's checkpoint is
+     *     too old
      */
     public static Helios start(HeliosSettings settings, long chainId, Path folder, Npm.Source packages)
             throws InterruptedException {

@@ -25,8 +25,8 @@ final class HeliosInstallation {
     private HeliosInstallation() {}
 
     /**
-     * Installs Helios in a folder unless it is there. Fails with SETTINGS_INVALID if this machine lacks Node.js, or if another user
-     * could have changed the files.
+     * Installs the Helios light client in a folder, unless already installed. Fails with SETTINGS_INVALID if this
+     * machine lacks Node.js, or if another user could have changed the files.
      */
     static void install(Path folder, Npm.Source packages) {
         try {
@@ -65,7 +65,7 @@ final class HeliosInstallation {
         }
     }
 
-    /** Writes a file unless it has this content; returns whether it was written. */
+    /** Writes {@code content} to a file, unless the file already matches. Returns whether the file changed. */
     private static boolean write(Path file, byte[] content) throws IOException {
         if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content)) {
             return false;

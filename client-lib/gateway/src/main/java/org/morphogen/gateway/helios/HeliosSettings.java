@@ -8,7 +8,7 @@ import org.morphogen.hash.Bytes32;
  * Where the Helios light client syncs from.
  *
  * @param consensus a consensus client with the light client API
- * @param checkpoint a recent finalized checkpoint root to sync from; by default the one that the gateway last saved, or
- *     else the consensus client's
+ * @param checkpoint a recent finalized checkpoint root to sync from. If empty, the gateway uses its last saved
+ *     checkpoint, or else asks the consensus client for a checkpoint
  */
 public record HeliosSettings(URI consensus, Optional<Bytes32> checkpoint) {}

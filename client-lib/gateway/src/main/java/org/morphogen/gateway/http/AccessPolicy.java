@@ -9,8 +9,9 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Decides who may call the gateway. Programs and browser extensions may; web pages only if the user has allowed their
- * origin. The Origin header exposes cross-origin requests, and the Host header exposes DNS rebinding.
+ * Decides who may call the gateway. Programs and browser extensions may call. A web page may call only if the user has
+ * allowed the page's origin. The policy detects cross-origin requests by the Origin header, and DNS rebinding by the
+ * Host header.
  *
  * @param host the host on which the server listens
  * @param secret the first path segment that callers must know, if any
@@ -61,8 +62,8 @@ public record AccessPolicy(String host, Optional<String> secret, Set<WebOrigin> 
     }
 
     /**
-     * Detects another site loading this URL as an image or script. Such requests have no Origin header, and a response
-     * would reveal that a gateway is running.
+     * Returns whether another website is loading the gateway's URL as an image or script. Such requests have no Origin
+     * header. A response would tell the website that the user runs a gateway.
      */
     private static boolean isEmbedded(Request request) {
         HttpFields headers = request.getHeaders();

@@ -64,8 +64,8 @@ final class DisconnectWatch {
     }
 
     /**
-     * Stops watching, and returns whether the connection can be reused: false if a read to detect a disconnect consumed
-     * a byte of the next, pipelined request.
+     * Stops watching for a disconnect, and returns whether the connection can be reused. Watching reads from the
+     * socket; if a read consumed a byte of a pipelined request, the connection is unusable.
      */
     synchronized boolean stop() {
         isStopped = true;

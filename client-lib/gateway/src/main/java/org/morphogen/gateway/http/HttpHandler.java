@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the HTTP requests that an {@link AccessPolicy} admits. RPC calls must have a JSON content type, which forces
- * a CORS preflight for cross-origin web pages.
+ * Answers the HTTP requests that an {@link AccessPolicy} admits. RPC calls must have a JSON content type, so a browser
+ * must send a CORS preflight before a cross-origin call.
  */
 public final class HttpHandler extends Handler.Wrapper {
     private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
@@ -201,9 +201,9 @@ public final class HttpHandler extends Handler.Wrapper {
     }
 
     /**
-     * Drains a rejected request's body, up to a size and time limit. Closing while the client still sends would reset
-     * the connection and lose the response. Skipped for "Expect: 100-continue", where the client has not started
-     * sending.
+     * Drains a rejected request's body, up to a size and time limit. Closing the socket during an upload would reset
+     * the connection, and the client would lose the response. Does nothing for "Expect: 100-continue", where the client
+     * has not started sending.
      */
     private static void drainBody(Request request) {
         if (request.getHeaders().contains(HttpHeader.EXPECT)) {

@@ -56,7 +56,7 @@ final class RefusedException extends Exception {
         return httpStatus;
     }
 
-    /** Returns the code with which a WebSocket is closed. */
+    /** Returns the WebSocket close code for this rejection. */
     int closeCode() {
         return closeCode;
     }

@@ -18,7 +18,8 @@ public final class RequestMemory {
      */
     static final int SMALL_BYTES = 64 << 10;
     /**
-     * A request is in memory several times: in the growing receive buffer, as one array, and as parsed JSON strings.
+     * A request's memory use, as a multiple of its length. The growing receive buffer, the final byte array and the
+     * parsed JSON strings all hold copies.
      */
     private static final int COPIES = 4;
 
@@ -40,8 +41,8 @@ public final class RequestMemory {
     RequestMemory(long heapBytes, Duration maxWait) {
         this.small = pool(heapBytes / 16, estimate(SMALL_BYTES, SMALL_BYTES));
         this.large = pool(heapBytes / 8, estimate(JsonRpc.MAX_REQUEST_BYTES, JsonRpc.MAX_REQUEST_BYTES));
-        // Keep the budget for responses small: each is copied up to three times before it is sent, so the real memory
-        // use is a multiple of it.
+        // Keep the budget for responses small. Sending a response copies it up to three times, so the real memory use
+        // is a multiple of the budget.
         this.answers = pool(heapBytes / 16, JsonRpc.MAX_BATCH_ANSWER_BYTES);
         this.maxWait = maxWait;
     }
@@ -116,7 +117,7 @@ public final class RequestMemory {
             return bytes;
         }
 
-        /** Reserves memory for additional bytes of a JSON-RPC batch response; returns false if none is available. */
+        /** Reserves memory for additional bytes of a JSON-RPC batch response; returns false if too little is free. */
         synchronized boolean tryReserveAnswer(int bytes) {
             int more = Math.clamp(answerBytes + bytes - SMALL_BYTES, 0, bytes);
             if (isClosed || !answers.tryAcquire(more)) {

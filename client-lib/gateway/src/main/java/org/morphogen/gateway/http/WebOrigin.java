@@ -13,7 +13,8 @@ public record WebOrigin(String text) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * Normalises upper case, a default port and a trailing slash. Fails with SETTINGS_INVALID for an invalid origin.
+     * Lower-cases the origin, and drops a default port and a trailing slash. Fails with SETTINGS_INVALID for an invalid
+     * origin.
      */
     public WebOrigin {
         URI url = parse(text.toLowerCase(Locale.ROOT));

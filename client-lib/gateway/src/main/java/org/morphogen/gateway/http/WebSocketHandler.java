@@ -80,8 +80,9 @@ public final class WebSocketHandler implements Session.Listener.AutoDemanding {
     }
 
     /**
-     * Receives a message in fragments, so that memory can be reserved before a large one is read in full. Jetty reads
-     * the next fragment only after this returns, which also applies backpressure to a connection with too many calls.
+     * Receives one fragment of a message, so that memory is reserved before a large message has fully arrived. Jetty
+     * reads the next fragment only after this method returns. Blocking here therefore throttles a connection that has
+     * too many calls in progress.
      */
     @Override
     public void onWebSocketPartialText(String piece, boolean isLast) {

@@ -16,8 +16,8 @@ import org.morphogen.gateway.rpc.Parameters;
 import org.morphogen.gateway.rpc.RpcMethods;
 
 /**
- * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs, since the upstream RPC provider's rate
- * limit can stall them. After a timeout, the download continues in the background. Thread-safe.
+ * Adds a timeout to the JSON-RPC methods for blocks, transactions and logs. These methods can stall on the upstream RPC
+ * provider's rate limit. A call that times out keeps downloading in the background. Thread-safe.
  */
 public final class DeadlineMethods implements RpcMethods {
     private static final Pattern HISTORY_METHODS =
@@ -25,8 +25,8 @@ public final class DeadlineMethods implements RpcMethods {
     private static final int MAX_OPEN_POLLS = 256;
 
     /**
-     * An eth_getFilterChanges in progress. It consumes the filter's events, so a retry after a timeout joins it instead
-     * of starting another, and exactly one caller takes the result.
+     * An eth_getFilterChanges call in progress. The call consumes the filter's events even if its caller times out. A
+     * retry therefore waits for the same call, and exactly one caller takes the result.
      */
     private record Poll(Supplier<CompletableFuture<JsonNode>> work, AtomicBoolean isTaken) {}
 

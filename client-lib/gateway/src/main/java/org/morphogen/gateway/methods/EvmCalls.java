@@ -49,8 +49,8 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
 
     /**
      * Runs {@code balanceOf} and {@code decimals} on well-known contracts, to find the state to prefetch without PIR.
-     * The servers see these reads, so they must not depend on the user's activity. The header cache does, so the EVM
-     * gets no ancestor headers.
+     * The PIR servers see which state these calls read, so the calls must not depend on the user's activity. The EVM
+     * therefore gets no ancestor headers: the user's activity determines which headers are cached.
      */
     @Override
     public Map<Address, List<Leaf>> warmUp(
@@ -101,8 +101,8 @@ public record EvmCalls(Evm evm, NamedBlocks names) implements WarmUpRunner {
         }
 
         /**
-         * Encodes accounts, slots and code as JSON for the EVM. For a well-known contract, it adds the state that was
-         * prefetched without PIR, such as a proxy's implementation.
+         * Encodes accounts, slots and code as JSON for the EVM. For each well-known contract, the JSON also holds the
+         * state that the wallet prefetched without PIR, such as a proxy contract's implementation.
          */
         private ObjectNode json(Map<Leaf, Value> found) {
             likely.removeAll(found.keySet());

@@ -97,8 +97,9 @@ public final class StateMethods implements RpcMethods {
     }
 
     /**
-     * Runs a state read at the requested block. A read at "latest" is retried at the new head if the PIR servers no
-     * longer serve its block, as after a reorg. Retries depend only on the chain, so they do not reveal what is read.
+     * Runs a state read at the requested block. If the PIR servers stop serving the block, as after a reorg, a read at
+     * "latest" is retried at the new head. Retries depend only on the chain, so a retry does not tell the servers what
+     * the wallet reads.
      */
     private JsonNode at(BlockName name, Reading reading, AtBlock read) throws InterruptedException {
         boolean namesLatest = name == BlockName.Tag.LATEST;
@@ -111,8 +112,7 @@ public final class StateMethods implements RpcMethods {
                     chosen.requireFresh();
                     return result;
                 } catch (RpcError e) {
-                    // An error such as a revert depends on the state, so check that its block is not stale, as for a
-                    // result.
+                    // An error such as a revert depends on the block's state, so errors need the staleness check too.
                     chosen.requireFresh();
                     throw e;
                 } catch (MorphogenException e) {

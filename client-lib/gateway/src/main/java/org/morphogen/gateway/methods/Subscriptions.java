@@ -45,9 +45,11 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     /**
-     * Wraps {@code others} with eth_subscribe and eth_unsubscribe, for the calls in one WebSocket message.
+     * Returns a handler for the calls in one WebSocket message. The handler answers eth_subscribe and eth_unsubscribe,
+     * and passes all other methods to {@code others}.
      *
-     * @param answered released once the response is sent, so that no notification precedes its subscription's id
+     * @param answered released once the message's response is sent, so that the client gets a subscription's id before
+     *     any notification
      */
     public RpcMethods around(RpcMethods others, CountDownLatch answered) {
         return (method, parameters) -> switch (method) {

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An installed Node.js that runs scripts with least privilege: under its permission model, and with a filtered
- * environment. That guards against buggy or crudely malicious packages; Node.js does not promise a secure sandbox.
+ * An installed Node.js. Scripts run under Node's permission model, with filtered environment variables. These limits
+ * stop buggy or crudely malicious packages, but Node.js does not promise a secure sandbox.
  *
- * @param program the real binary, since a version manager's shim would need the whole environment
- * @param flags the permission flags that this version supports
+ * @param program the real Node.js binary. A version manager's shim would need the unfiltered environment
+ * @param flags the permission flags that this Node.js version supports
  */
 record NodeRuntime(String program, Set<String> flags) {
     private static final Duration MAX_TIME = Duration.ofSeconds(30);
@@ -34,17 +34,17 @@ record NodeRuntime(String program, Set<String> flags) {
     private static final Pattern NETWORK_VARIABLES = Pattern.compile(
             "(?i:(https?|all|no)_proxy)|NODE_(USE_ENV_PROXY|USE_SYSTEM_CA|EXTRA_CA_CERTS)|SSL_CERT_(FILE|DIR)");
     /**
-     * The NODE_OPTIONS flags that the subprocess may inherit: those for proxies and certificates. Others could load
-     * code or widen its permissions.
+     * The proxy and certificate flags that the subprocess may inherit from NODE_OPTIONS. Other flags could load code or
+     * widen the subprocess's permissions.
      */
     private static final Pattern NETWORK_OPTIONS = Pattern.compile("--use-(env-proxy|(openssl|system|bundled)-ca)");
 
     /**
-     * Runs Node.js to learn its real path and supported flags. Throws an IOException unless it has the permission model
-     * (version 20 or newer).
+     * Runs Node.js to learn its real path and supported flags. Throws an IOException if Node.js lacks the permission
+     * model, which came with version 20.
      *
-     * @param node the program's name or path
-     * @param folder the working directory, by which version managers choose a version
+     * @param node the name or path of the Node.js executable
+     * @param folder the working directory. A version manager may choose the Node.js version by directory
      */
     static NodeRuntime find(String node, Path folder) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(node, "-p", QUESTION)
@@ -56,7 +56,8 @@ record NodeRuntime(String program, Set<String> flags) {
             if (!process.waitFor(MAX_TIME)) {
                 throw new IOException("node does not answer");
             }
-            // Read only the available bytes: a child process of a version manager's shim may still hold the pipe open.
+            // Read only the available bytes. A version manager may wrap Node.js and leave a child process that holds
+            // the pipe open, so reading to the end could hang.
             byte[] printed = output.readNBytes(Math.min(output.available(), MAX_OUTPUT_BYTES));
             return parse(new String(printed, StandardCharsets.UTF_8));
         } finally {

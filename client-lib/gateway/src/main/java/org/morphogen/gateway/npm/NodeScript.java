@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a script in a Node.js subprocess, and restarts it if it exits. The protocol is newline-delimited JSON: the
- * script reads its settings and replies {@code {"ready": true}} or {@code {"failed": "why"}}; every later message has a
- * request {@code id}. Thread-safe.
+ * Runs a script in a Node.js subprocess, and restarts the subprocess whenever it exits. The protocol is
+ * newline-delimited JSON: the script reads its settings and replies {@code {"ready": true}} or
+ * {@code {"failed": "why"}}; every later message has a request {@code id}. Thread-safe.
  */
 public final class NodeScript implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeScript.class);
@@ -49,16 +49,17 @@ public final class NodeScript implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * A script to run, and its permissions. It may never write files or start processes.
+     * A Node.js script to run, and its permissions. The script may never write files or start processes.
      *
-     * @param readable the only path that it may read: the script itself, or the folder with its imports
+     * @param readable the only path that the script may read: its own file, or the folder with its imports
      * @param options command-line options for {@code node}
-     * @param settings sent as the first line of input
+     * @param settings the first line of the script's standard input
      */
     public record Launch(Path script, Path readable, boolean usesNetwork, List<String> options, JsonNode settings) {}
 
     /**
-     * Installs or builds the script before each start. Fails with a MorphogenException that tells the user what to do.
+     * Installs or builds a Node.js script before each start of its subprocess. On failure, throws a MorphogenException
+     * that tells the user what to do.
      */
     public interface Preparation {
         Launch prepare() throws InterruptedException;
@@ -81,14 +82,14 @@ public final class NodeScript implements AutoCloseable {
         return script;
     }
 
-    /** Returns why the script is unavailable; empty if it is running. */
+    /** Returns why the Node.js subprocess is unavailable; empty while the subprocess runs. */
     public Optional<String> problem() {
         return problem;
     }
 
     /**
-     * Sends a request to the script, waiting for its initial startup if necessary. Throws an RpcError if the script is
-     * not running.
+     * Sends a request to the Node.js subprocess, waiting for its initial startup if necessary. Throws an RpcError if
+     * the subprocess is not running.
      */
     public Exchange ask(ObjectNode request) throws InterruptedException {
         var _ = triedOnce.await(FIRST_START.toSeconds(), TimeUnit.SECONDS);
@@ -116,8 +117,8 @@ public final class NodeScript implements AutoCloseable {
         }
 
         /**
-         * Waits for the script's next message for this request. On timeout, kills the subprocess and throws an
-         * RpcError.
+         * Waits for the Node.js subprocess's next message about this request. On timeout, kills the subprocess and
+         * throws an RpcError.
          */
         public JsonNode next(Duration timeout) throws InterruptedException {
             Optional<JsonNode> message = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -12,8 +12,9 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /**
- * Runs npm, or a script that calls it, with a timeout, logging to {@code npm.log} in the working directory. Failures
- * have the reason UNAVAILABLE. Run one command at a time; any thread may call {@link #close}.
+ * Runs npm, or a script that calls npm, with a timeout. Output goes to {@code npm.log} in the command's working
+ * directory. A failed command throws a MorphogenException (UNAVAILABLE). Run one command at a time; any thread may call
+ * {@link #close}.
  */
 public final class Npm implements AutoCloseable {
     private static final int MAX_ERROR_LINES = 3;
@@ -26,7 +27,7 @@ public final class Npm implements AutoCloseable {
     /** Where npm gets packages from. */
     public enum Source {
         REGISTRY,
-        /** Only npm's offline cache, because a connection to the registry would bypass the user's proxy. */
+        /** Only npm's offline cache. Used behind a proxy, because npm's own connections would bypass the proxy. */
         CACHE;
 
         /**
@@ -68,7 +69,7 @@ public final class Npm implements AutoCloseable {
         run(what, folder, timeout, command);
     }
 
-    /** Runs a command in the folder, and kills it and its remaining child processes before returning. */
+    /** Runs a command in the folder until it exits or times out. Then kills the command's remaining processes. */
     public void run(String what, Path folder, Duration timeout, List<String> command) throws IOException {
         Path log = folder.resolve("npm.log");
         Process process = start(new ProcessBuilder(command)
@@ -95,7 +96,7 @@ public final class Npm implements AutoCloseable {
             throw unavailable("the installation was stopped");
         }
         if (source == Source.CACHE) {
-            // npm's environment variables are case-insensitive, so remove all other spellings first.
+            // npm ignores case in environment variable names, so first remove every spelling of npm_config_offline.
             command.environment().keySet().removeIf("npm_config_offline"::equalsIgnoreCase);
             command.environment().put("npm_config_offline", "true");
         }

@@ -5,14 +5,15 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
- * Parser limits for untrusted JSON. A length limit is not enough: once parsed, {@code {}} takes forty times its size.
+ * Parser limits for untrusted JSON. A length limit is not enough: a parsed empty object takes forty times as much
+ * memory as its text.
  */
 public final class BoundedJson {
-    /** Heap bytes per JSON token in Jackson's tree, excluding its text. */
+    /** Heap bytes per JSON token in Jackson's tree, excluding the token's text. */
     public static final int TOKEN_BYTES = 72;
 
     public static final int MAX_DEPTH = 64;
-    /** Maximum length of a field name. It is low because Jackson caches names across documents. */
+    /** Maximum length of a JSON field name. The limit is low because Jackson keeps names in memory after parsing. */
     private static final int MAX_NAME_CHARS = 256;
 
     private BoundedJson() {}

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Signals to running calls that their RPC client has disconnected. Thread interrupts are not used, since they could
- * abort a download that other calls share, or a transaction broadcast. Thread-safe.
+ * Signals to running calls that their RPC client has disconnected. A thread interrupt is unsuitable, because an
+ * interrupt could abort a transaction broadcast, or a download that other calls share. Thread-safe.
  */
 public final class Cancellation {
     private final Set<Runnable> listeners = new HashSet<>();

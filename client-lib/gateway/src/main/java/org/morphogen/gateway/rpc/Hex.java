@@ -45,7 +45,7 @@ public final class Hex {
         return new BigInteger(text.asText().substring(2), RADIX);
     }
 
-    /** Parses a hex quantity below 2^62, so that adding two cannot overflow. */
+    /** Parses a hex quantity. The value must be below 2^62, so that the sum of two values fits in a long. */
     public static long smallNumber(JsonNode text) {
         BigInteger number = number(text);
         if (number.bitLength() > Long.SIZE - 2) {

@@ -29,8 +29,8 @@ public final class JsonRpc {
     public static final int MAX_BATCH_ANSWER_BYTES = 25_000_000;
     private static final int MAX_BATCH_CALLS = 1000;
     /**
-     * Maximum number of JSON tokens in a request. A request filled with storage keys up to the size limit needs about a
-     * third of this.
+     * Maximum number of JSON tokens in a request. A maximum-size request full of storage keys uses about a third of
+     * this limit.
      */
     public static final int MAX_REQUEST_TOKENS = 250_000;
 
@@ -97,8 +97,8 @@ public final class JsonRpc {
 
     /**
      * Answers a JSON-RPC batch: state reads run concurrently, all other calls in order. Calls past the time limit or
-     * the response size limit get an error. Those past the size limit still run, because skipping their PIR lookups
-     * would leak the size of earlier results.
+     * the response size limit get an error. Calls past the size limit still run: skipped lookups would tell the PIR
+     * servers that the earlier results were large.
      */
     private Optional<byte[]> batch(JsonNode calls, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {
@@ -131,8 +131,8 @@ public final class JsonRpc {
     }
 
     /**
-     * Starts a JSON-RPC batch's state reads concurrently. Stops at the next eth_sendRawTransaction, since reads after
-     * it must see the new pending nonce.
+     * Starts a JSON-RPC batch's state reads concurrently. Stops at the next eth_sendRawTransaction, since reads that
+     * follow a transaction must see the new pending nonce.
      */
     private void beginReads(
             JsonNode calls, int first, Map<Integer, FutureTask<Optional<byte[]>>> begun, BatchAnswers kept) {
@@ -147,8 +147,8 @@ public final class JsonRpc {
     }
 
     /**
-     * Answers one call of a JSON-RPC batch. The batch's response size limit is applied as each call finishes, not in
-     * request order: otherwise a thousand responses could pile up in memory behind a slow first call.
+     * Answers one call of a JSON-RPC batch. The batch's response size limit is applied as each call finishes. If the
+     * limit were applied in request order, a thousand responses could pile up in memory behind a slow first call.
      */
     private Optional<byte[]> answerInBatch(JsonNode call, BatchAnswers kept)
             throws InterruptedException, JsonProcessingException {

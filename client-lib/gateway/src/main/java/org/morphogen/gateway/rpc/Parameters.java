@@ -10,7 +10,7 @@ import org.morphogen.hash.Bytes32;
 
 /**
  * Parses a JSON-RPC call's parameters, with the same rules and messages as the TypeScript implementation. Parameters
- * reveal what the user looks up: no error echoes them, and they must not be logged.
+ * reveal what the user looks up, so parameters must never appear in errors or logs.
  */
 public record Parameters(JsonNode values, Cancellation cancellation) {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;

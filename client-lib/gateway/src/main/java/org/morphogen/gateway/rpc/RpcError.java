@@ -45,8 +45,8 @@ public final class RpcError extends RuntimeException {
     }
 
     /**
-     * Returns a "method not found" error (-32601). Client libraries match on this wording to fall back to another
-     * method.
+     * Returns a "method not found" error (-32601). Keep the message's wording: client libraries match the text to
+     * decide whether to try another method.
      */
     public static RpcError refused(String method, String why) {
         String name = method.matches("[a-z0-9]{1,16}_\\w{1,48}") ? method : "that was asked for";

@@ -13,7 +13,8 @@ import org.morphogen.hash.Bytes32;
 
 /**
  * Compares token balances read from storage slots with the results of {@code balanceOf}. The calls go to an RPC
- * endpoint of the user's choice; they stay private if that is a Morphogen gateway.
+ * endpoint of the user's choice, which sees the tokens and holders. The calls stay private if the endpoint is the
+ * user's own PIR gateway.
  */
 public final class BalanceCheck {
     private static final int WORD_DIGITS = 2 * Bytes32.LENGTH;
@@ -29,8 +30,8 @@ public final class BalanceCheck {
     }
 
     /**
-     * Calls {@code balanceOf} for every token and holder, and returns the results by token, then holder; empty where a
-     * call failed. It never stops early, so that the traffic reveals nothing about the results.
+     * Calls {@code balanceOf} for every token and holder. The results are indexed by token, then by holder; a failed
+     * call gives an empty result. All calls always run, so that servers cannot infer a result from an early stop.
      */
     public List<List<Optional<BigInteger>>> callBalanceOf(List<Token> tokens, List<Address> holders) {
         return tokens.stream()
@@ -66,7 +67,7 @@ public final class BalanceCheck {
             boolean isBalance = word.length() == 2 + WORD_DIGITS;
             return isBalance ? Optional.of(new BigInteger(word.substring(2), 16)) : Optional.empty();
         } catch (MorphogenException e) {
-            // Drop the error, whose message could reveal the token.
+            // Drop the error: anyone who read its message could learn which token the user looks up.
             return Optional.empty();
         }
     }

@@ -19,20 +19,20 @@ import org.morphogen.gateway.rpc.Hex;
 
 /**
  * Finds the storage slot of a token's balance mapping, by comparing {@code balanceOf} of some holders with candidate
- * slots. The queried Ethereum node learns which token it is.
+ * slots. The queried Ethereum node learns the token's address.
  */
 public final class BalanceSearch {
     private static final int MAX_SLOTS = 300;
     private static final int MAX_HOLDERS = 3;
     /**
-     * Number of recent blocks whose Transfer logs are searched for token holders. It is small enough for a Morphogen
-     * gateway's eth_getLogs range limit.
+     * Number of recent blocks whose Transfer logs are searched for token holders. The queried node may be this
+     * project's gateway, so the number stays within the gateway's eth_getLogs range limit.
      */
     private static final int BLOCKS = 99;
 
     /**
-     * The bit width of a balance whose slot has a flag in its top bit, like USDC's flag for frozen accounts. No other
-     * packed layout is tried, since a few sample holders do not show where another packed field begins.
+     * The bit width of a balance when the slot's top bit is a flag, such as USDC's flag for frozen accounts. The search
+     * tries no other packed layout, because a few sample balances cannot show where a packed field begins.
      */
     private static final int FLAGGED_BITS = 255;
 
@@ -91,8 +91,9 @@ public final class BalanceSearch {
     }
 
     /**
-     * Tests a candidate storage mapping against the holders' {@code balanceOf} results. Returns it with the balance
-     * width that matches (256 bits, or 255 below a flag bit), or empty if neither does.
+     * Tests a candidate storage mapping against the holders' {@code balanceOf} results. A balance may fill all 256 bits
+     * of its slot, or 255 bits if the top bit is a flag. Returns the mapping with the matching width, or empty if
+     * neither width matches.
      */
     private Optional<BalanceMapping> fitted(BalanceMapping mapping, List<String> holders) {
         int bits = BalanceMapping.WORD_BITS;
@@ -120,7 +121,7 @@ public final class BalanceSearch {
         return Map.of("to", token, "data", BALANCE_OF + "0".repeat(24) + holder.substring(2));
     }
 
-    /** Parses a hex result. A malformed one, as from a contract that is not a token, counts as zero. */
+    /** Parses a hex RPC result. Returns zero for a malformed result, which a non-token contract may produce. */
     private static BigInteger numberIn(JsonNode word) {
         try {
             return Hex.number(word);

@@ -53,8 +53,9 @@ public record NamedToken(String name, Token token, int decimals) {
     }
 
     /**
-     * Parses a built-in token's symbol, or CONTRACT:SLOT[:vyper][:BITS], where SLOT is the balance mapping's slot and
-     * BITS a balance's bit width. BITS defaults to that of a matching built-in token, or else to 256.
+     * Parses a built-in token's symbol, or CONTRACT:SLOT[:vyper][:BITS]. SLOT is the storage slot of the balance
+     * mapping. BITS is the bit width of a balance. Without BITS, a built-in token has its known width, and any other
+     * token has 256 bits.
      */
     public static NamedToken parse(String text) {
         Matcher parts = BY_CONTRACT.matcher(text);
@@ -82,8 +83,8 @@ public record NamedToken(String name, Token token, int decimals) {
     }
 
     /**
-     * Returns the balance mapping of the built-in token with this contract and slot, since that records how many bits a
-     * balance takes. Returns {@code given} for any other token.
+     * Returns {@code given} with the known bit width of a balance, if a built-in token has the same contract and
+     * mapping. Returns {@code given} unchanged for any other token.
      */
     static BalanceMapping withKnownWidth(Address contract, BalanceMapping given) {
         return known().stream()
