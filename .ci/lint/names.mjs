@@ -3,7 +3,9 @@
 
 /** Public names, which keep their spelling. Each is allowed as a whole identifier only. */
 const PUBLIC_NAMES = new Set([
-  // As java.util.UUID names it. Morphogen's own API has none.
+  // A flag of `bench wallet`.
+  '--patience',
+  // As java.util.UUID names it.
   'mostSigBits',
 ]);
 
@@ -42,7 +44,7 @@ export function refusedNames(file, text) {
   return RULES.flatMap(([pattern, remedy]) =>
     [...text.matchAll(pattern)].flatMap(({ 0: found, index }) => {
       const lines = text.slice(0, index).split('\n');
-      const identifier = `${/\w*$/.exec(lines.at(-1) ?? '')?.[0]}${/^\w*/.exec(text.slice(index))?.[0]}`;
+      const identifier = `${/(?:--)?\w*$/.exec(lines.at(-1) ?? '')?.[0]}${/^\w*/.exec(text.slice(index))?.[0]}`;
       const words = found.replace(/\s\W*/g, ' ');
       return PUBLIC_NAMES.has(identifier) ? [] : [`${file}:${lines.length}: ${words}: ${remedy}\n`];
     }),

@@ -27,8 +27,8 @@ export interface Wave {
   /** The accounts, each once, with the slots that are wanted. */
   readonly leaves: readonly { readonly address: Hex; readonly slots?: readonly (Hex | bigint)[] }[];
   /**
-   * Those of these accounts whose code is wanted. There may be more than places: the first distinct codes that are not at
-   * hand are fetched.
+   * Those of these accounts whose code is wanted. There may be more than places: the first distinct codes that are not
+   * cached are fetched.
    */
   readonly codes?: readonly Hex[];
   /** Accounts that were proven at the same block. They take no place. */
