@@ -1,16 +1,19 @@
 // Runs wallets' libraries against the gateway and the provider, and compares with geth. WalletsIT starts this.
 //
-//   node run.mjs STACK.json [--short] [--only=gateway|provider] [NAME...]    NAME: how the names of cases begin
+//   node --test-reporter=./lib/reporter.mjs run.mjs STACK.json [--short] [--only=gateway|provider] [NAME...]
+//
+// A NAME selects the cases whose names begin with it.
 //
 // A file of cases exports up to three groups. `reads` run side by side on a chain that stands still; `journeys` run side
 // by side while blocks come; `alone` have the chain to themselves. Names that begin with "gateway" or "provider" are for that alone.
 import { refused } from './lib/loopback.mjs';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { after, before, describe, it } from 'node:test';
 import { parseArgs } from 'node:util';
 import { Chain } from './lib/chain.mjs';
 import { context } from './lib/context.mjs';
 import { ENDPOINTS } from './lib/endpoints.mjs';
-import { rpc, until, within } from './lib/util.mjs';
+import { rpc, until } from './lib/util.mjs';
 import { fill } from './lib/world.mjs';
 
 /** One case of each kind. */
@@ -18,14 +21,17 @@ const SHORT = {
   gateway: `state-accounts call-reverts call-override-storage estimate-swap access-list fees-and-blocks logs-in-range
     random-calls viem-send-all-tokens ethers-wait-ws web3-send-ether cast-send-legacy metamask-send-ether own-pending
     reorg upstream-forges gateway-helios carried-values lists-falsified traffic-is-alike portfolio-follows-upgrades
-    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings`.split(/\s+/),
+    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
+    cover-ticks-on-the-system-clock`.split(/\s+/),
   provider:
     `state-accounts call-reverts estimate-swap fees-and-blocks viem-send-all-tokens own-pending reorg upstream-forges
     carried-values lists-falsified traffic-is-alike fees-of-many-blocks upstream-limits-its-rate portfolio-follows-upgrades
-    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings`.split(/\s+/),
+    simulate-approval-and-swap cover-hides-a-busy-wallet cover-refuses-bad-settings
+    cover-ticks-on-the-system-clock`.split(/\s+/),
 };
 const AT_ONCE = { reads: 8, journeys: 5, alone: 1 };
 const BLOCK_MILLIS = 2000;
+const CASE_TIMEOUT_MILLIS = 900_000;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -47,8 +53,6 @@ const brief = (error) =>
     .join(' | ')
     .replace(/\s+/g, ' ')
     .slice(0, 2500);
-// Libraries let errors escape from their own timers. A case that depends on one fails by itself.
-process.on('unhandledRejection', (error) => console.log(`escaped: ${brief(error)}`));
 
 function casesOf(group, kind) {
   return files
@@ -58,47 +62,62 @@ function casesOf(group, kind) {
     .filter(([name]) => names.length === 0 || names.some((wanted) => name.startsWith(wanted)));
 }
 
-const count = { passed: 0, failed: 0 };
+const kinds = Object.keys(ENDPOINTS).filter((kind) => kind === (options.only ?? kind));
+if (!kinds.some((kind) => Object.keys(AT_ONCE).some((group) => casesOf(group, kind).length > 0))) {
+  throw new Error(`no case is selected by ${process.argv.slice(3).join(' ')}`);
+}
 
-async function run(kind, endpoint, [name, body]) {
-  const c = context(stack, kind, endpoint);
-  const begin = Date.now();
-  const problem = await within(900, 'the case', body(c)).then(() => undefined, brief);
-  for (const ending of c.endings.reverse())
-    await Promise.resolve()
-      .then(ending)
-      .catch(() => {});
-  count[problem ? 'failed' : 'passed']++;
-  const seconds = ((Date.now() - begin) / 1000).toFixed(1);
-  console.log(`${problem ? 'FAIL' : 'pass'} ${kind} ${name} (${seconds} s)${problem ? `: ${problem}` : ''}`);
+/** Once an endpoint has stopped following the chain, later cases fail at once instead of each at its timeout. */
+let stall;
+
+async function run(t, group, c, body) {
+  t.after(async () => {
+    for (const ending of c.endings.reverse())
+      await Promise.resolve()
+        .then(ending)
+        .catch(() => {});
+  });
+  if (!stall && group !== 'journeys') await c.settled().catch((error) => (stall = error));
+  if (stall) throw new Error(`not run: ${brief(stall)}`);
+  try {
+    await body(c);
+  } catch (cause) {
+    throw new Error(brief(cause), { cause });
+  }
 }
 
 const endpoints = [];
-for (const kind of options.only ? [options.only] : Object.keys(ENDPOINTS)) {
+for (const kind of kinds) {
   endpoints.push({ kind, endpoint: await ENDPOINTS[kind](stack, {}) });
 }
 chain.followed = (number) =>
   until('the parties', async () => Number(await rpc(endpoints[0].endpoint.url, 'eth_blockNumber')) >= number);
-// Group by group, so that the blocks of the set-up are still among those that the parties give when they are read.
-for (const [group, atOnce] of Object.entries(AT_ONCE)) {
-  for (const { kind, endpoint } of endpoints) {
-    const waiting = casesOf(group, kind);
-    const work = async () => {
-      while (waiting.length > 0) {
-        const next = waiting.shift();
-        if (group !== 'journeys') await context(stack, kind, endpoint).settled();
-        await run(kind, endpoint, next);
-      }
-    };
-    const stop = group === 'journeys' && waiting.length > 0 ? chain.tick(BLOCK_MILLIS) : undefined;
-    await Promise.all(Array.from({ length: atOnce }, work));
-    await stop?.();
+
+describe('wallets', () => {
+  // Group by group, so that the blocks of the set-up are still among those that the parties give when they are read.
+  for (const [group, concurrency] of Object.entries(AT_ONCE)) {
+    for (const { kind, endpoint } of endpoints.filter((one) => casesOf(group, one.kind).length > 0)) {
+      describe(`${kind} ${group}`, { concurrency }, () => {
+        if (group === 'journeys') {
+          let stopBlocks;
+          before(() => void (stopBlocks = chain.tick(BLOCK_MILLIS)));
+          after(() => stopBlocks());
+        }
+        for (const [name, body] of casesOf(group, kind)) {
+          it(`${kind} ${name}`, { timeout: CASE_TIMEOUT_MILLIS }, (t) =>
+            run(t, group, context(stack, kind, endpoint), body),
+          );
+        }
+      });
+    }
   }
-}
-await Promise.all(endpoints.map(({ endpoint }) => endpoint.stop()));
-if (refused.length > 0) {
-  count.failed++;
-  console.log(`FAIL a library has tried to reach ${[...new Set(refused)].join(', ')}`);
-}
-console.log(`${count.passed} passed, ${count.failed} failed`);
-process.exit(count.failed > 0 ? 1 : 0);
+  after(async () => {
+    await Promise.all(endpoints.map(({ endpoint }) => endpoint.stop()));
+    if (refused.length > 0) throw new Error(`a library has tried to reach ${[...new Set(refused)].join(', ')}`);
+  });
+});
+
+// These replace node:test's handlers. Libraries let rejections escape from their own timers, and a case that depends on
+// one fails by itself. An uncaught exception ends the run, even if the case that caused it is over.
+process.removeAllListeners('uncaughtException').removeAllListeners('unhandledRejection');
+process.on('unhandledRejection', (error) => console.log(`escaped: ${brief(error)}`));

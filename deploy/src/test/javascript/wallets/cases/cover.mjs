@@ -1,4 +1,5 @@
 // With cover traffic, what the parties record does not depend on what the wallet does.
+import { isDeepStrictEqual } from 'node:util';
 import { pad } from 'viem';
 import { expect } from '../lib/context.mjs';
 import { accountOf, hex, rpc, sleep, until } from '../lib/util.mjs';
@@ -6,6 +7,13 @@ import { built, PAYEE, TOKENS } from '../lib/world.mjs';
 import { SIGNALLING_CODE } from './traffic.mjs';
 
 const TICKS_OF_A_BLOCK = 16;
+/** At its start, an endpoint fetches this number of blocks before the latest. */
+const EARLIER_BLOCKS = 20;
+const TICK_MILLIS = 1000;
+/** Between two ticks, the stepped clock rests at this distance from the next, whose wave is not filled yet. */
+const BEFORE_TICK_MILLIS = 300;
+/** Real time for the wallet to act between two ticks. A correct endpoint passes with any value. */
+const REST_MILLIS = 300;
 
 const balances = (client, tokens) =>
   client.multicall({
@@ -62,20 +70,33 @@ function hideAfter({ serving }, last) {
   serving.head = serving.window.at(-1);
 }
 
+/**
+ * A party may send nothing, as party 1 does for access lists, and the other is then asked the same. That counts as one
+ * request, since chance decides which is asked first.
+ */
+function withoutFailovers(asked, served) {
+  const repeats = (call, later) => isDeepStrictEqual(later, { ...call, party: 1 - call.party });
+  return asked.filter(
+    (call, i) =>
+      call.method === 'ReadPlain' || served.has(call) || !asked.slice(i + 1).some((later) => repeats(call, later)),
+  );
+}
+
 const counted = (texts) => texts.reduce((counts, text) => ({ ...counts, [text]: 1 + (counts[text] ?? 0) }), {});
 
 /**
- * Returns what the parties see of a wallet while so many blocks are its latest, one after another. Blocks are counted from
- * the one at its start, and two come halfway through the ticks of each.
+ * Returns what the parties see of a wallet during `periods` runs of 16 ticks, each with one latest block. Blocks are counted
+ * from the one at its start, and two come halfway through each period. The endpoint's clock moves to a tick only when the
+ * last wave has ended and new blocks are followed, so a slow machine loses no tick.
  */
-async function record(c, wallet, { answers, shows }, periods, coverSeconds) {
+async function record(c, wallet, { answers, shows }, periods) {
   const first = await c.chain.head();
   const blockOf = new Map();
   const queries = [];
-  const times = [[], []];
+  const waves = [0, 0];
   let shown = shows;
   let answered = 0;
-  const { options, asked, stop } = await c.parties({
+  const { options, asked, served, stop } = await c.parties({
     view(view, party) {
       for (const { epoch, blockNumber } of view.serving.window)
         blockOf.set(`${party} ${epoch}`, Number(blockNumber) - first);
@@ -85,46 +106,71 @@ async function record(c, wallet, { answers, shows }, periods, coverSeconds) {
       // After one party's refusal, a query to the other is cancelled unless its answer came first.
       if (cancel) return undefined;
       queries.push({ text: `party ${party}: ${size} bytes for ${table}`, block: blockOf.get(`${party} ${epoch}`) });
-      if (table === 'account-branches') times[party].push(performance.now());
+      if (table === 'account-branches') waves[party]++;
       return party === 1 && table === 'account-groups' ? answers[answered++] : undefined;
     },
   });
-  const endpoint = await c.another({ ...options, coverSeconds });
-  const sent = (waves) => until(`wave ${waves}`, () => times.every(({ length }) => length >= waves));
+  const endpoint = await c.another({ ...options, coverSeconds: TICK_MILLIS / 1000, isStepped: true });
+  let ticks = 0;
+  /** Exactly one wave must leave at a tick, and none between two. */
+  async function tick() {
+    if (ticks > 0) endpoint.cover.setTime(ticks * TICK_MILLIS - BEFORE_TICK_MILLIS);
+    await sleep(REST_MILLIS);
+    expect(`waves before tick ${ticks}`, waves, [ticks, ticks]);
+    endpoint.cover.setTime(ticks++ * TICK_MILLIS);
+    await until(`wave ${ticks}`, () => waves.every((count) => count >= ticks));
+    await endpoint.waves();
+    expect(`waves after ${ticks} ticks`, waves, [ticks, ticks]);
+  }
+  /** Waits until the endpoint has followed the lists up to the newest block that is shown, and asked for those blocks. */
+  async function caughtUp() {
+    const newest = Math.min(await c.chain.head(), first + shown);
+    await until(`the lists up to block ${newest}`, () => endpoint.cover.followed() === newest);
+    for (let block = Math.max(1, first - EARLIER_BLOCKS); block <= newest; block++) {
+      await until(`block ${block}`, () =>
+        asked.some(({ method, number }) => method === 'GetBlock' && number === block),
+      );
+    }
+  }
+  await caughtUp();
   let isOver = false;
-  const using = wallet(c, endpoint, () => isOver);
+  let hasEnded = false;
+  const using = wallet(c, endpoint, () => isOver).finally(() => (hasEnded = true));
   // It is awaited below.
   using.catch(() => {});
-  for (let period = 0; period < periods; period++) {
-    await sent((period + 0.5) * TICKS_OF_A_BLOCK);
-    shown = period === 0 ? shows : Infinity;
-    await c.chain.mine(2);
+  while (ticks < periods * TICKS_OF_A_BLOCK + 2) {
+    if (ticks % TICKS_OF_A_BLOCK === TICKS_OF_A_BLOCK / 2) {
+      shown = ticks < TICKS_OF_A_BLOCK ? shows : Infinity;
+      await c.chain.mine(2);
+      await caughtUp();
+    }
+    await tick();
   }
-  await sent(periods * TICKS_OF_A_BLOCK + 2);
   isOver = true;
   const last = queries.at(-1).block;
   // The window, whose headers come at the start, grows with the chain.
   const numbersOf = ({ number = -1, numbers }) => numbers?.split(',').filter((one) => one >= first) ?? [number];
   const seen = {
     queries: counted(queries.filter(({ block }) => block !== last).map(({ text, block }) => `${text} at ${block}`)),
-    // Which party is asked for a block or a list follows from its hash.
+    // Which party is asked for a block or a list is left out.
     others: counted(
-      asked.flatMap((call) => numbersOf(call).map((number) => `${call.method} ${number < 0 ? '' : number - first}`)),
+      withoutFailovers(asked, served).flatMap((call) =>
+        numbersOf(call).map((number) => `${call.method} ${number < 0 ? '' : number - first}`),
+      ),
     ),
   };
-  // The first waves open connections, and run code that is not compiled yet.
-  const ticks = times.map((all) =>
-    all.slice(2, periods * TICKS_OF_A_BLOCK).map((time, i) => time - 1000 * coverSeconds * i),
-  );
   const told = await endpoint.told();
-  // A slow machine's wallet may need further blocks.
+  // The wallet may need further ticks and blocks.
   shown = Infinity;
-  const stopBlocks = c.chain.tick(4000);
-  await using.finally(stopBlocks);
+  while (!hasEnded) {
+    if (ticks % 4 === 2) await c.chain.mine().then(caughtUp);
+    await tick();
+  }
+  await using;
   await endpoint.stop();
   await stop();
   await c.settled();
-  return { seen, told, spread: Math.max(...ticks.map((all) => Math.max(...all) - Math.min(...all))) };
+  return { seen, told };
 }
 
 const wavesAt = ({ queries }) =>
@@ -148,6 +194,21 @@ export const alone = {
     }
   },
 
+  /** Load can only delay a wave, so this bounds their number from above. The stepped cases show that none is missing. */
+  async 'cover-ticks-on-the-system-clock'(c) {
+    let waves = 0;
+    const { options } = await c.parties({
+      Query({ table, cancel }, { party }) {
+        if (party === 0 && table === 'account-branches' && !cancel) waves++;
+      },
+    });
+    const begin = performance.now();
+    const { url } = await c.another({ ...options, coverSeconds: TICK_MILLIS / 1000 });
+    await until('waves without a request', () => waves >= 3);
+    await c.sameAt(url, 'eth_getBalance', PAYEE, 'latest');
+    expect('at most one wave a tick', waves <= 1 + (performance.now() - begin) / TICK_MILLIS, true);
+  },
+
   async 'cover-hides-a-busy-wallet'(c) {
     const busy = (_, endpoint, isOver) =>
       Promise.all([
@@ -155,10 +216,10 @@ export const alone = {
         WALLETS.sends(c, endpoint),
         WALLETS['polls a token that signals'](c, endpoint, isOver),
       ]);
-    const idle = await record(c, WALLETS.idle, PARTIES.hostile, 1, 1);
+    const idle = await record(c, WALLETS.idle, PARTIES.hostile, 1);
     expect('the waves', wavesAt(idle.seen), ['16 at 0']);
     expect('told of the lie', /wrong seal/.test(idle.told), true);
-    expect('what the parties see', (await record(c, busy, PARTIES.hostile, 1, 1)).seen, idle.seen);
+    expect('what the parties see', (await record(c, busy, PARTIES.hostile, 1)).seen, idle.seen);
   },
 
   ...Object.fromEntries(
@@ -167,12 +228,10 @@ export const alone = {
       async (c) => {
         let idle;
         for (const [what, wallet] of Object.entries(WALLETS)) {
-          const { seen, spread } = await record(c, wallet, party, 2, 2);
+          const { seen } = await record(c, wallet, party, 2);
           idle ??= seen;
-          console.log(`cover: ${c.kind}, ${name} parties, ${what}: ticks are within ${spread.toFixed(0)} ms`);
           expect(`the waves of a wallet that ${what}`, wavesAt(seen), ['16 at 0', `16 at ${party.shows}`]);
           expect(`what the parties see of a wallet that ${what}`, seen, idle);
-          expect(`each wave of a wallet that ${what} has a tick of its own`, spread < 2000, true);
         }
       },
     ]),

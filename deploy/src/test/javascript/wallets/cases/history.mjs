@@ -186,7 +186,7 @@ export const alone = {
     c.atEnd(c.chain.tick(1000));
     expect('status', (await waiting).status, 'success');
   },
-  async 'sent-elsewhere-and-at-hand'(c) {
+  async 'sent-elsewhere-and-cached'(c) {
     await c.mine(Math.max(1, 200 - (await c.chain.head())));
     const upstream = await c.proxy();
     const { url } = await c.another({ searchBlocks: 64, nullReceipts: true, upstream: upstream.url });

@@ -37,7 +37,7 @@ function embellish(value) {
 }
 
 /**
- * Passes on so many calls a second, and answers further ones with 429. Its first second lasts until it has refused a
+ * Passes on `callsPerSecond` calls a second, and answers further ones with 429. Its first second lasts until it has refused a
  * call, so that a slow machine meets the limit too.
  */
 async function limited(c, callsPerSecond) {

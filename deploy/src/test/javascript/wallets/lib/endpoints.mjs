@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { WebSocket, WebSocketServer } from 'ws';
 import { bundle } from './bundle.mjs';
+import { agentEnvironment, stepGateway, stepProvider } from './stepped-cover.mjs';
 import { ask, jsonRpc, listen, show, until } from './util.mjs';
 
 const MONTH_SECONDS = 30 * 24 * 3600;
@@ -28,7 +29,10 @@ function listFile(folder, list) {
   return join(folder, 'contracts.txt');
 }
 
-/** Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. */
+/**
+ * Options have the names of the provider's settings; `flags` and `env` are the gateway's alone. With `isStepped`, either
+ * endpoint has a `cover` as in stepped-cover.mjs.
+ */
 async function gateway(stack, options, folder = newFolder(stack), port = 0) {
   const { upstream, relay = stack.node, maxAgeSeconds = MONTH_SECONDS, flags = [], env = {} } = options;
   const { headers, searchBlocks, historyBlocks, chainId, publicLogs = [] } = options;
@@ -58,7 +62,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
       ...publicLogs.map((contract) => `--public-logs=${contract}`),
       ...flags,
     ],
-    { env: { ...process.env, MORPHOGEN_NO_BUILD: '1', ...env } },
+    { env: { ...process.env, MORPHOGEN_NO_BUILD: '1', ...(options.isStepped && agentEnvironment(stack)), ...env } },
   );
   let printed = '';
   [child.stdout, child.stderr].forEach((out) => out.on('data', (data) => (printed += data)));
@@ -72,6 +76,7 @@ async function gateway(stack, options, folder = newFolder(stack), port = 0) {
     url,
     folder,
     pid: child.pid,
+    cover: options.isStepped && stepGateway(child, () => printed),
     printed: () => printed,
     /** Returns what the user is told. */
     told: async () => (await fetch(url)).text(),
@@ -141,6 +146,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
     publicLogs: options.publicLogs,
     publicContracts: options.publicContracts,
   });
+  const cover = options.isStepped && stepProvider(ethereum);
   const problems = [];
   for (const event of ['problem', 'suspectContract']) ethereum.on(event, ({ message }) => problems.push(message));
   let waves = 0;
@@ -165,6 +171,7 @@ async function provider(stack, options, kept = new Map(), port = 0) {
   return {
     url,
     sent,
+    cover,
     told: async () => problems.join(' '),
     waves: () => until('the end of the burst', () => !ethereum.node.state.isAsking).then(() => waves),
     stop: () => (ethereum.close(), sockets.clients.forEach((socket) => socket.terminate()), stop()),

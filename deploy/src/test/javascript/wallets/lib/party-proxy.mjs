@@ -35,7 +35,7 @@ export function asReleased(view) {
 export const windowOf = (view) => view.serving?.window.map(({ blockHash }) => bytesToHex(blockHash)) ?? [];
 
 /** Returns what becomes of one call: a function for each message of the reply, and one for its end. */
-function treatment(wire, party, method, request, { asked, lies, redirect, changes }) {
+function treatment(wire, party, method, request, { asked, served, lies, redirect, changes }) {
   if (method === 'Watch' || method === 'Get') {
     const message = (bytes) => {
       const view = wire.fromBinary(wire.ClusterViewSchema, bytes);
@@ -69,8 +69,15 @@ function treatment(wire, party, method, request, { asked, lies, redirect, change
   const schema = wire[`${method}RequestSchema`];
   const { blockHash, blockNumber, blockNumbers } = schema ? wire.fromBinary(schema, request) : {};
   const call = { party, method, hash: blockHash && bytesToHex(blockHash), number: Number(blockNumber ?? -1) };
-  asked.push({ ...call, numbers: blockNumbers?.join() });
-  if (!lies[method]) return { message: (bytes) => [bytes], end: async () => [] };
+  const noted = { ...call, numbers: blockNumbers?.join() };
+  asked.push(noted);
+  if (!lies[method]) {
+    const message = (bytes) => {
+      if (bytes.length > 0) served.add(noted);
+      return [bytes];
+    };
+    return { message, end: async () => [] };
+  }
   const parts = [];
   const end = async () => {
     const right = parts.length > 0 ? bytesToHex(gunzipSync(Buffer.concat(parts))) : undefined;
@@ -176,6 +183,7 @@ async function webProxy(target, treat) {
 
 /**
  * Starts the proxies, and returns the options that lead an endpoint through them. `asked` lists all calls but queries and those for views.
+ * `served` has those for headers, blocks and lists whose reply was passed on unchanged, and was not empty.
  *
  * `lies.view(view, party)` may change each view. `lies.GetBlock(rlp, call)` and `lies.GetChangeList(rlp, call)` return what is
  * sent in place of the right RLP, or nothing. Each may be set at any time. With `lies.ReadPlain(response, call)`, which may change
@@ -185,12 +193,14 @@ async function webProxy(target, treat) {
 export async function partyProxies(stack, lies = {}) {
   const wire = await bundle(stack, 'wire', WIRE);
   const asked = [];
+  const served = new WeakSet();
   let settings = readFileSync(stack.clientSettings, 'utf8');
   const [proxies, ofNodes] = [[], []];
   for (const [party, [target]] of [...settings.matchAll(/127\.0\.0\.1:\d+/g)].entries()) {
     const real = new Map();
     const changes = new Map();
-    const treat = (method, request) => treatment(wire, party, method, request, { asked, lies, redirect, changes });
+    const treat = (method, request) =>
+      treatment(wire, party, method, request, { asked, served, lies, redirect, changes });
     const pair = async (grpc, web) => ({ grpc: await grpcProxy(grpc, treat), web: await webProxy(web, treat) });
     const own = await Promise.all(
       Array.from({ length: lies.ReadPlain || lies.Query ? MAX_NODES : 0 }, (_, i) =>
@@ -222,6 +232,7 @@ export async function partyProxies(stack, lies = {}) {
   return {
     options: { clientSettings, parties: proxies.map(({ web }) => [web.url]) },
     asked,
+    served,
     lies,
     stop: () => Promise.all([...proxies, ...ofNodes].flatMap(({ grpc, web }) => [grpc.stop(), web.stop()])),
   };

@@ -38,11 +38,11 @@ export async function rpc(url, method, ...params) {
 }
 
 /** Time limits only keep a failure from hanging. */
-const PATIENCE_MILLIS = 180_000;
+const TIMEOUT_MILLIS = 180_000;
 
 export async function until(what, condition) {
   let last = '';
-  for (const end = Date.now() + PATIENCE_MILLIS; Date.now() < end; await sleep(50)) {
+  for (const end = Date.now() + TIMEOUT_MILLIS; Date.now() < end; await sleep(50)) {
     try {
       const found = await condition();
       if (found) return found;

@@ -24,6 +24,8 @@ import org.morphogen.deploy.ethereum.GethGenesis;
 final class WalletCases implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path OWN_CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+    private static final String SCRIPTS = "deploy/src/test/javascript/wallets";
+    private static final Path REPORTS = OWN_CHECKOUT.resolve("deploy/target/node-reports");
 
     private final Form form;
     private final Path scripts;
@@ -54,7 +56,7 @@ final class WalletCases implements AutoCloseable {
             throws IOException, InterruptedException {
         NpmPrograms.require();
         this.form = form;
-        scripts = wallets.orElse(OWN_CHECKOUT).resolve("deploy/src/test/javascript/wallets");
+        scripts = wallets.orElse(OWN_CHECKOUT).resolve(SCRIPTS);
         // With mainnet's id, libraries and Helios behave as they do there. Cases about age have days to choose from.
         GethGenesis genesis = new GethGenesis(Instant.now().minus(Duration.ofDays(10)))
                 .chainId(1)
@@ -87,6 +89,7 @@ final class WalletCases implements AutoCloseable {
                     Map.of(
                             "folder", folder.toString(),
                             "fork", fork,
+                            "coverAgent", SteppedCoverAgent.writeJar(folder).toString(),
                             "newLeaders",
                                     "http://127.0.0.1:" + control.getAddress().getPort(),
                             "launcher",
@@ -109,11 +112,21 @@ final class WalletCases implements AutoCloseable {
         return checkout.resolve("morphogen");
     }
 
-    /** Runs the cases whose names begin so, or all, and fails with the lines of those that did. */
-    void run(String... names) throws IOException, InterruptedException {
-        Stream<String> all =
-                Stream.concat(Stream.of("run.mjs", stack.toString()), Stream.concat(form.flags(), Stream.of(names)));
-        String report = node(stack.resolveSibling(""), all);
+    /**
+     * Runs cases, and fails with the lines of those that did. Progress and the report go to {@code target/node-reports}. The
+     * script of a release up to 0.5.0 does not use node:test: it prints the same lines, but writes no report.
+     *
+     * @param label names this run's files
+     * @param selection prefixes of the cases' names, or none for all; and {@code --only=gateway} or {@code --only=provider}
+     */
+    void run(String label, String... selection) throws IOException, InterruptedException {
+        Path reporter = OWN_CHECKOUT.resolve(SCRIPTS).resolve("lib/reporter.mjs");
+        Path xml = Files.createDirectories(REPORTS).resolve("TEST-wallets-" + label + ".xml");
+        Files.deleteIfExists(xml);
+        Stream<String> script = Stream.of("--test-reporter=" + reporter.toUri(), "run.mjs", stack.toString());
+        Stream<String> all = Stream.concat(script, Stream.concat(form.flags(), Stream.of(selection)));
+        Path log = REPORTS.resolve("wallets-" + label + ".log");
+        String report = node(all, Map.of("WALLETS_REPORT", xml.toString()), log);
         System.out.println(report);
         assertThat(report).containsPattern("[1-9][0-9]* passed, 0 failed");
     }
@@ -129,13 +142,18 @@ final class WalletCases implements AutoCloseable {
     }
 
     private String node(Path folder, Stream<String> arguments) throws IOException, InterruptedException {
-        Path out = Files.createTempFile(Files.createDirectories(folder), "node", ".out");
-        Process node = new ProcessBuilder(
-                        Stream.concat(Stream.of("node"), arguments).toList())
+        return node(arguments, Map.of(), Files.createTempFile(Files.createDirectories(folder), "node", ".out"));
+    }
+
+    private String node(Stream<String> arguments, Map<String, String> environment, Path out)
+            throws IOException, InterruptedException {
+        List<String> command = Stream.concat(Stream.of("node"), arguments).toList();
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(scripts.toFile())
                 .redirectOutput(out.toFile())
-                .redirectErrorStream(true)
-                .start();
+                .redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        Process node = builder.start();
         try {
             int code = node.waitFor();
             String printed = Files.readString(out);

@@ -1,6 +1,8 @@
 package org.morphogen.deploy.cluster;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -15,14 +17,14 @@ import org.morphogen.deploy.cluster.WalletCases.Form;
 
 /** Asks the gateway, the provider and a real geth the same, with the libraries that wallets use, and compares. */
 class WalletsIT {
-    /** Takes five minutes of two slow cores, and its waves of cover traffic must keep up with their ticks. */
+    /** Takes five minutes of two slow cores. */
     @Test
     @Tag("slow")
     @Tag("alone")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void oneCaseOfEachKind(@TempDir Path folder) throws Exception {
         try (WalletCases cases = new WalletCases(folder, "osaka", Form.SHORT)) {
-            cases.run();
+            cases.run("short");
         }
     }
 
@@ -35,8 +37,12 @@ class WalletsIT {
     @MethodSource("forks")
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void allCases(String fork, @TempDir Path folder) throws Exception {
+        Optional<String> wallet = Optional.ofNullable(System.getProperty("wallets"));
+        String[] prefixes = System.getProperty("cases", "").split(",", -1);
+        List<String> selection = new ArrayList<>(List.of(prefixes));
+        wallet.ifPresent(kind -> selection.add("--only=" + kind));
         try (WalletCases cases = new WalletCases(folder, fork, Form.LONG)) {
-            cases.run(System.getProperty("cases", "").split(",", -1));
+            cases.run(fork + "-" + wallet.orElse("both"), selection.toArray(String[]::new));
         }
     }
 
@@ -49,6 +55,7 @@ class WalletsIT {
         try (WalletCases cases = new WalletCases(
                 folder, "osaka", Form.LONG, checkout.filter(_ -> wallets), checkout.filter(_ -> party))) {
             cases.run(
+                    "released" + (wallets ? "-wallets" : "") + (party ? "-party" : ""),
                     "state-accounts",
                     "call-reverts",
                     "fees-and-blocks",
