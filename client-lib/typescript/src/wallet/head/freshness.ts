@@ -35,8 +35,8 @@ export class Freshness {
   }
 
   /**
-   * Returns an error message if the head's latest block is too old, or too far behind the user's light client or own
-   * node.
+   * Returns an error message if the PIR servers' latest block is too old, or too far behind the user's light client or
+   * own node.
    */
   staleness({ latest: { number }, time }: Head, nowMillis: number): string | undefined {
     const behind = this.trust.newestNumber - number;

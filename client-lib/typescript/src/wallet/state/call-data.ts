@@ -1,5 +1,5 @@
 // Extracts the selector, Multicall3 subcalls and likely addresses from calldata, without executing it. The calldata is
-// private, in lower-case hex without 0x, and need not be valid.
+// lower-case hex without 0x, and need not be valid. Never log it.
 const SELECTOR = 8;
 const WORD = 64;
 const ADDRESS = 40;

@@ -13,7 +13,7 @@ export interface CallSize {
    */
   readonly targets: number;
   /**
-   * How many of the RPC request's subcalls, addresses or slots refer to well-known contracts, whose code the wallet
+   * How many of the targets counted above belong to the configured well-known contracts, whose code the wallet
    * preloads.
    */
   readonly listed: number;

@@ -17,8 +17,8 @@ import type { WarmUpRunner } from './warm-up-runner.js';
 /** Number of contracts to preload per batch, which bounds the bytecode handed to the EVM at once. */
 const BATCH_SIZE = 512;
 /**
- * Maximum delay, in blocks, before the well-known contracts are preloaded again. The delay applies after a preload
- * fails or a block's state diff is unavailable.
+ * Maximum number of blocks before the wallet downloads the configured contracts' code and state again. It does so after
+ * a failed download, or when it lacks the state diff that would keep its copy current.
  */
 const MAX_RETRY_BLOCKS = 64;
 
@@ -104,8 +104,8 @@ export class PublicContracts {
   }
 
   /**
-   * Downloads the well-known contracts' missing storage roots at a block, without PIR. Their storage proofs can then be
-   * verified with no PIR lookup of the account. Returns whether a download was needed.
+   * Downloads the uncached storage roots of the configured well-known contracts at a block, without PIR. Their storage
+   * proofs can then be verified with no PIR lookup of the account. Returns whether a download was needed.
    */
   async loadStorageRoots(block: Block): Promise<boolean> {
     return this.updating.run(async () => {

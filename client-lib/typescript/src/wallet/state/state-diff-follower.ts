@@ -111,8 +111,8 @@ export class StateDiffFollower {
   }
 
   /**
-   * Returns the headers that lead to `block` from its nearest cached ancestor (exclusive), oldest first. Returns an
-   * empty list if state diffs cannot bring the ancestor's state up to `block`.
+   * Returns the headers that lead to `block` from its nearest ancestor with cached state (exclusive), oldest first.
+   * Returns an empty list if state diffs cannot bring the ancestor's state up to `block`.
    */
   private pathTo(block: Block): BlockHeader[] {
     const headers = this.chain.cachedAncestry(block.hash, MAX_BLOCKS);

@@ -131,7 +131,7 @@ export class Track {
   }
 
   /**
-   * Starts a burst (series of PIR batches) for the queued RPC calls if one is due; otherwise returns when to try again.
+   * Starts a burst of PIR lookups for the queued RPC calls. If it is too early for that, returns when to try again.
    */
   tryStart(now: number, notBefore: number): Step {
     const [first] = this.pending().sort((one, other) => one.since - other.since);

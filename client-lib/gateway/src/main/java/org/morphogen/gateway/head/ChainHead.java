@@ -296,8 +296,8 @@ public final class ChainHead {
     }
 
     /**
-     * Returns messages about current problems with the chain head, keyed by topic. A problem keeps its key even if its
-     * message changes.
+     * Returns warnings about the chain head, such as a stale latest block, keyed by the kind of problem. A problem
+     * keeps its key even if its message changes.
      */
     public SequencedMap<String, String> problems() {
         SequencedMap<String, String> problems = trust.problems();

@@ -32,8 +32,8 @@ record Freshness(HeaderTrust trust, Duration maxAge, int maxLag) {
     }
 
     /**
-     * Returns an error message if the head's latest block is too old, or too far behind the user's light client or own
-     * node.
+     * Returns an error message if the PIR servers' latest block is too old, or too far behind the user's light client
+     * or own node.
      */
     Optional<String> staleness(Head head, Instant now) {
         long number = head.latest().number();

@@ -3,7 +3,7 @@ package org.morphogen.gateway.http;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** The status that a gateway reports on its web page, at /readyz and in its log. Thread-safe. */
+/** This RPC endpoint's status, for three outputs: the status page, /readyz and the log. Thread-safe. */
 public interface GatewayStatus {
     /**
      * Returns status messages for the user: which chain is served, who is trusted, and which features are unavailable.

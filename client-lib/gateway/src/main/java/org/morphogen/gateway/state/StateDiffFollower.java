@@ -153,8 +153,8 @@ public final class StateDiffFollower {
     }
 
     /**
-     * Returns the headers that lead to {@code block} from its nearest cached ancestor (exclusive), oldest first.
-     * Returns an empty list if state diffs cannot bring the ancestor's state up to {@code block}.
+     * Returns the headers that lead to {@code block} from its nearest ancestor with cached state (exclusive), oldest
+     * first. Returns an empty list if state diffs cannot bring the ancestor's state up to {@code block}.
      */
     private List<BlockHeader> pathTo(BlockInfo block) {
         boolean takesChangeLists = trustsChangeLists && !hasSeenForgery;

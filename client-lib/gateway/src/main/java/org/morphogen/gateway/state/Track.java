@@ -139,8 +139,7 @@ final class Track {
     }
 
     /**
-     * Starts a burst (series of PIR batches) for the queued RPC calls if one is due; otherwise returns when to try
-     * again.
+     * Starts a burst of PIR lookups for the queued RPC calls. If it is too early for that, returns when to try again.
      */
     Step tryStart(long now, long notBefore) {
         Optional<ScheduledCall> first =
