@@ -107,6 +107,7 @@ if [ "$tier" = quick ]; then
     echo "Left out for their time: slow tests, most tests with real processes, emulated GPU and GFNI code, and static checks. Add --all for them."
 fi
 [ -z "$no_typescript" ] || echo "$no_typescript"
-"$JAVA_HOME/bin/java" deploy/src/test/java/org/morphogen/deploy/summary/TestSummary.java . >target/summary.txt || failed=1
+"$JAVA_HOME/bin/java" deploy/src/test/java/org/morphogen/deploy/summary/TestSummary.java . ${MORPHOGEN_SLOWEST:+slowest} \
+    >target/summary.txt || failed=1
 cat target/summary.txt
 [ "$failed" = 0 ]
