@@ -7,7 +7,7 @@ const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  'head-changes head-settings trusted-source history-limits state-files value hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file'.split(
+  'head-changes head-settings trusted-source state-files hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file'.split(
     ' ',
   );
 const ONLY_TYPESCRIPT = ['access-list', 'change-list', 'rlp-items', 'account-methods', 'forwarding', 'node-requests'];
@@ -23,8 +23,8 @@ for (const folder of ['blocks', 'contracts', 'head', 'history', 'methods', 'rpc'
       )
       .filter((name) => name !== 'package-info' && !ONLY_JAVA.includes(name));
     const own = readdirSync(`src/wallet/${folder}`)
-      .map((name) => name.replace('.ts', ''))
-      .filter((name) => !ONLY_TYPESCRIPT.includes(name));
+      .map((name) => name.replace(/\.(ts|json)$/, ''))
+      .filter((name) => name !== 'README.md' && !ONLY_TYPESCRIPT.includes(name));
     assert.deepEqual(new Set(own), new Set(java));
   });
 }
