@@ -53,14 +53,15 @@ public final class TextReader extends Reader {
     }
 
     private static Charset guess(InputStream in) throws IOException {
-        in.mark(4);
-        byte[] first = in.readNBytes(4);
+        in.mark(8);
+        byte[] first = in.readNBytes(8);
         in.reset();
         String hex = HexFormat.of().formatHex(first);
-        if (hex.matches("504b0304|d0cf11e0|1f8b.*")) {
+        if (hex.matches("(504b0304|d0cf11e0|1f8b).*")) {
             throw new BadText(1, "begins a workbook or an archive, not text; save it as CSV");
         }
-        if (hex.matches("(?!0{8})(0000....|..000000)")) {
+        // Two characters must fit, since damaged UTF-8 may also begin with zeros.
+        if (hex.matches("(?!0{8})((0000....){1,2}|..000000(....0000)?)")) {
             return first[0] == 0 ? UTF_32BE : UTF_32LE;
         }
         // Every other byte of ASCII in UTF-16 is zero.
