@@ -88,8 +88,10 @@ final class Demo implements AutoCloseable {
         long startNanos = System.nanoTime();
         story.printTitle();
         cluster.launchAllButCoordinators();
+        story.printProgress("Starting two parties and a test chain");
         ChainChoice.Chosen chosen = closeAtEnd(choice.open(plan.folder(), cluster::freeEndpoint));
         DemoChain chain = chosen.chain();
+        story.printProgress("Building each party's snapshot");
         follow(chain);
         cluster.launchCoordinators();
         List<SnapshotDirectory> snapshots = List.of(build(cluster.party(0), chain), build(cluster.party(1), chain));
@@ -98,6 +100,7 @@ final class Demo implements AutoCloseable {
         Manifest manifest = snapshots.getFirst().manifest();
         story.printData(manifest, digests, chain.genesis().isPresent());
         cluster.awaitNodes();
+        story.printProgress("Loading the snapshots into the nodes");
         publish(cluster.party(0));
         publish(cluster.party(1));
         List<ProcessLine> processes = cluster.processes().stream()

@@ -32,6 +32,10 @@ final class DemoPrinter {
         say("Morphogen demo: look up real Ethereum accounts without revealing to any server which ones.");
     }
 
+    void printProgress(String step) {
+        say("   %s...", step);
+    }
+
     void printData(Manifest manifest, List<String> digests, boolean hasMoreAccounts) {
         say("");
         say("1. The data");
