@@ -18,7 +18,7 @@ Without a PART, all but soak run. Each of those takes under 45 minutes on two co
   chains       parties and wallets follow geth and anvil, through outages and through Tor
   releases     a whole release is made and installed; the last release's wallets and servers meet today's
   gateway-osaka, provider-osaka, gateway-amsterdam, provider-amsterdam
-               wallet libraries ask that half of the wallet and geth the same, on that fork
+               wallet libraries compare the gateway's or the provider's answers with geth's, on that fork
   bench        small runs of the benchmarks that need geth
   soak         hours of random faults and schedules, and the Java tests of --all with a new seed
 As root on Debian, missing programs are installed. MORPHOGEN_TEST_DATA names the folder with the public test sets.

@@ -30,6 +30,10 @@ Usage: ./morphogen test [--all | --long [PART...]] [MAVEN OPTION...]
 TEXT
         exit 0
         ;;
+    [!-]*)
+        echo "'$1' is no option of ./morphogen test. See ./morphogen test --help." >&2
+        exit 2
+        ;;
     *) tier=quick profiles=quick npm_script=test:quick ;;
 esac
 
