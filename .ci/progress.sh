@@ -19,7 +19,8 @@ with_progress() {
     shift 2
     result=0
     "$@" || result=$?
-    kill "$ticker" 2>/dev/null || true
+    # A subshell that has only just started still has its parent's trap, and would lose SIGTERM.
+    kill -KILL "$ticker" 2>/dev/null || true
     wait "$ticker" 2>/dev/null || true
     return "$result"
 }

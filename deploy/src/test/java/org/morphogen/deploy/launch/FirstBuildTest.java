@@ -81,6 +81,17 @@ class FirstBuildTest {
         assertThat(buildsAfterARun()).as("after a change in a sub-module").isEqualTo(3);
     }
 
+    @Test
+    void progressEndsEvenIfItsPrinterMissesSigterm() throws Exception {
+        String script = "trap '' TERM; . ../.ci/progress.sh; with_progress 10 true false";
+        Process shell = new ProcessBuilder("sh", "-c", script).start();
+        try {
+            assertThat(shell.waitFor()).isEqualTo(1);
+        } finally {
+            shell.destroyForcibly();
+        }
+    }
+
     private static void makeNewer(Path file) throws IOException {
         Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1)));
     }
