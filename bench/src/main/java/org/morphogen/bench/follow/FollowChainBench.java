@@ -135,7 +135,7 @@ public final class FollowChainBench implements AutoCloseable {
         Path kept = more.snapshot().orElse(cluster.party(0).snapshots().resolve(SNAPSHOT));
         boolean isKept = Files.exists(kept);
         if (!isKept) {
-            state.write(export, more.accounts());
+            state.write(Files.newOutputStream(export), more.accounts());
         }
         long begin = System.nanoTime();
         SnapshotDirectory snapshot = isKept ? SnapshotDirectory.open(kept) : build(export, kept);
@@ -181,7 +181,7 @@ public final class FollowChainBench implements AutoCloseable {
     }
 
     /** Hard-links the snapshot into the party's directory, unless it is there already. */
-    private static void link(SnapshotDirectory snapshot, Path into) throws IOException {
+    public static void link(SnapshotDirectory snapshot, Path into) throws IOException {
         Path from = snapshot.folder();
         if (Files.exists(into)) {
             return;

@@ -1,5 +1,8 @@
 package org.morphogen.bench.follow;
 
+import java.util.function.BooleanSupplier;
+import com.google.common.collect.Maps;
+import java.util.function.Supplier;
 import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -66,6 +69,8 @@ final class GeneratedChain implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom(1);
     private BlockInfo head;
     private int newAccount;
+    private int lastAccount;
+    private Slot lastSlot = new Slot(0, 0);
 
     /**
      * A block that a node can send: its header and the trace of its transactions. The trace is text: with trees of JSON
@@ -73,7 +78,13 @@ final class GeneratedChain implements AutoCloseable {
      *
      * @param accessList in hex; empty before Amsterdam
      */
-    record Block(BlockInfo info, ObjectNode header, String trace, String accessList) {}
+    record Block(BlockInfo info, ObjectNode header, Supplier<String> trace, String accessList) {
+        /** Gives a header its hash, since the gateway runs calls only under a header that has the block's hash. */
+        static Block sealed(ObjectNode header, Supplier<String> trace, String accessList) {
+            BlockInfo info = HeaderJson.parse(header).orElseThrow().block();
+            return new Block(info, header.put("hash", info.hash().toString()), trace, accessList);
+        }
+    }
 
     /** A slot by the numbers that its contract and it have in the state. */
     record Slot(int contract, int number) {}
@@ -132,7 +143,7 @@ final class GeneratedChain implements AutoCloseable {
 
     /** Returns the block whose state the snapshot has. */
     Block first() {
-        return new Block(head, header(head, head.hash(), JSON.createArrayNode()), "[]", "");
+        return new Block(head, header(head, head.hash(), JSON.createArrayNode()), () -> "[]", "");
     }
 
     /**
@@ -152,10 +163,33 @@ final class GeneratedChain implements AutoCloseable {
      */
     Block next(int changedAccounts, int changedSlots, Map<RealAccount, List<SlotChange>> more, boolean withList) {
         Changes changes = new Changes();
-        changes.changeAccounts(changedAccounts);
+        changes.changeAccounts(changedAccounts, () -> random.nextInt(OLD_PER_NEW) == 0);
         changes.changeSlots(changedSlots);
         more.forEach(changes::write);
         return next(changes, withList);
+    }
+
+    /** Makes the next block, with which the state grows by a given number of leaves. */
+    Block next(BlockWrites writes, NewSlots newSlots) {
+        Changes changes = new Changes();
+        changes.changeAccounts(writes.accounts(), () -> false);
+        changes.changeAccounts(writes.newAccounts(), () -> true);
+        changes.changeSlots(writes.slots());
+        for (int left = writes.newSlots(); left > 0; left -= CHANGES_PER_TRANSACTION) {
+            List<Slot> slots = newSlots.ofOneContract(Math.min(left, CHANGES_PER_TRANSACTION));
+            changes.write(slots.getFirst().contract(), Maps.toMap(slots, slot -> GeneratedState.word(slot.number())));
+        }
+        return next(changes, false);
+    }
+
+    /** Returns the account and the slot that were written last. */
+    ExpectedValues lastWritten() {
+        return new ExpectedValues(
+                lastAccount,
+                account(lastAccount).balance(),
+                lastSlot.contract(),
+                lastSlot.number(),
+                word(lastSlot).toString());
     }
 
     /**
@@ -184,14 +218,9 @@ final class GeneratedChain implements AutoCloseable {
         if (withList) {
             header.put("blockAccessListHash", Keccak256.of(list).toString()).put("slotNumber", hex(unknown.number()));
         }
-        // The gateway runs calls only under a header that has the block's hash.
-        BlockInfo info = HeaderJson.parse(header).orElseThrow().block();
-        Block block = new Block(
-                info,
-                header.put("hash", info.hash().toString()),
-                changes.trace.toString(),
-                HexFormat.of().formatHex(list));
-        head = info;
+        String trace = changes.trace.toString();
+        Block block = Block.sealed(header, () -> trace, HexFormat.of().formatHex(list));
+        head = block.info();
         return block;
     }
 
@@ -261,17 +290,16 @@ final class GeneratedChain implements AutoCloseable {
         private final SortedMap<AccountAddress, AccountChange> after = new TreeMap<>();
         private final SortedMap<AccountAddress, SortedMap<Bytes32, Bytes32>> wordsAfter = new TreeMap<>();
 
-        void changeAccounts(int count) {
+        void changeAccounts(int count, BooleanSupplier isNew) {
             for (int from = 0; from < count; from += CHANGES_PER_TRANSACTION) {
                 ObjectNode diff = transaction();
                 for (int i = from; i < Math.min(count, from + CHANGES_PER_TRANSACTION); i++) {
-                    changeAccount(diff);
+                    changeAccount(diff, isNew.getAsBoolean());
                 }
             }
         }
 
-        private void changeAccount(ObjectNode diff) {
-            boolean isNew = random.nextInt(OLD_PER_NEW) == 0;
+        private void changeAccount(ObjectNode diff, boolean isNew) {
             int account =
                     isNew ? newAccount++ : state.contracts() + random.nextInt(state.accounts() - state.contracts());
             AccountAddress address = GeneratedState.address(account);
@@ -279,6 +307,7 @@ final class GeneratedChain implements AutoCloseable {
             AccountValue now = new AccountValue(
                     BigInteger.valueOf(1 + random.nextLong(1L << 60)), before.nonce() + 1, before.codeHash());
             accounts.put(account, now);
+            lastAccount = account;
             after.put(address, new AccountChange(address, Optional.of(now)));
             if (!isNew) {
                 put(diff.withObject("/pre").putObject(address.toString()), before);
@@ -303,6 +332,7 @@ final class GeneratedChain implements AutoCloseable {
             ObjectNode post = transactionOf(address, state.account(contract), GeneratedState.code());
             written.forEach((some, word) -> {
                 words.put(some, word);
+                lastSlot = some;
                 setWord(post, address, GeneratedState.slot(some.number()), word);
             });
         }

@@ -1,5 +1,7 @@
 package org.morphogen.bench.follow;
 
+import java.util.stream.IntStream;
+import java.io.OutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,6 +104,11 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                 .array());
     }
 
+    /** Returns the key of a slot in its storage trie. */
+    static byte[] slotKey(int slot) {
+        return Keccak256.of(slot(slot).bytes()).bytes();
+    }
+
     /** Returns the value of an account of the state. */
     AccountValue account(int account) {
         SplittableRandom random = new SplittableRandom(account);
@@ -131,21 +138,22 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
 
     /** The storage that all contracts with one number of slots have: the slots in the order of their hashes, and the root. */
     private record Storage(HashOrder order, Bytes32 root) {
-        static Storage of(int slots) {
-            HashOrder order = new HashOrder(slots, slot -> slot(slot).bytes());
+        static Storage of(int slots, SlotKeys keys) {
+            HashOrder order = new HashOrder(slots, keys::get);
             return new Storage(order, storageRoot(order, slots));
         }
     }
 
-    /** Writes the state to a file as geth exports it, with code, and these further accounts. */
-    void write(Path file, List<RealAccount> real) throws IOException {
+    /** Writes the state as geth exports it, with code and these further accounts, and closes the stream. */
+    void write(OutputStream out, List<RealAccount> real) throws IOException {
         List<RealAccount> sorted = real.stream()
                 .sorted(Comparator.comparing(RealAccount::key, Arrays::compareUnsigned))
                 .toList();
-        try (var out = Files.newOutputStream(file)) {
+        try (out) {
             ExportWriter export = new ExportWriter(out);
+            SlotKeys keys = new SlotKeys(IntStream.range(0, contracts()).map(this::slots).max().orElse(0));
             Map<Integer, Storage> storages = new HashMap<>();
-            HashOrder all = new HashOrder(accounts, account -> address(account).bytes());
+            HashOrder all = new HashOrder(accounts, account -> address(account).hash().bytes());
             Interleaved leaves = new Interleaved(
                     sorted,
                     one -> export.write('a', one.key(), NOTHING, one.leaf().stored()));
@@ -156,7 +164,7 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                         value.nonce(),
                         value.balance(),
                         account < contracts()
-                                ? storages.computeIfAbsent(slots(account), Storage::of)
+                                ? storages.computeIfAbsent(slots(account), count -> Storage.of(count, keys))
                                         .root()
                                 : AccountLeaf.EMPTY_ROOT,
                         value.codeHash());
@@ -170,11 +178,11 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                 }
             });
             HashOrder owners =
-                    new HashOrder(contracts(), account -> address(account).bytes());
+                    new HashOrder(contracts(), account -> address(account).hash().bytes());
             for (int i = 0; i < contracts(); i++) {
                 byte[] contract = words.before(owners.hash(owners.at(i)));
                 int slots = slots(owners.at(i));
-                HashOrder order = storages.computeIfAbsent(slots, Storage::of).order();
+                HashOrder order = storages.computeIfAbsent(slots, count -> Storage.of(count, keys)).order();
                 for (int j = 0; j < slots; j++) {
                     export.write('o', contract, order.hash(order.at(j)), value(order.at(j)));
                 }

@@ -8,15 +8,15 @@ import org.morphogen.hash.Keccak256;
 
 /** Numbers from 0 in the order of the hashes of what they stand for. Needs 8 bytes for each. */
 final class HashOrder {
-    private final IntFunction<byte[]> named;
+    private final IntFunction<byte[]> hashes;
     /** The first bits of each hash, then the number: sorted as signed longs, so the first bit is inverted. */
     private final long[] sorted;
 
     private final long numberBits;
 
-    /** Sorts the first {@code count} numbers by the hashes of what {@code named} returns for them. */
-    HashOrder(int count, IntFunction<byte[]> named) {
-        this.named = named;
+    /** Sorts the first {@code count} numbers by their hashes. */
+    HashOrder(int count, IntFunction<byte[]> hashes) {
+        this.hashes = hashes;
         this.numberBits = (Long.highestOneBit(Math.max(1, count)) << 1) - 1;
         this.sorted = IntStream.range(0, count)
                 .parallel()
@@ -39,7 +39,7 @@ final class HashOrder {
 
     /** Returns the hash of what a number stands for. */
     byte[] hash(int number) {
-        return Keccak256.of(named.apply(number)).bytes();
+        return hashes.apply(number);
     }
 
     private long start(int number) {

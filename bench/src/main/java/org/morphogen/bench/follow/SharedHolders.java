@@ -12,7 +12,7 @@ public final class SharedHolders {
 
     public SharedHolders(int count) {
         HashOrder order =
-                new HashOrder(count, holder -> GeneratedState.slot(holder).bytes());
+                new HashOrder(count, GeneratedState::slotKey);
         leaves = IntStream.range(0, count)
                 .map(order::at)
                 .mapToObj(holder -> Map.entry(order.hash(holder), GeneratedState.value(holder)))

@@ -1,5 +1,6 @@
 package org.morphogen.bench.follow;
 
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -28,13 +29,14 @@ final class SimulatedEthereumNode implements AutoCloseable {
     private static final int STORAGE_CALLS = 23;
 
     private final HttpServer server;
-    private final List<Block> blocks = new CopyOnWriteArrayList<>();
+    private final List<Block> blocks = Collections.synchronizedList(new ArrayList<>());
+    private final Map<String, Block> byHash = new ConcurrentHashMap<>();
 
     private final Map<BlockInfo, GeneratedBody> bodies = new ConcurrentHashMap<>();
 
     /** Starts the server with the first block of a chain. */
     SimulatedEthereumNode(Block first) throws IOException {
-        blocks.add(first);
+        publish(first);
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -48,6 +50,7 @@ final class SimulatedEthereumNode implements AutoCloseable {
 
     /** Makes a block the newest one of the chain; returns its number. */
     long publish(Block block) {
+        byHash.put(block.info().hash().toString(), block);
         blocks.add(block);
         return block.info().number();
     }
@@ -116,7 +119,7 @@ final class SimulatedEthereumNode implements AutoCloseable {
                 reply.set(
                         "result",
                         hashed(block)
-                                .<JsonNode>map(found -> reply.rawValueNode(new RawValue(found.trace())))
+                                .<JsonNode>map(found -> reply.rawValueNode(new RawValue(found.trace().get())))
                                 .orElse(JSON.nullNode()));
             // The chain has none of the contracts that system calls write to.
             case "eth_getStorageAt" -> reply.put("result", Bytes32.ZERO.toString());
@@ -141,9 +144,7 @@ final class SimulatedEthereumNode implements AutoCloseable {
     }
 
     private Optional<Block> hashed(String hash) {
-        return blocks.stream()
-                .filter(block -> block.info().hash().toString().equals(hash))
-                .findFirst();
+        return Optional.ofNullable(byHash.get(hash));
     }
 
     @Override

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             EndToEndLookupCommand.class,
             EpochCostCommand.class,
             FollowChainCommand.class,
+            EnduranceCommand.class,
             GethCommand.class,
             WalletCommand.class,
             CrowdCommand.class,

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  *
  * @param isRight judges the result
  */
-record Ask(String method, List<Object> parameters, Predicate<String> isRight) {
+public record Ask(String method, List<Object> parameters, Predicate<String> isRight) {
     /** Returns a request at the latest block that has one right result. */
     static Ask of(String method, Object subject, String result) {
         return new Ask(method, List.of(subject, "latest"), result::equals);

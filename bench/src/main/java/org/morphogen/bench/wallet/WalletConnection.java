@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /** Sends a wallet's requests to a gateway, and checks the results. Thread-safe. */
-final class WalletConnection implements AutoCloseable {
+public final class WalletConnection implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final URI url;
@@ -27,7 +27,7 @@ final class WalletConnection implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private volatile boolean hasUnanswered;
 
-    WalletConnection(URI url) {
+    public WalletConnection(URI url) {
         this.url = url;
     }
 
@@ -37,7 +37,7 @@ final class WalletConnection implements AutoCloseable {
     }
 
     /** Sends requests at once, each by itself or all as a batch. Completes with the first problem, never exceptionally. */
-    CompletableFuture<Optional<String>> ask(List<Ask> asks, boolean isBatch, Duration timeout) {
+    public CompletableFuture<Optional<String>> ask(List<Ask> asks, boolean isBatch, Duration timeout) {
         List<JsonNode> requests = IntStream.range(0, asks.size())
                 .mapToObj(id -> request(asks.get(id), id))
                 .toList();

@@ -122,7 +122,7 @@ public final class LocalParty {
                         "--tick=" + plan.zooKeeperTickMillis()));
     }
 
-    Optional<ChildProcess> zooKeeperProcess() {
+    public Optional<ChildProcess> zooKeeperProcess() {
         return Optional.ofNullable(zooKeeper);
     }
 
@@ -130,7 +130,7 @@ public final class LocalParty {
         coordinator = launch("coordinator", List.of("coordinator", "--config=" + coordinatorSettings()));
     }
 
-    Optional<ChildProcess> coordinatorProcess() {
+    public Optional<ChildProcess> coordinatorProcess() {
         return Optional.ofNullable(coordinator);
     }
 
@@ -139,7 +139,7 @@ public final class LocalParty {
         nodes.put(index, launch(nodeId(index), List.of("node", "--config=" + nodeSettings(index))));
     }
 
-    Optional<ChildProcess> nodeProcess(int index) {
+    public Optional<ChildProcess> nodeProcess(int index) {
         return Optional.ofNullable(nodes.get(index));
     }
 

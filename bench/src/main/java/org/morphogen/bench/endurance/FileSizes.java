@@ -1,0 +1,27 @@
+package org.morphogen.bench.endurance;
+
+import java.util.stream.Collectors;
+import java.util.Map;
+import com.google.common.collect.Maps;
+import java.nio.file.Path;
+import com.google.common.collect.Streams;
+import java.io.File;
+
+/** Lists the files of a folder in which a running process creates and deletes them. */
+final class FileSizes {
+    private FileSizes() {}
+
+    static Map<Path, Long> of(Path folder) {
+        return Streams.stream(com.google.common.io.Files.fileTraverser().breadthFirst(folder.toFile()))
+                .filter(File::isFile)
+                .collect(Collectors.toMap(File::toPath, File::length, Math::max));
+    }
+
+    static Map<Path, Long> ofDeltaLog(Path nodeData) {
+        return Maps.filterKeys(of(nodeData), file -> file.toFile().getName().startsWith("deltas-"));
+    }
+
+    static long sum(Map<Path, Long> sizes) {
+        return sizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+}
