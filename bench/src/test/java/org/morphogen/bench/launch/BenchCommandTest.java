@@ -1,5 +1,7 @@
 package org.morphogen.bench.launch;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.bench.endurance.Quantity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -150,8 +152,41 @@ class BenchCommandTest {
                 .contains("2 shards: wallets carried", "16 answers checked", "the busiest node's work over the mean");
     }
 
+    /** The state grows by a tenth, past the size at which the account trie's groups split. */
+    @Test
+    @Tag("slow")
+    void aPartyEnduresGrowthAndRestarts() throws Exception {
+        assumeTrue(
+                Files.isDirectory(Path.of("../deploy/target/morphogen/lib")) || "true".equals(System.getenv("CI")),
+                "needs ./morphogen test");
+        Path plot = folder.resolve("plot.svg");
+
+        int code = run("endurance", "growth", "--divide=256", "--blocks=550", "--plot=" + plot);
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains("node: MB of live heap", "read after SIGTERM", "read after kill -9");
+        assertThat(DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(plot.toFile())
+                        .getElementsByTagName("polyline")
+                        .getLength())
+                .isEqualTo(3 * Quantity.values().length);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nine-days, 1, 1000, gateway: open files", "catch-up, 64, 300, backed up"})
+    @Tag("long")
+    void aPartyEndures(String scenario, int divisor, int blocks, String expected) {
+        int code = run("endurance", scenario, "--divide=" + divisor, "--blocks=" + blocks);
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(out.toString()).contains(expected);
+    }
+
     @Test
     void wrongOptionsAreWrongUsage() {
+        assertThat(run("endurance", "forever")).isEqualTo(2);
+        assertThat(err.toString()).contains("forever", "nine-days");
         assertThat(run("crowd", "--shards=0")).isEqualTo(2);
         assertThat(err.toString()).contains("--shards 1 to 8");
         assertThat(run("scan", "--engine=steam")).isEqualTo(2);
