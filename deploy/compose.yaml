@@ -19,9 +19,13 @@
 # Real parties belong to two operators who do not work together: each runs one of these, on machines of its own.
 name: morphogen
 
+# Docker's default driver never deletes a log. This one keeps 100 MB a container.
+x-logging: &logging {driver: local}
+
 x-process: &process
   image: morphogen:${MORPHOGEN_VERSION:?set it to the version of the image}
   restart: unless-stopped
+  logging: *logging
   # The scan engine is loaded from there.
   tmpfs: ["/tmp:exec,mode=1777"]
   cap_drop: [ALL]
@@ -90,6 +94,7 @@ services:
   prometheus:
     image: prom/prometheus:v3.5.0
     restart: unless-stopped
+    logging: *logging
     configs:
       - {source: prometheus.yaml, target: /etc/prometheus/prometheus.yml}
       - {source: alerts.yaml, target: /etc/prometheus/alerts.yaml}
@@ -97,6 +102,7 @@ services:
   grafana:
     image: grafana/grafana:12.1.0
     restart: unless-stopped
+    logging: *logging
     ports: ["127.0.0.1:3000:3000"]
     environment: {GF_AUTH_ANONYMOUS_ENABLED: "true", GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /dashboards/morphogen.json}
     configs:

@@ -48,8 +48,11 @@ spec:
             # On the disk that stays.
             - {name: ZOO_DATA_LOG_DIR, value: /data/log}
             - {name: ZK_SERVER_HEAP, value: "512"}
+            # The image deletes no logs by itself. Purging keeps the last few, so snapSizeLimitInKb keeps them short.
+            - {name: ZOO_AUTOPURGE_PURGEINTERVAL, value: "1"}
             - name: ZOO_CFG_EXTRA
               value: >-
+                snapSizeLimitInKb=32768
                 secureClientPort=2281
                 serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
                 ssl.keyStore.location=/certificates/zookeeper-zookeeper.pem ssl.keyStore.type=PEM

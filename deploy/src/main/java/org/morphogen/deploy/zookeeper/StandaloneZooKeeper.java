@@ -43,7 +43,7 @@ public final class StandaloneZooKeeper implements AutoCloseable {
         }
         try {
             Files.createDirectories(data);
-            ZooKeeperServer server = new ZooKeeperServer(data.toFile(), data.toFile(), tickMillis);
+            ZooKeeperServer server = PurgingServer.open(data.toFile(), tickMillis);
             ServerCnxnFactory connections = NIOServerCnxnFactory.createFactory(
                     new InetSocketAddress(listen.host(), listen.port()), MAX_CONNECTIONS);
             connections.startup(server);

@@ -1,0 +1,52 @@
+package org.morphogen.deploy.zookeeper;
+
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import java.io.File;
+import org.apache.zookeeper.server.PurgeTxnLog;
+
+/**
+ * A ZooKeeper server that deletes old logs after each of its snapshots. ZooKeeper's own purging runs hourly at best, and a
+ * party that catches up can write gigabytes in an hour.
+ */
+final class PurgingServer extends ZooKeeperServer {
+    private static final Logger LOG = LoggerFactory.getLogger(PurgingServer.class);
+
+    /** ZooKeeper does not allow fewer. */
+    private static final int KEPT_SNAPSHOTS = 3;
+
+    /** Each kept snapshot keeps its log, which by default grows to 4 GiB. */
+    private static final int MAX_LOG_KIBIBYTES = 32 << 10;
+
+    private final File data;
+
+    private PurgingServer(File data, int tickMillis) throws IOException {
+        super(data, data, tickMillis);
+        this.data = data;
+    }
+
+    /** Purges first, since logs that an earlier release never deleted may have filled the disk. */
+    static ZooKeeperServer open(File data, int tickMillis) throws IOException {
+        System.getProperties().putIfAbsent("zookeeper.snapSizeLimitInKb", Integer.toString(MAX_LOG_KIBIBYTES));
+        purge(data);
+        return new PurgingServer(data, tickMillis);
+    }
+
+    /** Always syncs the snapshot, because it takes the place of logs that were synced. */
+    @Override
+    public File takeSnapshot(boolean sync, boolean isSevere) throws IOException {
+        File snapshot = super.takeSnapshot(true, isSevere);
+        purge(data);
+        return snapshot;
+    }
+
+    private static void purge(File data) {
+        try {
+            PurgeTxnLog.purge(data, data, KEPT_SNAPSHOTS);
+        } catch (IOException e) {
+            LOG.warn("ZooKeeper's old logs in {} were not deleted: {}", data, e.toString());
+        }
+    }
+}
