@@ -72,7 +72,6 @@ spec:
             - {name: OTHER_DOMAIN, value: other-party.example}
             - {name: ETHEREUM_NODE, value: "http://geth-0.geth.ethereum.svc.cluster.local:8545"}
             - {name: SPARE_ETHEREUM_NODE, value: "http://geth-1.geth.ethereum.svc.cluster.local:8545"}
-            - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
           ports:
             - {name: grpc, containerPort: 7100}
             - {name: clients, containerPort: 7443}

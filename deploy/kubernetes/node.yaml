@@ -62,7 +62,6 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - {name: PARTY, value: "0"}
             - {name: DOMAIN, value: party.example}
-            - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
             - {name: CHUNK_MEMORY, value: 160GiB}
           ports:
             - {name: grpc, containerPort: 7200}

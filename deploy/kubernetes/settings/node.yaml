@@ -5,7 +5,6 @@ advertise: ${POD}.node.morphogen.svc.cluster.local:7200
 dataDirectory: /data/node
 zone: ${ZONE}
 memory: ${CHUNK_MEMORY}
-windowMemory: 2GiB
 zookeeper:
   servers:
     - zookeeper-0.zookeeper.morphogen.svc.cluster.local:2281

@@ -88,6 +88,16 @@ is_good() {
     [ -f "$1" ] && [ -z "$(find "$home/lib" -newer "$1" -print 2>/dev/null | head -n 1)" ]
 }
 
+# server_sizes COMMAND...: prints the heap and the collector for a node or a coordinator.
+server_sizes() (
+    explicit="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MORPHOGEN_JAVA_OPTS:-}"
+    # The operator's agents and logs are meant for the server alone.
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS
+    # shellcheck disable=SC2046 # options are meant to be split
+    run -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 $(is_good "$archive" && echo "-XX:AOTCache=$archive") \
+        -cp "$home/lib/*" org.morphogen.deploy.launch.JvmSizing "$explicit" "$@" </dev/null 2>/dev/null
+)
+
 # launch COMMAND...: runs the program.
 launch() {
     # A server goes on when the terminal that it was started from closes, or a log rotation sends SIGHUP.
@@ -103,15 +113,16 @@ launch() {
 
     # Servers bound their heap: chunks lie outside it. A snapshot build takes what it needs; see docs/operating/sizing.md.
     case "${1:-}" in
-        # What a query leaves on the heap dies young: a collector that stays small takes less memory, and fewer pauses.
+        # A block's rows and changes come in arrays of a megabyte: with small regions, each would start a collection.
         node)
-            memory="$vectors -Xms64m -Xmx1g -XX:+UseSerialGC -XX:MaxDirectMemorySize=512m"
+            sizes=$(server_sizes "$@") || sizes=-Xmx1g
+            memory="$vectors -Xms64m $sizes -XX:G1HeapRegionSize=4m -XX:MaxDirectMemorySize=512m"
             archive=$node_archive
             ;;
-        # A block's rows and changes come in arrays of a megabyte: with small regions, each would start a collection.
         # The heap grows to four times what is in use, or every third block would start a search of all of it.
         coordinator)
-            memory="-Xms32m -Xmx1g -XX:G1HeapRegionSize=4m -XX:MinHeapFreeRatio=75 -XX:MaxHeapFreeRatio=90 $unprofiled"
+            sizes=$(server_sizes "$@") || sizes=-Xmx1g
+            memory="-Xms32m $sizes -XX:G1HeapRegionSize=4m -XX:MinHeapFreeRatio=75 -XX:MaxHeapFreeRatio=90 $unprofiled"
             # Blocks run through much code, none of it for long. With less inlining it is compiled in less time.
             memory="$memory -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000"
             ;;

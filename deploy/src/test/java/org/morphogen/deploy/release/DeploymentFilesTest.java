@@ -1,5 +1,6 @@
 package org.morphogen.deploy.release;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -127,15 +128,25 @@ class DeploymentFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"coordinator", "node"})
-    void kubernetesHasTheHeapOfTheGuideAndRoomForIt(String kind) throws IOException {
-        JsonNode container = container(kind);
-        Map<String, String> environment = environment(kind);
-        String heap = environment.getOrDefault("MORPHOGEN_JAVA_OPTS", "");
+    void kubernetesLeavesRoomForTheLargestHeap(String kind) throws IOException {
+        int limit = gibibytes(container(kind).at("/resources/limits/memory").asText());
+        int chunks = gibibytes(environment(kind).getOrDefault("CHUNK_MEMORY", "0"));
 
-        assertThat(Files.readString(Path.of("../docs/operating/sizing.md")))
-                .contains("`MORPHOGEN_JAVA_OPTS=" + heap + "`");
-        assertThat(gibibytes(container.at("/resources/limits/memory").asText()))
-                .isGreaterThan(gibibytes(heap) + gibibytes(environment.getOrDefault("CHUNK_MEMORY", "0")));
+        // JvmSizingTest shows that these 13 GiB give a heap of 11.
+        assertThat(limit - chunks).isEqualTo(13);
+    }
+
+    /** ZooKeeperPurgeIT runs the manual's settings. */
+    @Test
+    void zooKeeperInKubernetesPurgesAsInTheManual() throws IOException {
+        Map<String, String> environment = environment("zookeeper");
+        List<String> settings = new ArrayList<>(List.of(environment.getOrDefault("ZOO_CFG_EXTRA", "").split(" ", -1)));
+        settings.add("autopurge.purgeInterval=" + environment.get("ZOO_AUTOPURGE_PURGEINTERVAL"));
+
+        assertThat(Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream().map(String::strip))
+                .filteredOn(line -> line.matches("(autopurge|snapSize)\\S+"))
+                .hasSize(2)
+                .isSubsetOf(settings);
     }
 
     private static int gibibytes(String size) {
