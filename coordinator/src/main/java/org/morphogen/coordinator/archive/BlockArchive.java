@@ -129,6 +129,12 @@ public final class BlockArchive implements BlockSource {
     void deleteBefore(Instant time) throws IOException {
         files.deleteBefore(time);
         repaired.deleteBefore(files.oldest().orElse(0), time);
+        // A recording that the operator has deleted takes its disk space for as long as it is open.
+        given.forEach((path, recording) -> {
+            if (Files.notExists(path) && given.remove(path, recording)) {
+                recording.release();
+            }
+        });
     }
 
     /** Returns the first block from which the archive leads to its newest without a gap; empty if it has none. */

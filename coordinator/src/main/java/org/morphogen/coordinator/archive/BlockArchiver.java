@@ -75,8 +75,12 @@ public final class BlockArchiver implements AutoCloseable {
             if (chain.isEmpty()) {
                 beginAtNewest();
             }
-            recorder.record(chain, Long.MAX_VALUE, archive::add);
-            archive.deleteBefore(Instant.now().minus(keep));
+            try {
+                recorder.record(chain, Long.MAX_VALUE, archive::add);
+            } finally {
+                // Otherwise a full disk would never get room again.
+                archive.deleteBefore(Instant.now().minus(keep));
+            }
             report("");
         } catch (MorphogenException e) {
             report(e.explain());
@@ -86,7 +90,10 @@ public final class BlockArchiver implements AutoCloseable {
                     .because("The file cannot be written (" + e.getMessage() + ").")
                     .explain());
         } catch (RuntimeException e) {
-            LOG.error("Keeping blocks failed, and is tried again", e);
+            if (!problem.equals(e.toString())) {
+                LOG.error("Keeping blocks failed, and is tried again", e);
+            }
+            problem = e.toString();
         }
     }
 

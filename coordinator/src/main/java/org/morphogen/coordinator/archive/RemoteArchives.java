@@ -18,8 +18,13 @@ public final class RemoteArchives implements AutoCloseable {
         this.channels = channels;
     }
 
-    /** Returns the archives of these coordinators, in the same order. */
+    /** Returns the archives of these coordinators, in the same order, and closes those of all others. */
     public List<BlockSource> of(List<Endpoint> coordinators) {
+        archives.forEach((endpoint, archive) -> {
+            if (!coordinators.contains(endpoint) && archives.remove(endpoint, archive)) {
+                archive.close();
+            }
+        });
         return coordinators.stream()
                 .<BlockSource>map(endpoint ->
                         archives.computeIfAbsent(endpoint, at -> new RemoteArchive(at.toString(), channels.apply(at))))

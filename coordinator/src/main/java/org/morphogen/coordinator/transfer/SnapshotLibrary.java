@@ -7,9 +7,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,6 +39,9 @@ public final class SnapshotLibrary {
     private static final int MAX_SNAPSHOTS = 1_000;
 
     private final Path directory;
+    /** The invalid folders that the log has named. Scans can come every second. */
+    private final Set<Path> skipped = new HashSet<>();
+
     private Map<Path, Indexed> byFolder = Map.of();
     private volatile Map<Bytes32, Indexed> byDigest = Map.of();
     private volatile Map<Bytes32, Indexed> byFirst = Map.of();
@@ -142,6 +147,7 @@ public final class SnapshotLibrary {
             indexed.snapshot().manifest().saved().ifPresent(saved -> firsts.put(saved.first(), indexed));
         });
         byFolder = seen;
+        skipped.removeIf(folder -> seen.containsKey(folder) || Files.notExists(folder));
         byDigest = Map.copyOf(digests);
         byFirst = Map.copyOf(firsts);
         scannedNanos = System.nanoTime();
@@ -173,7 +179,9 @@ public final class SnapshotLibrary {
             Stamp now = Stamp.of(folder);
             return old != null && old.stamp().equals(now) ? old : new Indexed(SnapshotDirectory.open(folder), now);
         } catch (IOException | MorphogenException e) {
-            LOG.warn("Skipping the snapshot folder {}: {}", folder, e.getMessage());
+            if (skipped.add(folder)) {
+                LOG.warn("Skipping the snapshot folder {}: {}", folder, e.getMessage());
+            }
             return null;
         }
     }

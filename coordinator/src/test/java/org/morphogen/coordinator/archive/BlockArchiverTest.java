@@ -3,7 +3,10 @@ package org.morphogen.coordinator.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +81,20 @@ class BlockArchiverTest {
         assertThat(archive.oldest().orElseThrow()).isLessThan(shared);
         assertThat(archive.after(Chains.info('b', shared)))
                 .contains(ForgetfulNode.block('b', shared + 1, Chains.info('b', shared)));
+    }
+
+    @Test
+    void deletesOldFilesAlsoWhileNoBlockCanBeAdded() throws IOException {
+        archiver.close();
+        archive.add(ForgetfulNode.block('a', 999, Chains.info('a', 998)));
+        archive.add(ForgetfulNode.block('a', 1000, Chains.info('a', 999)));
+        Path old = folder.resolve("blocks-000000999.jsonl.gz");
+        Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+        node.setAway(true);
+
+        startArchiver();
+
+        await().until(() -> Files.notExists(old));
     }
 
     @Test

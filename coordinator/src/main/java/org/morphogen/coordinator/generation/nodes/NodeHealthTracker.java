@@ -49,6 +49,7 @@ public final class NodeHealthTracker {
     /** Takes note of how the nodes of the served generation are now. */
     void update(AssignmentRecord present, PartyObservation now) {
         Set<String> nodes = present.holders().map(ReplicaRecord::nodeId).collect(Collectors.toSet());
+        unableUntilNanos.values().removeIf(until -> now.nanos() - until >= 0);
         lost = lasting(nodes, node -> isAway(node, now), awaySinceNanos, now);
         avoid(lasting(nodes, node -> isFailing(node, present.generation(), now), failingSinceNanos, now), now);
     }

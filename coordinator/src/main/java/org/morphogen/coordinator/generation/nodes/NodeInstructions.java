@@ -166,7 +166,7 @@ public final class NodeInstructions {
         MorphogenException failure = FailureCodec.fromStatus("Node " + instruction.nodeId(), cause);
         if (failure.reason() == FailureReason.STALE_TERM && TermCheck.isCredible(seenTerm(failure), term)) {
             onStaleTerm.accept(failure);
-        } else {
+        } else if (!failure.explain().equals(refusals.get(key))) {
             LOG.warn("A Hold or Drop call for generation {} failed. {}", instruction.generation(), failure.explain());
             refusals.put(key, failure.explain());
         }

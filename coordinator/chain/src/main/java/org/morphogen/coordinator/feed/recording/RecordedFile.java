@@ -58,7 +58,8 @@ public final class RecordedFile implements BlockSource {
         return open;
     }
 
-    private RecordedBlockReader reopen() {
+    /** Closes the file and frees its index, until a block is asked for again. */
+    public synchronized void release() {
         RecordedBlockReader old = blocks;
         blocks = null;
         lines.clear();
@@ -66,6 +67,10 @@ public final class RecordedFile implements BlockSource {
         if (old != null) {
             old.close();
         }
+    }
+
+    private RecordedBlockReader reopen() {
+        release();
         RecordedBlockReader opened = RecordedBlockReader.open(path);
         blocks = opened;
         return opened;
