@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.morphogen.coordinator.admin.PartyStateReader;
 import org.morphogen.coordinator.backup.BackupFetch;
+import org.morphogen.coordinator.backup.BackupStart;
 import org.morphogen.coordinator.backup.Backups;
 import org.morphogen.coordinator.blocks.ChainFactsWatch;
 import org.morphogen.coordinator.comparison.ReplicaAuditor;
@@ -135,12 +136,20 @@ final class Maintenance implements AutoCloseable {
                                 settings.party(),
                                 cluster.view()::known,
                                 () -> control.get().isPresent(),
-                                settings::isQuiet,
+                                () -> settings.isQuiet() && !isCatchingUp(),
                                 (serving, target, cancelled) -> {
                                     var _ = saver.save(serving, serving.getHead(), target, _ -> {}, cancelled);
                                 }),
                         InstantSource.system(),
                         RandomGenerator.getDefault()));
+    }
+
+    private boolean isCatchingUp() {
+        return settings.chain().isFollowed()
+                && cluster.view()
+                        .known()
+                        .filter(view -> BackupStart.isAllowed(view.getServing(), state.newestBlock().get(), Instant.now()))
+                        .isEmpty();
     }
 
     /** Returns what brings backups back; empty if there are none. */

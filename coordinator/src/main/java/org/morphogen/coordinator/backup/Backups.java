@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.saving.SnapshotTarget;
 import org.morphogen.coordinator.store.SnapshotStore;
 import org.morphogen.coordinator.store.SnapshotStore.Stored;
@@ -173,11 +175,14 @@ public final class Backups implements AutoCloseable {
             look();
         }
         if (able && isDue(serving.get())) {
+            // Leftovers may be what has filled the store.
+            deleteUnfinished(begun -> begun.changed().isBefore(clock.instant().minus(GIVEN_UP)));
             backUp(serving.get());
-            tidy();
+            keepNewest(whole().stream(), "ones");
             for (Stored backup : whole()) {
                 check.damage(backup.name()).ifPresent(what -> report(backup.name(), what));
             }
+            keepNewest(own().stream().filter(backup -> damaged.containsKey(backup.name())), "damaged ones");
             look();
         }
     }
@@ -201,14 +206,30 @@ public final class Backups implements AutoCloseable {
     private void backUp(ServedGeneration serving) {
         String name = name(serving);
         LOG.info("Backing up what the party serves, to {}", store);
-        source.saver()
+        try {
+            source.saver()
                 .save(
                         serving,
                         new StoreTarget(store, name),
                         () -> closed || !source.leads().getAsBoolean() || isReplaced(serving.getHead()));
+        } catch (RuntimeException e) {
+            abandon(name);
+            throw e;
+        }
         // It may have taken the place of a damaged one, where no newer block has come.
         damaged.remove(name);
         LOG.info("The backup {} is whole", name);
+    }
+
+    /** Each attempt has a newer block, and so a new folder. The next leader may be writing to this one, though. */
+    private void abandon(String name) {
+        try {
+            if (!closed && source.leads().getAsBoolean()) {
+                deleteUnfinished(begun -> begun.name().equals(name));
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("The unfinished backup {} is deleted later", name, e);
+        }
     }
 
     /** Whether another block has taken the place of the one that is saved: no party could go on from there. */
@@ -234,13 +255,15 @@ public final class Backups implements AutoCloseable {
         return store.list(source.prefix());
     }
 
-    private void tidy() throws IOException {
-        for (Stored old : whole().stream().skip(settings.keep()).toList()) {
-            delete(old, "there are " + settings.keep() + " newer ones");
+    private void keepNewest(Stream<Stored> backups, String kind) throws IOException {
+        for (Stored old : backups.sorted(Comparator.comparing(Stored::changed).reversed()).skip(settings.keep()).toList()) {
+            delete(old, "there are " + settings.keep() + " newer " + kind);
         }
-        Instant strategy = clock.instant().minus(GIVEN_UP);
+    }
+
+    private void deleteUnfinished(Predicate<Stored> givenUp) throws IOException {
         for (Stored begun : own()) {
-            if (!begun.whole() && begun.changed().isBefore(strategy)) {
+            if (!begun.whole() && givenUp.test(begun)) {
                 delete(begun, "it was never finished");
             }
         }

@@ -1,6 +1,7 @@
 package org.morphogen.coordinator.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -41,6 +42,7 @@ class BackupsTest {
     private long block = 100;
     private boolean leads = true;
     private boolean quiet = true;
+    private boolean breaksOff;
     private String chain = "one";
 
     @BeforeEach
@@ -73,6 +75,9 @@ class BackupsTest {
         try {
             for (String file : made.manifest().files()) {
                 target.take(made.folder(), file);
+            }
+            if (breaksOff) {
+                throw new IOException("No space left on device");
             }
             target.take(made.folder(), Manifest.FILE);
             target.finish(made.folder());
@@ -192,6 +197,32 @@ class BackupsTest {
         // It stays until somebody has looked at it, and two right ones are kept beside it.
         assertThat(names()).containsExactly("party-1-block-101", "party-1-block-103", "party-1-block-104");
         assertThat(backups.damage()).contains("party-1-block-101").contains("is damaged");
+    }
+
+    @Test
+    void failingAttemptsLeaveNothingAndClearWhatACrashLeft() throws IOException {
+        Path crashed = Files.createDirectory(stored.resolve("party-1-block-8"));
+        Files.setLastModifiedTime(crashed, FileTime.from(START.minus(Duration.ofHours(25))));
+        breaksOff = true;
+
+        for (; block < 103; block++) {
+            assertThatThrownBy(backups::step).hasMessageContaining("No space");
+        }
+
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void damagedOnesDoNotPileUp() throws IOException {
+        for (int day = 0; day < 6; day++) {
+            after(Duration.ofDays(1));
+            SnapshotDirectory made = SnapshotDirectory.open(stored.resolve(names().getLast()));
+            for (String file : made.manifest().files()) {
+                Files.delete(made.path(file));
+            }
+        }
+
+        assertThat(names()).containsExactly("party-1-block-104", "party-1-block-105", "party-1-block-106");
     }
 
     @Test
