@@ -34,12 +34,12 @@ public interface BlockFeed extends AutoCloseable {
     }
 
     /**
-     * Tells that what the last step said of this block does not lead to the block's state root. The next call takes the
+     * Tells that what a recent step said of this block does not lead to the block's state root. The next call takes the
      * block from elsewhere, if there are several places, or repairs its trace.
      */
     default void reject(BlockInfo block) {}
 
-    /** Tells that what the last step said of this block leads to the block's state root, so that it can be kept. */
+    /** Tells that what a recent step said of this block leads to the block's state root, so that it can be kept. */
     default void confirm(BlockInfo block) {}
 
     /** Closes the feed's connections and files. */

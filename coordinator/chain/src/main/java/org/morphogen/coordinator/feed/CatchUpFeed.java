@@ -1,8 +1,10 @@
 package org.morphogen.coordinator.feed;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,8 +29,8 @@ public final class CatchUpFeed implements BlockFeed {
     private boolean behind = true;
     /** The place that gave the last block, and what it said; empty if the nodes gave it. */
     private Optional<Offer> giver = Optional.empty();
-    /** What the last step said, while its state root is being checked. */
-    private Optional<BlockChanges> unconfirmed = Optional.empty();
+    /** The last steps whose state roots are not checked yet, by block number. A caller that reads ahead has several. */
+    private final Map<Long, Unconfirmed> unconfirmed = new HashMap<>();
 
     /** The last block that was rejected, and who said what of it. A place may learn better. */
     private Optional<BlockInfo> rejected = Optional.empty();
@@ -37,6 +39,8 @@ public final class CatchUpFeed implements BlockFeed {
     private String problem = "";
 
     private record Offer(BlockSource place, BlockChanges changes) {}
+
+    private record Unconfirmed(BlockChanges changes, Optional<Offer> giver) {}
 
     /**
      * Creates a feed that asks nobody yet.
@@ -58,9 +62,10 @@ public final class CatchUpFeed implements BlockFeed {
         FeedStep step = kept.isPresent()
                 ? new FeedStep.Append(scope.select(kept.get()))
                 : fromNodes(applied, scope, behind ? Duration.ZERO : wait);
-        unconfirmed = scope == ChangeScope.CHECKED_STATE && step instanceof FeedStep.Append(BlockChanges changes)
-                ? Optional.of(changes)
-                : Optional.empty();
+        unconfirmed.keySet().removeIf(number -> number > parent.number() || number < parent.number() - ReadAheadFeed.MAX_BLOCKS);
+        if (scope == ChangeScope.CHECKED_STATE && step instanceof FeedStep.Append(BlockChanges changes)) {
+            unconfirmed.put(changes.block().number(), new Unconfirmed(changes, giver));
+        }
         return step;
     }
 
@@ -143,7 +148,7 @@ public final class CatchUpFeed implements BlockFeed {
             rejected = Optional.of(block);
             wrong.clear();
         }
-        giver.ifPresentOrElse(
+        settle(block).map(Unconfirmed::giver).orElse(giver).ifPresentOrElse(
                 offer -> {
                     wrong.removeIf(earlier -> earlier.place().equals(offer.place()));
                     wrong.add(offer);
@@ -153,16 +158,20 @@ public final class CatchUpFeed implements BlockFeed {
 
     @Override
     public void confirm(BlockInfo block) {
-        unconfirmed.filter(changes -> changes.block().equals(block)).ifPresent(changes -> {
+        settle(block).ifPresent(step -> {
             if (rejected.equals(Optional.of(block))
                     && wrong.stream().map(Offer::place).anyMatch(sources.near()::contains)) {
-                sources.repaired().accept(changes);
+                sources.repaired().accept(step.changes());
             }
-            if (giver.isEmpty()) {
-                sources.taken().accept(changes);
+            if (step.giver().isEmpty()) {
+                sources.taken().accept(step.changes());
             }
         });
-        unconfirmed = Optional.empty();
+    }
+
+    private Optional<Unconfirmed> settle(BlockInfo block) {
+        return Optional.ofNullable(unconfirmed.remove(block.number()))
+                .filter(step -> step.changes().block().equals(block));
     }
 
     @Override
