@@ -35,6 +35,7 @@ public final class HeldEpochs {
     private final int windowEpochs;
     private final List<Delta> deltas = new ArrayList<>();
     private int appliedDeltas;
+    private int forgotten;
 
     /** Reads the chunks, which have the state of the snapshot's block. */
     public HeldEpochs(SnapshotDirectory snapshot, Collection<ChunkId> chunks, int windowEpochs) {
@@ -62,13 +63,18 @@ public final class HeldEpochs {
         return epoch(deltas.size());
     }
 
+    /** Stops answering the epochs before this one, as a node does that is short of memory or has copied its rows. */
+    public synchronized void forgetBefore(int epoch) {
+        forgotten = epoch;
+    }
+
     public synchronized Epoch oldest() {
-        return epoch(Math.max(0, deltas.size() + 1 - windowEpochs));
+        return epoch(Math.max(forgotten, deltas.size() + 1 - windowEpochs));
     }
 
     /** Returns the epochs that can be queried, oldest first. */
     public synchronized List<Epoch> window() {
-        return IntStream.rangeClosed(Math.max(0, deltas.size() + 1 - windowEpochs), deltas.size())
+        return IntStream.rangeClosed(Math.max(forgotten, deltas.size() + 1 - windowEpochs), deltas.size())
                 .mapToObj(this::epoch)
                 .toList();
     }
@@ -164,7 +170,7 @@ public final class HeldEpochs {
                 return index;
             }
         }
-        return oldest().digest().equals(digest) ? Math.max(0, deltas.size() + 1 - windowEpochs) : -1;
+        return oldest().digest().equals(digest) ? Math.max(forgotten, deltas.size() + 1 - windowEpochs) : -1;
     }
 
     private Epoch epoch(int index) {

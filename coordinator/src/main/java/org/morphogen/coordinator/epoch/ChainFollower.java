@@ -1,18 +1,21 @@
 package org.morphogen.coordinator.epoch;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.BlockFeed;
 import org.morphogen.coordinator.feed.ChangeScope;
 import org.morphogen.coordinator.feed.FeedStep;
+import org.morphogen.coordinator.feed.ReadAheadFeed;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.server.lifecycle.MonotonicClock;
 import org.morphogen.snapshot.BlockInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +45,7 @@ final class ChainFollower implements AutoCloseable {
 
     private final long generation;
     private final long term;
-    private final SharedBlockFeed feed;
+    private final ReadAheadFeed feed;
     /**
      * A second feed, for rebuilding deltas of blocks that were applied before. Such requests must not wait behind a
      * request for the next block, which ends only when there is one.
@@ -52,6 +55,8 @@ final class ChainFollower implements AutoCloseable {
     private final EpochRecordStore store;
     private final NodeCalls calls;
     private final NodesAtHead nodes;
+    private final OldestEpochs oldest;
+    private final CopyThrottle throttle;
     private final GenerationDeltas deltas;
     private final int windowEpochs;
     private final ChainFollowerTimings timings;
@@ -68,6 +73,7 @@ final class ChainFollower implements AutoCloseable {
     /** The last head whose load was checked, or needed no check. */
     private Optional<Epoch> loadChecked = Optional.empty();
 
+    private long oldestAnswered;
     private Stall stall = Stall.NONE;
     private HeadPosition position = HeadPosition.UNKNOWN;
     private Optional<ChainFollowerStatus> reported = Optional.empty();
@@ -78,6 +84,7 @@ final class ChainFollower implements AutoCloseable {
      *
      * @param feeds opens a feed of the chain's blocks
      * @param windowEpochs number of epochs that clients can query, head included
+     * @param copying whether a renewal is copying the rows of one block
      */
     ChainFollower(
             long generation,
@@ -86,14 +93,17 @@ final class ChainFollower implements AutoCloseable {
             NodeCalls calls,
             SnapshotLibrary library,
             int windowEpochs,
+            BooleanSupplier copying,
             ChainFollowerTimings timings) {
         this.generation = generation;
         this.term = calls.term();
-        this.feed = new SharedBlockFeed(feeds);
+        this.feed = new ReadAheadFeed(new SharedBlockFeed(feeds));
         this.replayFeed = new SharedBlockFeed(feeds);
         this.store = store;
         this.calls = calls;
-        this.nodes = new NodesAtHead(calls, timings.stragglerTimeout());
+        this.oldest = new OldestEpochs(calls);
+        this.throttle = new CopyThrottle(copying, MonotonicClock.SYSTEM);
+        this.nodes = new NodesAtHead(calls, oldest, timings.stragglerTimeout());
         this.deltas = new GenerationDeltas(library, calls, nodes);
         this.windowEpochs = windowEpochs;
         this.timings = timings;
@@ -168,7 +178,7 @@ final class ChainFollower implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             // Errors are caught too: an uncaught one would end this thread, and the generation would get no more blocks
             // without any log message.
-            LOG.error("A step along the chain failed and is tried again", e);
+            problems.unexpected(WORK, e);
         }
         Thread.sleep(timings.retryPause());
         return true;
@@ -181,13 +191,16 @@ final class ChainFollower implements AutoCloseable {
         }
         FollowedGeneration followed = now.get();
         nodes.bringToHead(followed, index -> deltas.delta(followed, index, replayFeed, timings.blockWait()));
+        oldestAnswered = oldest.answered(followed, nodes.atHead());
         if (nodes.areEnough(followed)) {
             report();
             Optional<Delta> retry = refused.retry(followed.head());
             if (retry.isPresent()) {
                 publish(followed, retry.get());
-            } else {
+            } else if (throttle.admits(feed.hasBacklog())) {
                 follow(followed);
+            } else {
+                Thread.sleep(timings.retryPause());
             }
         } else {
             nodes.missing(followed).ifPresent(this::setStall);
@@ -307,10 +320,8 @@ final class ChainFollower implements AutoCloseable {
         }
         steps.reached(ChainStepListener.Step.DELTA_APPLIED);
         deltas.remember(delta);
-        List<Epoch> window = new ArrayList<>(followed.window());
-        window.add(delta.header().epoch());
-        List<Epoch> kept = window.subList(Math.max(0, window.size() - windowEpochs(followed)), window.size());
-        store.publish(generation, kept, nodes.atHead());
+        List<Epoch> kept = windowUpTo(delta.header().epoch(), followed);
+        recordWindow(followed, kept);
         steps.reached(ChainStepListener.Step.HEAD_PUBLISHED);
         steps.taken(generation, delta.header().block(), Duration.ofNanos(System.nanoTime() - blockSince));
         deltas.keepOnly(kept);
@@ -318,8 +329,18 @@ final class ChainFollower implements AutoCloseable {
     }
 
     /** A longer window than nodes keep would offer clients, reorgs and renewals epochs that nobody has. */
-    private int windowEpochs(FollowedGeneration followed) {
-        return Math.min(windowEpochs, calls.keptEpochs(followed));
+    private List<Epoch> windowUpTo(Epoch head, FollowedGeneration followed) {
+        long first = Math.max(head.number() + 1 - windowEpochs, oldest.kept(followed));
+        return Stream.concat(followed.window().stream().filter(epoch -> epoch.number() >= first), Stream.of(head))
+                .toList();
+    }
+
+    private void recordWindow(FollowedGeneration followed, List<Epoch> window) {
+        Set<String> atHead = nodes.atHead();
+        oldestAnswered = oldest.answered(followed, atHead);
+        ChainFollowerStatus status = new ChainFollowerStatus(atHead, Stall.NONE, HeadPosition.ON_CHAIN, oldestAnswered);
+        store.publish(generation, window, status);
+        reported = Optional.of(status);
     }
 
     /**
@@ -349,7 +370,7 @@ final class ChainFollower implements AutoCloseable {
                 .filter(epoch -> epoch.block().number() <= to.number())
                 .toList();
         LOG.info("The chain goes back to block {} ({})", to.number(), to.hash());
-        store.publish(generation, kept, nodes.atHead());
+        recordWindow(followed, kept);
         steps.reached(ChainStepListener.Step.WINDOW_SHORTENED);
         nodes.rewind(followed, kept.getLast());
         steps.reached(ChainStepListener.Step.NODES_REWOUND);
@@ -384,7 +405,7 @@ final class ChainFollower implements AutoCloseable {
     }
 
     private void report(Set<String> atHead) {
-        ChainFollowerStatus now = new ChainFollowerStatus(atHead, stall, position);
+        ChainFollowerStatus now = new ChainFollowerStatus(atHead, stall, position, oldestAnswered);
         if (reported.filter(now::equals).isEmpty()) {
             store.report(generation, now);
             reported = Optional.of(now);

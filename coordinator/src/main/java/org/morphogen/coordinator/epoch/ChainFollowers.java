@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.feed.BlockFeed;
 import org.morphogen.coordinator.membership.KnownNodes;
@@ -21,6 +22,7 @@ public final class ChainFollowers implements AutoCloseable {
     private final NodeCalls calls;
     private final SnapshotLibrary library;
     private final int windowEpochs;
+    private final BooleanSupplier copying;
     private final Map<Long, ChainFollower> followers = new HashMap<>();
     private boolean closed;
 
@@ -29,6 +31,7 @@ public final class ChainFollowers implements AutoCloseable {
      *
      * @param feeds opens a feed of the chain's blocks
      * @param windowEpochs number of epochs that clients can query, head included
+     * @param copying whether a renewal is copying the rows of one block
      * @param deadline deadline of each call to a node
      * @param steps notified of each step in applying blocks, so that tests can crash the process there
      */
@@ -40,6 +43,7 @@ public final class ChainFollowers implements AutoCloseable {
             int party,
             long term,
             int windowEpochs,
+            BooleanSupplier copying,
             Duration deadline,
             ChainStepListener steps) {
         this.feeds = feeds;
@@ -47,6 +51,7 @@ public final class ChainFollowers implements AutoCloseable {
         this.calls = new NodeCalls(nodes, party, term, deadline, steps);
         this.library = library;
         this.windowEpochs = windowEpochs;
+        this.copying = copying;
     }
 
     /**
@@ -79,7 +84,7 @@ public final class ChainFollowers implements AutoCloseable {
 
     private ChainFollower begin(long generation) {
         ChainFollower follower =
-                new ChainFollower(generation, feeds, store, calls, library, windowEpochs, ChainFollowerTimings.DEFAULT);
+                new ChainFollower(generation, feeds, store, calls, library, windowEpochs, copying, ChainFollowerTimings.DEFAULT);
         follower.start();
         return follower;
     }

@@ -3,7 +3,6 @@ package org.morphogen.coordinator.epoch;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.epoch.Epoch;
 
@@ -20,9 +19,9 @@ public interface EpochRecordStore {
      * lists the generation.
      *
      * @param window epochs that can be queried, oldest first; at least one
-     * @param atHead ids of the nodes that can answer the head
+     * @param status which nodes answer the head, and how far back
      */
-    void publish(long generation, List<Epoch> window, Set<String> atHead);
+    void publish(long generation, List<Epoch> window, ChainFollowerStatus status);
 
     /** Records how full a generation's tables are. */
     void record(long generation, TableLoad load);

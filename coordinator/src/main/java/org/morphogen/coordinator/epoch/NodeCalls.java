@@ -1,17 +1,13 @@
 package org.morphogen.coordinator.epoch;
 
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.morphogen.coordinator.membership.KnownNodes;
 import org.morphogen.coordinator.membership.MissingChunks;
 import org.morphogen.coordinator.membership.NodeLink;
 import org.morphogen.coordinator.membership.NodeObservation;
 import org.morphogen.coordinator.placement.ShardRecord;
 import org.morphogen.protocol.v1.GenerationStatus;
-import org.morphogen.protocol.v1.NodeStatus;
 
 /**
  * What the leader needs for calls to the nodes of its party.
@@ -21,8 +17,6 @@ import org.morphogen.protocol.v1.NodeStatus;
  * @param steps notified of each step in applying blocks, so that tests can crash the process there
  */
 record NodeCalls(KnownNodes nodes, int party, long term, Duration deadline, ChainStepListener steps) {
-    /** The default window of releases up to 0.4.0, whose nodes do not state theirs. */
-    private static final int EARLIER_WINDOW_EPOCHS = 64;
 
     Optional<NodeLink> link(String nodeId) {
         return nodes.link(nodeId);
@@ -54,26 +48,6 @@ record NodeCalls(KnownNodes nodes, int party, long term, Duration deadline, Chai
                         && (held.getMissingChunksCount() == 0
                                 || MissingChunks.among(shard.chunks(), held).isEmpty()))
                 .orElse(true);
-    }
-
-    /** Returns how many epochs all of the generation's nodes keep, as far as they answer. */
-    int keptEpochs(FollowedGeneration followed) {
-        Map<String, NodeObservation> observations = nodes.observations();
-        return followed.assignment()
-                .holders()
-                .flatMap(replica -> Stream.ofNullable(observations.get(replica.nodeId())))
-                .flatMap(node ->
-                        node.status().map(status -> keptEpochs(status, node.held(followed.generation()))).stream())
-                .min(Comparator.naturalOrder())
-                .orElse(Integer.MAX_VALUE);
-    }
-
-    private static int keptEpochs(NodeStatus status, Optional<GenerationStatus> held) {
-        long epochs = status.getWindowEpochs() > 0
-                ? status.getWindowEpochs()
-                : held.map(has -> has.getHead().getEpoch() - has.getOldest().getEpoch() + 1)
-                        .orElse(0L);
-        return Math.clamp(epochs, EARLIER_WINDOW_EPOCHS, Integer.MAX_VALUE);
     }
 
     private Optional<NodeObservation> observation(String nodeId) {

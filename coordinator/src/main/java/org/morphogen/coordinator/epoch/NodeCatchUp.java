@@ -25,7 +25,7 @@ import org.morphogen.snapshot.ChunkId;
  * Calls that bring one node to another epoch. A node that lacks rows gets the addresses of replicas that have them; it
  * goes on applying deltas meanwhile, so that it can use the copied rows. Thread-safe.
  */
-record NodeCatchUp(NodeCalls calls, ProblemLog problems, RowRecovery recoveries) {
+record NodeCatchUp(NodeCalls calls, ProblemLog problems, RowRecovery recoveries, OldestEpochs oldest) {
     /** A large delta gets more time than other calls: as much as it takes to send and to write it at this speed. */
     private static final long LEAST_BYTES_PER_SECOND = 8 << 20;
 
@@ -131,7 +131,8 @@ record NodeCatchUp(NodeCalls calls, ProblemLog problems, RowRecovery recoveries)
         return link.apply(start, delta.only(chunks), deadline)
                 .exceptionallyCompose(failed -> isRefusal(failed)
                         ? link.apply(start, delta, deadline)
-                        : CompletableFuture.failedFuture(failed));
+                        : CompletableFuture.failedFuture(failed))
+                .thenCompose(head -> oldest.refresh(link, node, followed.generation()).thenApply(_ -> head));
     }
 
     private static boolean isRefusal(Throwable failed) {

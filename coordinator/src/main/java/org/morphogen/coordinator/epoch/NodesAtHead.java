@@ -32,6 +32,7 @@ final class NodesAtHead implements AutoCloseable {
     private final Map<String, NodeTask> tasks = new HashMap<>();
     private final RowRecovery recoveries;
     private final NodeCatchUp catchUp;
+    private final OldestEpochs oldest;
     /**
      * Whether to wait a short time for all nodes, not only for enough of them. True after a change of the leader and
      * after a refused delta: without the wait, the cluster view would mark nodes as not ready that soon will be.
@@ -39,11 +40,12 @@ final class NodesAtHead implements AutoCloseable {
     private boolean awaitAllNext = true;
 
     /** @param stragglerTimeout how long to wait for the remaining nodes once enough of them have applied a delta */
-    NodesAtHead(NodeCalls calls, Duration stragglerTimeout) {
+    NodesAtHead(NodeCalls calls, OldestEpochs oldest, Duration stragglerTimeout) {
+        this.oldest = oldest;
         this.calls = calls;
         this.stragglerTimeout = stragglerTimeout;
         this.recoveries = new RowRecovery(calls, problems, atHead);
-        this.catchUp = new NodeCatchUp(calls, problems, recoveries);
+        this.catchUp = new NodeCatchUp(calls, problems, recoveries, oldest);
     }
 
     /** Returns the ids of the nodes that can answer the head, each for at least one of its shards. */
@@ -146,6 +148,7 @@ final class NodesAtHead implements AutoCloseable {
      * are at the head to apply the next block.
      */
     void bringToHead(FollowedGeneration followed, NodeCatchUp.DeltaSource deltas) throws InterruptedException {
+        oldest.keepOnly(assigned(followed).collect(Collectors.toSet()));
         atHead.retainAll(
                 assigned(followed).filter(node -> calls.link(node).isPresent()).collect(Collectors.toSet()));
         collectResults(followed);

@@ -24,6 +24,14 @@ final class ProblemLog {
         }
     }
 
+    /** Like {@link #report}, for a bug, which is logged with its stack trace. */
+    synchronized void unexpected(String subject, Throwable thrown) {
+        String problem = thrown.toString();
+        if (!problem.equals(problems.put(subject, problem))) {
+            LOG.error("A step of {} failed and is tried again", subject, thrown);
+        }
+    }
+
     /** Records that {@code subject}, usually a node, has no problem any more. */
     synchronized void resolved(String subject) {
         if (problems.remove(subject) != null) {

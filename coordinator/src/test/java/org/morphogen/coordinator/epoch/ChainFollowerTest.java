@@ -7,15 +7,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.FakeNode;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.EpochBinding;
 
 /** A single leader that follows a chain, and the problems that it meets. */
 class ChainFollowerTest {
@@ -67,7 +71,7 @@ class ChainFollowerTest {
 
     @Test
     @Tag("slow")
-    void theWindowIsNoLongerThanThatOfANodeOfAnEarlierRelease() {
+    void theWindowIsNoLongerThanNodesKeepWhateverTheirSettings() {
         try (FollowedParty other = new FollowedParty(sub("other"), 2, 3, 128, Duration.ofSeconds(2))) {
             other.node(0).stateWindow(128);
             other.chain().grow(FakeNode.WINDOW_EPOCHS + 3);
@@ -79,8 +83,52 @@ class ChainFollowerTest {
             other.chain().grow(2);
             other.awaitHead(0, 1);
 
-            assertThat(other.store().window()).hasSize(FakeNode.WINDOW_EPOCHS + 2);
+            assertThat(other.store().window()).hasSize(FakeNode.WINDOW_EPOCHS);
         }
+    }
+
+    @Test
+    void theWindowLosesEpochsWithTheBlockThatMakesAShardForgetThem() {
+        party.chain().grow(5);
+        party.startLeader();
+        party.awaitHead(0, 1, 2, 3);
+        party.store().stage(true);
+        party.stopLeader();
+        party.freezePolls();
+        party.nodes(party.shards().getFirst())
+                .forEach(node -> node.epochs(FollowedParty.GENERATION).forgetBefore(4));
+
+        party.chain().grow(1);
+        party.startLeader();
+
+        party.awaitHead(0, 1, 2, 3);
+        assertThat(party.store().window().stream().map(Epoch::number)).containsExactly(4L, 5L, 6L);
+    }
+
+    @Test
+    void aFreshReplicaShortensTheViewOnlyWhileTheOtherIsAway() {
+        int other = IntStream.range(1, 4).filter(node -> party.sameShard(0, node)).findFirst().orElseThrow();
+        party.chain().grow(5);
+        party.startLeader();
+        party.awaitHead(0, 1, 2, 3);
+        party.node(0).epochs(FollowedParty.GENERATION).forgetBefore(4);
+
+        party.node(other).kill();
+        party.chain().grow(1);
+        party.awaitHead(0);
+        assertThat(listedEpochs()).containsExactly(4L, 5L, 6L);
+
+        party.restart(other);
+        party.awaitHead(0, 1, 2, 3);
+        assertThat(listedEpochs()).hasSize(7);
+        party.chain().reorganise(4, 5);
+        party.awaitHead(other);
+        party.assertMatchesChain(other);
+    }
+
+    private List<Long> listedEpochs() {
+        List<EpochBinding> recorded = party.store().window().stream().map(DeltaCodec::write).toList();
+        return party.store().status().answered(recorded).stream().map(EpochBinding::getEpoch).toList();
     }
 
     @Test

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.placement.AssignmentRecord;
@@ -105,12 +104,12 @@ final class FakeEpochRecordStore implements EpochRecordStore {
     }
 
     @Override
-    public void publish(long generation, List<Epoch> now, Set<String> atHead) {
+    public void publish(long generation, List<Epoch> now, ChainFollowerStatus reached) {
         beforePublish.of(now);
         synchronized (this) {
             window = List.copyOf(now);
             published.add(window);
-            status = new ChainFollowerStatus(atHead, Stall.NONE, HeadPosition.ON_CHAIN);
+            status = reached;
         }
         afterPublish.of(now);
     }

@@ -80,6 +80,7 @@ final class FollowedParty implements AutoCloseable {
     private final int windowEpochs;
     private final Duration deadline;
     private long term;
+    private volatile Optional<SortedMap<String, NodeObservation>> frozen = Optional.empty();
     private @Nullable ChainFollower leader;
 
     /**
@@ -175,9 +176,14 @@ final class FollowedParty implements AutoCloseable {
     void startLeader(Supplier<BlockFeed> feeds) {
         term++;
         NodeCalls calls = new NodeCalls(new Polled(), PARTY, term, deadline, ChainStepListener.NONE);
-        ChainFollower next = new ChainFollower(GENERATION, feeds, store, calls, library, windowEpochs, QUICK);
+        ChainFollower next = new ChainFollower(GENERATION, feeds, store, calls, library, windowEpochs, () -> false, QUICK);
         leader = next;
         next.start();
+    }
+
+    /** Makes all later polls return what one would now. */
+    void freezePolls() {
+        frozen = Optional.of(new Polled().observations());
     }
 
     /** Makes all later leaders look for snapshots in this folder. */
@@ -350,7 +356,7 @@ final class FollowedParty implements AutoCloseable {
         public SortedMap<String, NodeObservation> observations() {
             SortedMap<String, NodeObservation> seen = new TreeMap<>();
             nodes.values().stream().filter(FakeNode::runs).forEach(node -> seen.put(node.nodeId(), node.observation()));
-            return seen;
+            return frozen.orElse(seen);
         }
 
         @Override

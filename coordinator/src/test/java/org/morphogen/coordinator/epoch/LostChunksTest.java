@@ -72,11 +72,11 @@ class LostChunksTest {
     void aNodeWhoseEpochNobodyElseAnswersForCopiesItsRows() {
         int window = 2 * FakeNode.WINDOW_EPOCHS;
         try (FollowedParty party = new FollowedParty(folder, 4, SEED, window, Duration.ofSeconds(2))) {
-            IntStream.range(0, 4).forEach(node -> party.node(node).stateWindow(window));
             party.startLeader();
-            party.chain().grow(FakeNode.WINDOW_EPOCHS + 6);
+            party.chain().grow(10);
             party.awaitHead(0, 1, 2, 3);
             party.stopLeader();
+            IntStream.range(0, 4).forEach(node -> party.node(node).epochs(FollowedParty.GENERATION).forgetBefore(6));
             FakeNode late = party.node(0);
             party.load(late);
 

@@ -48,6 +48,7 @@ public final class GenerationControl implements AutoCloseable {
     private final ChainFollowerStatuses statuses = new ChainFollowerStatuses();
     private final UnrecordedGenerations unrecorded = new UnrecordedGenerations();
     private Optional<String> contradiction = Optional.empty();
+    private String lastFailure = "";
 
     /**
      * Reads the party's records from ZooKeeper and starts the leader's work. Fails with UNAVAILABLE or STORAGE_FAILED
@@ -100,6 +101,7 @@ public final class GenerationControl implements AutoCloseable {
                 context.paths().party(),
                 term.number(),
                 context.chain().windowEpochs(),
+                context.copying(),
                 context.timings().callDeadline(),
                 context.steps());
     }
@@ -133,10 +135,14 @@ public final class GenerationControl implements AutoCloseable {
             instructions.send(now, context.sources());
             unrecorded.warn(now);
             views.update(now, statuses());
+            lastFailure = "";
         } catch (LeadershipLostException e) {
             loop.endTerm(e.failure());
         } catch (RuntimeException e) {
-            LOG.error("A tick of the leader's loop failed; the loop continues", e);
+            if (!lastFailure.equals(e.toString())) {
+                LOG.error("A tick of the leader's loop failed; the loop continues", e);
+            }
+            lastFailure = e.toString();
         } catch (Error e) {
             // The error ends the loop that does the leader's work, so this coordinator must give up its term.
             LOG.error("The leader's loop ended with an error", e);

@@ -3,13 +3,10 @@ package org.morphogen.coordinator.generation.leader;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.morphogen.coordinator.blocks.ChangeLists;
 import org.morphogen.coordinator.epoch.ChainFollowerStatus;
 import org.morphogen.coordinator.epoch.EpochRecordStore;
 import org.morphogen.coordinator.epoch.FollowedGeneration;
-import org.morphogen.coordinator.epoch.HeadPosition;
-import org.morphogen.coordinator.epoch.Stall;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.feed.block.BlockChanges;
 import org.morphogen.coordinator.generation.ChainFollowerStatuses;
@@ -68,10 +65,10 @@ final class LeaderEpochRecordStore implements EpochRecordStore {
     }
 
     @Override
-    public void publish(long generation, List<Epoch> window, Set<String> atHead) {
+    public void publish(long generation, List<Epoch> window, ChainFollowerStatus status) {
         var _ = loop.ask(() -> {
             if (isFollowed(generation)) {
-                statuses.put(generation, new ChainFollowerStatus(atHead, Stall.NONE, HeadPosition.ON_CHAIN));
+                statuses.put(generation, status);
                 store.advance(generation, window.stream().map(EpochRecord::of).toList());
                 windowChanged.run();
             }

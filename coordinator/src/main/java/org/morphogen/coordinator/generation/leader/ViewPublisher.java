@@ -25,6 +25,7 @@ import org.morphogen.coordinator.view.ServedView;
 import org.morphogen.coordinator.view.ViewBuilder;
 import org.morphogen.coordinator.view.ViewVersion;
 import org.morphogen.protocol.v1.ClusterView;
+import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.ServedGeneration;
 
 /**
@@ -188,6 +189,7 @@ final class ViewPublisher {
         Map<String, NodeAddress> addresses = addresses(now);
         Optional<ChainFollowerStatus> status = statuses.flatMap(all -> all.of(record.generation()));
         boolean statusKnown = isStatusKnown(record, statuses);
+        List<EpochBinding> window = store.window(record.generation()).stream().map(EpochRecord::binding).toList();
         ServedGeneration.Builder built = new ViewBuilder(
                         addresses,
                         (nodeId, shard) -> statusKnown
@@ -197,9 +199,7 @@ final class ViewPublisher {
                         .served(
                                 record.first().digest(),
                                 record.first().binding(),
-                                store.window(record.generation()).stream()
-                                        .map(EpochRecord::binding)
-                                        .toList(),
+                                status.map(known -> known.answered(window)).orElse(window),
                                 store.assignment(record.generation()).orElseThrow())
                         .toBuilder()
                         .setStalled(status.map(known -> known.stall().reason().sentence())
