@@ -121,7 +121,7 @@ groups:
           summary: "A hard fork is announced that this release does not know"
           action: "Upgrade Morphogen before the time that morphogen admin status names."
       - alert: MorphogenNoBlocksForWallets
-        expr: max by (job) (morphogen_party_warnings) > 0
+        expr: max by (job) (morphogen_party_warnings{kind=~"BLOCKS_UNAVAILABLE|HISTORY_PRUNED"}) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -146,6 +146,20 @@ groups:
         annotations:
           summary: "{{ $labels.file }} on {{ $labels.instance }} ends in {{ $value | humanize }} days"
           action: "Copy a new one over it; it is read at once. morphogen certificates renew makes one."
+      - alert: MorphogenWindowShortened
+        expr: max by (job) (morphogen_party_warnings{kind="WINDOW_SHORTENED"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "A node keeps fewer epochs than it should"
+          action: "morphogen admin status names it. Raise its windowMemory and its heap."
+      - alert: MorphogenDiskFills
+        expr: max by (job) (morphogen_party_warnings{kind="DISK_FILLING"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "A disk will be full within a week, or lacks the room for the next checkpoint or renewal"
+          action: "morphogen admin status names it. Free space, or enlarge it."
       - alert: MorphogenDiskFull
         expr: disk_free_bytes{job=~"morphogen.*"} / disk_total_bytes < 0.05
         for: 5m

@@ -26,6 +26,7 @@ import org.morphogen.coordinator.blocks.ChangeLists;
 import org.morphogen.coordinator.blocks.ListPeers;
 import org.morphogen.coordinator.blocks.ServedBlocks;
 import org.morphogen.coordinator.condition.ConditionWatch;
+import org.morphogen.coordinator.condition.DiskSpace;
 import org.morphogen.coordinator.condition.NewestBlockWatch;
 import org.morphogen.coordinator.condition.PartyMetrics;
 import org.morphogen.coordinator.condition.RecentBlocks;
@@ -145,7 +146,7 @@ public final class Coordinator implements AutoCloseable {
                     chainFacts,
                     timings.clock(),
                     metrics.registry());
-            this.report = report(state, maintenance);
+            this.report = report(state, maintenance, settings.snapshots(), library);
             Listeners listeners =
                     Listeners.open(settings, publicServices(), _ -> memberServices(), Thread::startVirtualThread);
             // Calls may still run while everything else closes.
@@ -239,8 +240,8 @@ public final class Coordinator implements AutoCloseable {
                 clients::blockAge);
     }
 
-    private static PartyReport report(PartyStateReader state, Maintenance maintenance) {
-        ConditionWatch condition = new ConditionWatch(() -> state.observe(maintenance.state()), InstantSource.system());
+    private static PartyReport report(PartyStateReader state, Maintenance maintenance, Path snapshots, SnapshotLibrary library) {
+        ConditionWatch condition = new ConditionWatch(() -> state.observe(maintenance.state()), view -> DiskSpace.of(snapshots, library, view), InstantSource.system());
         return new PartyReport(state, condition, maintenance::state);
     }
 

@@ -23,6 +23,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.metrics.Release;
 import org.morphogen.settings.ByteSize;
@@ -41,6 +42,7 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
         String content = summary(status)
                 + problems(status)
                 + warnings(status.getCondition())
+                + catchUps(status.getCondition())
                 + staged(status)
                 + nodes(report.nodes().getNodesList())
                 + coordinators(status.getCoordinatorsList())
@@ -106,6 +108,15 @@ public record StatusPage(PartyReport report, RecentBlocks blocks) {
                         .map(warning -> "<li>" + text(warning.getDescription()) + "<br>What to do: "
                                 + text(warning.getAdvice()) + "</li>")
                         .collect(Collectors.joining("", "<h2>Warnings</h2><ul class=\"problems\">", "</ul>"));
+    }
+
+    static String catchUps(PartyCondition condition) {
+        return condition.getCatchUpsCount() == 0
+                ? ""
+                : condition.getCatchUpsList().stream()
+                        .map(one -> "<p><meter min=\"0\" max=\"100\" value=\"%d\"></meter> %s</p>"
+                                .formatted(one.getPercent(), CatchUpText.of(one)))
+                        .collect(Collectors.joining("", "<h2>Catching up</h2>", ""));
     }
 
     private static String staged(PartyStatus status) {

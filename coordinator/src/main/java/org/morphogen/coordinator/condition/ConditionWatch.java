@@ -5,9 +5,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.morphogen.coordinator.generation.publication.TimeLeft;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.Problem;
 import org.slf4j.Logger;
@@ -21,9 +23,13 @@ public final class ConditionWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ConditionWatch.class);
 
     private final Supplier<ObservedParty> party;
+    private final Function<ClusterView, DiskSpace> space;
     private final InstantSource clock;
     private final ProblemHistory history = new ProblemHistory();
     private final TimeLeft loading = new TimeLeft();
+    private final CatchUpWatch catchUps = new CatchUpWatch();
+    private final WindowWatch windows = new WindowWatch();
+    private final DiskWatch disks = new DiskWatch();
     private volatile Optional<ObservedParty> observed = Optional.empty();
     private volatile PartyCondition latest = PartyCondition.getDefaultInstance();
 
@@ -31,8 +37,10 @@ public final class ConditionWatch {
      * Creates a watch.
      *
      * @param party returns the current state of the party; fails with UNAVAILABLE while nothing is known
+     * @param space measures this coordinator's disk, and what a view serves
      */
-    public ConditionWatch(Supplier<ObservedParty> party, InstantSource clock) {
+    public ConditionWatch(Supplier<ObservedParty> party, Function<ClusterView, DiskSpace> space, InstantSource clock) {
+        this.space = space;
         this.party = party;
         this.clock = clock;
     }
@@ -52,6 +60,9 @@ public final class ConditionWatch {
                         .map(problem -> HealingAdvice.addedTo(problem, now, time))
                         .toList())
                 .addAllWarnings(now.maintenance().warnings())
+                .addAllWarnings(windows.update(now.statuses(), now.view().getServing().getGeneration()))
+                .addAllWarnings(disks.update(now, space.apply(now.view()), time))
+                .addAllCatchUps(catchUps.update(now, time))
                 .addAllSilent(ShardCheck.silent(now).toList())
                 .setBytesComing(now.bytesComing())
                 .setMinutesLeft(loading.minutes(now.bytesComing(), TimeUnit.MILLISECONDS.toNanos(time.toEpochMilli())))
@@ -59,6 +70,11 @@ public final class ConditionWatch {
         latest = condition;
         observed = Optional.of(now);
         return condition;
+    }
+
+    /** Returns the days until the first disk is full; infinite if none fills. */
+    synchronized double diskDaysLeft() {
+        return disks.daysLeft();
     }
 
     /** Returns the condition at the last check; UNKNOWN before the first one. */

@@ -1,5 +1,6 @@
 package org.morphogen.coordinator.condition;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,6 +19,7 @@ import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.NodeStatus;
 import org.morphogen.protocol.v1.Replica;
 
 /**
@@ -86,6 +88,11 @@ public record ObservedParty(
                 .flatMap(known -> known.loss(lastView));
     }
 
+    /** Returns the status of each node that answers, ordered by id. */
+    List<NodeStatus> statuses() {
+        return nodes.values().stream().sorted(NodeObservation.BY_ID).flatMap(node -> node.status().stream()).toList();
+    }
+
     /** Returns the number of the block that lookups are answered for. */
     long headBlock() {
         return view.getServing().getHead().getBlockNumber();
@@ -99,8 +106,7 @@ public record ObservedParty(
 
     /** Returns what nodes still have to load, or to copy from others, as far as they answer. */
     long bytesComing() {
-        return nodes.values().stream()
-                .flatMap(node -> node.status().stream())
+        return statuses().stream()
                 .flatMap(status -> status.getGenerationsList().stream())
                 .mapToLong(MissingChunks::bytes)
                 .sum();

@@ -87,6 +87,10 @@ public final class PartyMetrics {
                 "Blocks that the execution client has and the party does not answer for yet.",
                 party -> party.blocksBehind().isPresent() ? party.blocksBehind().getAsLong() : Double.NaN);
         party(
+                "morphogen.party.disk.days",
+                "Days until the first disk of a node or of this coordinator is full, by its trend.",
+                _ -> Double.isFinite(watch.diskDaysLeft()) ? watch.diskDaysLeft() : Double.NaN);
+        party(
                 "morphogen.view.version",
                 "Version of the view that this coordinator serves.",
                 party -> party.view().getVersion());

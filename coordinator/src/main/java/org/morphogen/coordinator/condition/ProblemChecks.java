@@ -50,7 +50,7 @@ final class ProblemChecks {
      * Number of blocks that the party may be behind, about one minute of Ethereum's blocks. One or two blocks are
      * always being processed.
      */
-    private static final long MAX_BLOCKS_BEHIND = 5;
+    static final long MAX_BLOCKS_BEHIND = 5;
 
     /** A day in blocks. A renewal within that time comes soon enough for tables that fill. */
     private static final long RENEWAL_SOON_BLOCKS = 7_200;

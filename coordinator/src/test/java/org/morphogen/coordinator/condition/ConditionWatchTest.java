@@ -43,6 +43,7 @@ import org.morphogen.protocol.v1.Replica;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.WayChunks;
+import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 import org.morphogen.server.zookeeper.NodeRegistration;
 
@@ -56,6 +57,8 @@ class ConditionWatchTest {
     private Instant now = START;
     private Bytes32 overflow = Bytes32.ZERO;
     private long comingBytes;
+    private long nodeFreeBytes = 1 << 20;
+    private DiskSpace space = new DiskSpace(OptionalLong.empty(), 0, 0);
     private MaintenanceState maintenance = MaintenanceState.NONE;
     private OtherPartyReach otherParty = OtherPartyReach.NOT_NAMED;
     private ProbeResults probes = ProbeResults.NONE;
@@ -63,7 +66,7 @@ class ConditionWatchTest {
     private List<String> nodeIds = List.of("n1");
     private List<Shard> furtherShards = List.of();
     private ObservedParty party = party(true, "", 100);
-    private final ConditionWatch watch = new ConditionWatch(() -> party, () -> now);
+    private final ConditionWatch watch = new ConditionWatch(() -> party, _ -> space, () -> now);
 
     @Test
     void aFewBlocksAreAlwaysUnderWay() {
@@ -76,6 +79,59 @@ class ConditionWatchTest {
             assertThat(problem.getKind()).isEqualTo(Kind.HEAD_BEHIND);
             assertThat(problem.getDescription()).contains("block 100").contains("6 blocks more");
         });
+    }
+
+    @Test
+    void aPartyThatIsBehindShowsHowFarItIs() {
+        party = party(true, "", 1100);
+        assertThat(watch.check().getCatchUpsList().stream().map(CatchUpText::of))
+                .containsExactly("generation 1 at block 100 of 1100, 0%");
+    }
+
+    @Test
+    void aFillingDiskIsAWarningAndLeavesTheState() {
+        for (int hour = 0; hour < 24; hour++) {
+            now = START.plus(Duration.ofHours(hour));
+            nodeFreeBytes = (95L - hour) << 30;
+            party = party(true, "", 100);
+            watch.poll();
+        }
+
+        assertThat(watch.check().getState()).isEqualTo(State.SERVING);
+        assertThat(warnings()).singleElement().asString().contains("full within 3 days");
+        assertThat(metrics(watch, true).scrape()).contains("morphogen_party_disk_days 3.0");
+    }
+
+    @Test
+    void disksMustHaveRoomForWhatComesNext() {
+        comingBytes = 1000;
+        space = new DiskSpace(OptionalLong.of(3000), 1000, 250);
+        renewalWithFreeNodeDisk(RenewalStatus.Phase.WAITING, 1000);
+        assertThat(warnings()).isEmpty();
+
+        space = new DiskSpace(OptionalLong.of(2999), 1000, 250);
+        renewalWithFreeNodeDisk(RenewalStatus.Phase.WAITING, 999);
+        assertThat(warnings()).hasSize(2).allMatch(text -> text.contains("the next renewal needs"));
+
+        renewalWithFreeNodeDisk(RenewalStatus.Phase.BUILDING, 249);
+        assertThat(warnings()).singleElement().asString().contains("the next checkpoint needs");
+    }
+
+    private void renewalWithFreeNodeDisk(RenewalStatus.Phase phase, long freeBytes) {
+        nodeFreeBytes = freeBytes;
+        maintenance = new MaintenanceState(
+                RenewalStatus.newBuilder().setBlock(5000).setPhase(phase).build(),
+                "",
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                new Fallbacks(Optional.empty(), Optional.empty(), true, Duration.ZERO));
+        party = party(true, "", 100);
+    }
+
+    private List<String> warnings() {
+        return watch.check().getWarningsList().stream().map(PartyWarning::getDescription).toList();
     }
 
     @Test
@@ -434,6 +490,7 @@ class ConditionWatchTest {
 
     private ObservedParty party(boolean connected, String stalled, long newestBlock) {
         NodeStatus status = NodeStatus.newBuilder()
+                .setDiskFreeBytes(nodeFreeBytes)
                 .setState(NodeStatus.State.READY)
                 .addGenerations(GenerationStatus.newBuilder()
                         .setGeneration(1)

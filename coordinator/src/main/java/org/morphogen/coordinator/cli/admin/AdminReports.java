@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import org.morphogen.protocol.v1.AdoptResponse;
+import org.morphogen.protocol.v1.CatchUp;
 import org.morphogen.protocol.v1.ChunkRange;
 import org.morphogen.protocol.v1.CoordinatorInfo;
 import org.morphogen.protocol.v1.EpochBinding;
@@ -20,6 +21,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.protocol.v1.Shard;
 import org.morphogen.protocol.v1.SilentReplica;
 import org.morphogen.protocol.v1.StagedGeneration;
+import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 
 /**
@@ -62,7 +64,8 @@ final class AdminReports {
             int minutesLeft,
             boolean canLookUp,
             String lookups,
-            List<CoordinatorLine> coordinators) {
+            List<CoordinatorLine> coordinators,
+            List<CatchUpLine> catchingUp) {
 
         static Status of(PartyStatus status) {
             ServedGeneration serving = status.getView().getServing();
@@ -106,7 +109,8 @@ final class AdminReports {
                     LookupVerdict.text(status),
                     status.getCoordinatorsList().stream()
                             .map(CoordinatorLine::of)
-                            .toList());
+                            .toList(),
+                    status.getCondition().getCatchUpsList().stream().map(CatchUpLine::of).toList());
         }
 
         /**
@@ -141,7 +145,7 @@ final class AdminReports {
         }
     }
 
-    /** What wallets lack at the party, in {@link Status}. It changes neither the state nor the exit code. */
+    /** A warning, in {@link Status}. It changes neither the state nor the exit code. */
     record WarningLine(PartyWarning.Kind kind, String subject, String description, String advice) {
         static WarningLine of(PartyWarning warning) {
             return new WarningLine(
@@ -207,6 +211,20 @@ final class AdminReports {
                     earlier.getHead().getEpoch(),
                     stalled,
                     needed);
+        }
+    }
+
+    /** A generation that is catching up, in {@link Status}; {@code minutesLeft} is 0 while that is not known. */
+    record CatchUpLine(long generation, long blockNumber, long targetBlock, int percent, int minutesLeft, String description) {
+
+        static CatchUpLine of(CatchUp progress) {
+            return new CatchUpLine(
+                    progress.getGeneration(),
+                    progress.getBlock(),
+                    progress.getTargetBlock(),
+                    progress.getPercent(),
+                    progress.getMinutesLeft(),
+                    CatchUpText.of(progress));
         }
     }
 

@@ -8,6 +8,7 @@ import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.Problem;
 import org.morphogen.protocol.v1.Problem.Kind;
 import org.morphogen.protocol.v1.StatusRequest;
+import org.morphogen.server.cluster.CatchUpText;
 import org.morphogen.server.cluster.LookupVerdict;
 
 /** A party that served nothing serves a generation at once, and catches up afterwards. This looks at that part. */
@@ -37,6 +38,11 @@ record CatchUpWait(AdminClient client, long generation) {
         });
     }
 
+    /** Returns whether {@link #await} has ended short of the chain's head. */
+    static boolean hasStopped(PartyStatus status) {
+        return isBehind(status) || !status.getView().getServing().getStalled().isEmpty();
+    }
+
     /** Waits while the party catches up, and returns its status when it has, or has stopped. */
     PartyStatus await(PrintWriter progress) {
         long head = -1;
@@ -63,11 +69,19 @@ record CatchUpWait(AdminClient client, long generation) {
             }
             if (hasSeenIt && isBehind && now - reportedNanos >= BETWEEN_REPORTS.toNanos()) {
                 reportedNanos = now;
-                progress.println("catching up with the chain: at block " + block);
+                progress.println("catching up with the chain: " + progress(status).orElse("at block " + block));
                 progress.flush();
             }
             client.pause();
         }
+    }
+
+    /** Returns how far the generation is; empty if the party does not know it to be behind its execution client. */
+    Optional<String> progress(PartyStatus status) {
+        return status.getCondition().getCatchUpsList().stream()
+                .filter(one -> one.getGeneration() == generation)
+                .map(CatchUpText::of)
+                .findFirst();
     }
 
     PartyStatus status() {

@@ -1,7 +1,10 @@
 package org.morphogen.coordinator.cli.admin;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.PartyCondition;
 import org.morphogen.protocol.v1.PartyCondition.State;
@@ -42,11 +45,12 @@ final class PartyStatusMerger {
         answers.forEach(answer -> answer.failure()
                 .ifPresent(failure -> others.add(silent(answer.coordinator().toString(), failure))));
         PartyCondition condition = others.isEmpty() ? main.getCondition() : with(others, main);
-        // Each coordinator may have execution clients of its own.
+        // Each coordinator has its own disk, and may have its own execution clients. Their figures for a node differ.
+        Set<Map.Entry<PartyWarning.Kind, String>> seen = new HashSet<>();
+        condition.getWarningsList().forEach(warning -> seen.add(Map.entry(warning.getKind(), warning.getSubject())));
         List<PartyWarning> warnings = statuses.stream()
                 .flatMap(status -> status.getCondition().getWarningsList().stream())
-                .filter(warning -> !condition.getWarningsList().contains(warning))
-                .distinct()
+                .filter(warning -> seen.add(Map.entry(warning.getKind(), warning.getSubject())))
                 .toList();
         return others.isEmpty() && warnings.isEmpty()
                 ? main

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.morphogen.coordinator.cli.ExitCode;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.PartyStatus;
 import org.morphogen.protocol.v1.PublishProgress;
 import org.morphogen.protocol.v1.PublishRequest;
 import picocli.CommandLine.Command;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             "0:served",
             "1:failed; the previous generation is still served, unless the party has paused for this one",
-            "2:usage"
+            "2:usage",
+            "3:with --wait: served, but the party has stopped catching up"
         },
         footer = "JSON: snapshot, generation, changed (false: it was served already), note.")
 final class PublishCommand implements Callable<Integer> {
@@ -70,21 +72,35 @@ final class PublishCommand implements Callable<Integer> {
                             + " the new one is loaded, and clients are told why.")
     private boolean pause;
 
+    @Option(
+            names = "--wait",
+            description = "Also wait until the party has caught up with the chain, and show the time left. A party's"
+                    + " first generation is served before that.")
+    private boolean awaitsChain;
+
     @Override
     public Integer call() {
         PublishProgress last = publish(admin.spec(), admin.options(), request());
         AdminReports.Published published = new AdminReports.Published(
                 snapshot, last.getGeneration(), last.getNote().isEmpty(), last.getNote());
         admin.output().print(published, PublishCommand::text);
+        boolean stopped = awaitsChain
+                && CatchUpWait.hasStopped(new CatchUpWait(admin.client(TIMEOUT), last.getGeneration())
+                        .await(admin.spec().commandLine().getErr()));
         noteObstacle(last.getGeneration());
-        return ExitCode.OK;
+        return stopped ? ExitCode.DEGRADED : ExitCode.OK;
     }
 
     /** That a generation is served does not mean that clients can use it. */
     private void noteObstacle(long generation) {
         PrintWriter err = admin.spec().commandLine().getErr();
         try {
-            Optional.of(new CatchUpWait(admin.client(STATUS_TIMEOUT), generation).status())
+            CatchUpWait catchUp = new CatchUpWait(admin.client(STATUS_TIMEOUT), generation);
+            PartyStatus now = catchUp.status();
+            catchUp.progress(now)
+                    .filter(_ -> !awaitsChain)
+                    .ifPresent(progress -> err.println("catching up: " + progress + ". To follow it, add --wait."));
+            Optional.of(now)
                     .filter(status -> status.getView().getServing().getGeneration() == generation)
                     .flatMap(CatchUpWait::obstacle)
                     .ifPresent(problem -> err.println("note: " + problem.getDescription() + " " + problem.getAdvice()));

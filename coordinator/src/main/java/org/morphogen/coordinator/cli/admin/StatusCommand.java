@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
                 + " earlier[generation, blockNumber, epoch, stalled, needed],"
                 + " renewal[blockNumber, phase (WAITING, SAVING, BUILDING, PUBLISHING), step, percent, problem],"
                 + " bytesComing (what nodes still load or copy), minutesLeft (0: not known), canLookUp, lookups,"
-                + " coordinators[coordinator, endpoint, version].")
+                + " coordinators[coordinator, endpoint, version],"
+                + " catchingUp[generation, blockNumber, targetBlock, percent, minutesLeft, description].")
 final class StatusCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

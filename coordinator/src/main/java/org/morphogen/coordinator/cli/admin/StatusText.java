@@ -37,6 +37,7 @@ final class StatusText {
             line("block", Long.toString(status.blockNumber()));
         }
         status.staged().forEach(this::staged);
+        status.catchingUp().forEach(progress -> line("catching up", progress.description()));
         status.renewal().forEach(this::renewal);
         if (status.bytesComing() != 0) {
             line(

@@ -56,6 +56,7 @@ final class Publication {
     private long allThereNanos;
 
     private final TimeLeft time = new TimeLeft();
+    private final ClosingGap gap = new ClosingGap();
     private int minutesLeft;
 
     /** Starts or continues the publication of a generation, as far as the party's records show that it has come. */
@@ -254,7 +255,7 @@ final class Publication {
      */
     private void catchUp(PartyObservation now) {
         ChunkLoadingWatch.Load load = checkLoad(now);
-        minutesLeft = time.minutes(Math.max(0, catchUp.target() - catchUp.block()), now.nanos());
+        minutesLeft = gap.minutes(Math.max(0, catchUp.target() - catchUp.block()), now.nanos());
         reportProgress(load.ready(), load.wanted(), catchUp.stalled().isEmpty() ? note() : stalled());
         Map<String, String> failing = catchUp.failingNodes(now.nanos(), timings.problemTimeout());
         if (load.unable().isEmpty()) {

@@ -131,7 +131,8 @@ class AdminCommandTest {
                         "minutesLeft",
                         "canLookUp",
                         "lookups",
-                        "coordinators");
+                        "coordinators",
+                        "catchingUp");
         JsonNode shard = json(out).get("shards").get(0);
         assertThat(shard.get("chunks").asInt()).isEqualTo(9);
         assertThat(shard.get("replicas").get(0).get("ready").asBoolean()).isTrue();
@@ -321,7 +322,7 @@ class AdminCommandTest {
                 .contains("--older");
         assertThat(admin("generations", "--output", "json")).isZero();
         assertThat(out).doesNotContain("older");
-        assertThat(admin("publish", "older", "--older")).isZero();
+        assertThat(admin("publish", "older", "--older", "--wait")).isZero();
         party.awaitView("c1", view -> view.getServing().getHead().getBlockNumber() == 4);
     }
 
