@@ -29,12 +29,12 @@ public final class Scrubber implements AutoCloseable {
     private final long bytesPerSecond;
     private final Duration betweenFileChecks;
     /** When each chunk's file was read last, on the clock of {@link System#nanoTime}. */
-    private final Map<ChunkFile, Long> readNanos = new HashMap<>();
+    private final Map<HeldChunk, Long> readNanos = new HashMap<>();
 
     /** Chunks that had a wrong row when they were checked last. */
-    private final Set<String> suspects = new HashSet<>();
+    private final Set<HeldChunk> suspects = new HashSet<>();
 
-    private record ChunkFile(long generation, ChunkId chunk) {}
+    private record HeldChunk(long generation, ChunkId chunk) {}
 
     private final Thread thread =
             Thread.ofPlatform().name("check-rows").daemon().unstarted(this::run);
@@ -69,6 +69,7 @@ public final class Scrubber implements AutoCloseable {
                 readNanos
                         .keySet()
                         .removeIf(read -> generations.find(read.generation()).isEmpty());
+                suspects.removeIf(suspect -> generations.find(suspect.generation()).isEmpty());
                 TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -87,7 +88,7 @@ public final class Scrubber implements AutoCloseable {
     }
 
     private void check(HeldGeneration held, LiveChunk chunk) throws InterruptedException {
-        String name = held.assignment().generation() + " " + chunk.id();
+        HeldChunk name = new HeldChunk(held.assignment().generation(), chunk.id());
         try {
             if (SealCheck.isRight(held, chunk, bytesPerSecond)) {
                 suspects.remove(name);
@@ -117,7 +118,7 @@ public final class Scrubber implements AutoCloseable {
 
     /** A file was read when its chunk was loaded, or written since, so the first check is due after a whole period. */
     private void checkFile(HeldGeneration held, ChunkId id) throws InterruptedException {
-        ChunkFile name = new ChunkFile(held.assignment().generation(), id);
+        HeldChunk name = new HeldChunk(held.assignment().generation(), id);
         long now = System.nanoTime();
         if (now - readNanos.computeIfAbsent(name, _ -> now) < betweenFileChecks.toNanos()) {
             return;
