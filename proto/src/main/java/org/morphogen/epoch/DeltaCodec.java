@@ -121,7 +121,8 @@ public final class DeltaCodec {
                 .build();
     }
 
-    private static OverflowChange read(OverflowChangeMessage message) {
+    /** Reads what a delta changes in the overflow. */
+    public static OverflowChange read(OverflowChangeMessage message) {
         return new OverflowChange(
                 Overflow.entries(message.getLeaving().toByteArray()),
                 Overflow.entries(message.getEntering().toByteArray()));

@@ -3,7 +3,6 @@ package org.morphogen.node;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.morphogen.node.engine.ScanEngine;
-import org.morphogen.node.epoch.CrashPointListener;
 import org.morphogen.node.epoch.EpochSettings;
 import org.morphogen.node.numa.NumaPlacement;
 import org.morphogen.node.query.QueryLimits;
@@ -106,15 +105,13 @@ public record NodeSettings(
         @Setting(value = "Epochs that clients can query, the head included.", byDefault = "128")
         int windowEpochs,
 
-        @Setting(
-                value = "Heap that the window's deltas may take; if they need more, the window is shorter.",
-                byDefault = "320MiB")
-        ByteSize windowMemory,
+        @Setting("Heap that the deltas of a generation's window may take; if they need more, the window is shorter. If"
+                + " absent, 5/16 of the heap, at most 2GiB, and less while several generations are held.")
+        Optional<ByteSize> windowMemory,
 
-        @Setting(
-                value = "Size of deltas on disk, from before the window, at which the node writes its chunks again.",
-                byDefault = "256MiB")
-        ByteSize deltaLog)
+        @Setting("Growth of a generation's delta log within which the node writes each chunk again. If absent, a ninth"
+                + " of the bytes held, at least 64MiB.")
+        Optional<ByteSize> deltaLog)
         implements ListenerSettings {
 
     private static final long LEAST_MEMORY_BYTES = 1 << 20;
@@ -142,11 +139,11 @@ public record NodeSettings(
                     "advertise: must be set, since " + listen.host() + " is no address to call");
         }
         new QueryLimits(maxQueriesInFlight, maxKeysInFlight, maxQueriesPerStream, callerScanRate);
-        new EpochSettings(windowEpochs, windowMemory.bytes(), deltaLog.bytes(), CrashPointListener.NONE);
+        EpochSettings.of(windowEpochs, windowMemory, deltaLog);
     }
 
     EpochSettings epochSettings() {
-        return new EpochSettings(windowEpochs, windowMemory.bytes(), deltaLog.bytes(), CrashPointListener.NONE);
+        return EpochSettings.of(windowEpochs, windowMemory, deltaLog);
     }
 
     QueryLimits queryLimits() {

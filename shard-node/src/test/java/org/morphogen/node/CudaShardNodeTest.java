@@ -230,7 +230,7 @@ class CudaShardNodeTest {
                 8,
                 Optional.empty(),
                 64,
-                memory,
-                memory);
+                Optional.of(memory),
+                Optional.of(memory));
     }
 }

@@ -38,6 +38,9 @@ class NodeSettingsTest {
                 .isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(settings.tls().isEmpty()).isTrue();
         assertThat(settings.queryLimits().maxQueriesInFlight()).isEqualTo(1024);
+        assertThat(settings.windowMemory()).isEmpty();
+        assertThat(settings.epochSettings().logBytes()).isEmpty();
+        assertThat(load(LEAST + "deltaLog: 1KiB\n").epochSettings().logBytes()).hasValue(1024);
     }
 
     @Test

@@ -190,8 +190,8 @@ class OtherClusterTest {
                 8,
                 Optional.empty(),
                 64,
-                new ByteSize(1 << 20),
-                new ByteSize(1 << 20));
+                Optional.of(new ByteSize(1 << 20)),
+                Optional.of(new ByteSize(1 << 20)));
     }
 
     private List<Path> files(String below) throws IOException {

@@ -393,7 +393,7 @@ class ShardNodeTest {
                 8,
                 Optional.empty(),
                 64,
-                MEMORY,
-                MEMORY);
+                Optional.of(MEMORY),
+                Optional.of(MEMORY));
     }
 }

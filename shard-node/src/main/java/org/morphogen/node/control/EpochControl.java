@@ -3,6 +3,7 @@ package org.morphogen.node.control;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,9 @@ final class EpochControl {
     /** Maximum size of the rows in one answer, so that the answer fits into a gRPC message. */
     private static final int MAX_ROW_BYTES = 3 << 20;
 
+    /** Below the deadline of the leader's call, so that the leader learns why a delta is refused. */
+    private static final Duration MAX_WAIT_FOR_ROOM = Duration.ofSeconds(5);
+
     private final HeldGenerations generations;
     private final Semaphore digesting = new Semaphore(1);
     private final ChunkSender sender;
@@ -75,6 +79,9 @@ final class EpochControl {
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }
+        store(held).awaitRoom(Set.copyOf(held.assignment().chunks()), MAX_WAIT_FOR_ROOM);
+        // The leader and the assignment may have changed during the wait.
+        requireLeader(start);
         Epoch head = store(held).apply(delta, new HashSet<>(held.assignment().chunks()));
         return ApplyResponse.newBuilder().setHead(DeltaCodec.write(head)).build();
     }

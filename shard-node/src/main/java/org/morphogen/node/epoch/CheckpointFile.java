@@ -46,9 +46,13 @@ public final class CheckpointFile {
      *
      * @param rows the chunk's rows, which the caller keeps in memory
      */
-    static void write(Path file, ChunkAtEpoch chunk, ChunkRows rows, CrashPointListener watch) throws IOException {
-        try (CheckpointWriter writer = CheckpointWriter.begin(UnfinishedDiskFile::open, file, rows.rowBytes(), watch)) {
-            chunk.forEachPiece(rows, (piece, bytes) -> writer.append(ByteBuffer.wrap(piece, 0, bytes)));
+    static void write(Path file, ChunkAtEpoch chunk, ChunkRows rows, EpochSettings settings) throws IOException {
+        try (CheckpointWriter writer =
+                CheckpointWriter.begin(UnfinishedDiskFile::open, file, rows.rowBytes(), settings.watch())) {
+            chunk.forEachPiece(rows, (piece, bytes) -> {
+                writer.append(ByteBuffer.wrap(piece, 0, bytes));
+                settings.written().checkpoints().add(bytes);
+            });
             writer.finish(chunk.epoch().epoch());
         }
     }

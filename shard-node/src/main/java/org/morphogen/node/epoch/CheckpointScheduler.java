@@ -3,6 +3,8 @@ package org.morphogen.node.epoch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the delta log on disk from growing forever. When the log is too long, writes every chunk to disk again, one at
- * a time, at the oldest epoch of the window, which no reorganisation can undo. Older deltas are then deleted. Deltas
- * that the window needs stay and do not count, so that a long window does not cause all chunks to be written for every
- * block.
+ * Keeps the delta log on disk from growing forever. Writes the chunks again in turn, the one with the oldest file
+ * first, at the pace of {@link LogLimits}, and deletes the deltas that no file needs any more. Each chunk is written at
+ * the epoch that is then the oldest of the window, which no reorganisation can undo.
  *
  * <p>A chunk that was copied from another replica may be on disk at an epoch that is undone later; it is then written
  * again at once. Runs on its own thread, and needs disk space for one more chunk.
@@ -38,6 +39,7 @@ final class CheckpointScheduler implements AutoCloseable {
     private final EpochTimeline timeline;
     private final Map<ChunkId, LiveChunk> chunks;
     private final EpochSettings settings;
+    private final LogLimits limits;
     private final EpochStore.ProblemListener problems;
     /** The epoch at which each chunk is on disk; no entry for a chunk whose file is missing or unusable. */
     private final Map<ChunkId, Long> onDisk = new ConcurrentHashMap<>();
@@ -49,6 +51,10 @@ final class CheckpointScheduler implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("checkpoint").daemon().unstarted(this::run);
     private volatile boolean localChunksLoaded;
+    private Overflow writtenOverflow = Overflow.EMPTY;
+    private boolean failed;
+
+    private record Stored(LiveChunk chunk, long epoch) {}
 
     CheckpointScheduler(
             GenerationFolder folder,
@@ -56,12 +62,14 @@ final class CheckpointScheduler implements AutoCloseable {
             EpochTimeline timeline,
             Map<ChunkId, LiveChunk> chunks,
             EpochSettings settings,
+            LogLimits limits,
             EpochStore.ProblemListener problems) {
         this.folder = folder;
         this.deltas = deltas;
         this.timeline = timeline;
         this.chunks = chunks;
         this.settings = settings;
+        this.limits = limits;
         this.problems = problems;
     }
 
@@ -108,13 +116,14 @@ final class CheckpointScheduler implements AutoCloseable {
      */
     void copyEnded(ChunkId chunk) {
         copying.remove(chunk);
+        wake();
     }
 
     /**
      * Records whether all chunks are in memory that can be loaded from this disk or from the snapshot's sources. Until
      * then no deltas are deleted, since such a chunk may need them all.
      */
-    void localChunksLoaded(boolean loaded) {
+    synchronized void localChunksLoaded(boolean loaded) {
         localChunksLoaded = loaded;
         wake();
     }
@@ -124,7 +133,8 @@ final class CheckpointScheduler implements AutoCloseable {
             while (true) {
                 due.acquire();
                 due.drainPermits();
-                if (!write()) {
+                failed = !write();
+                if (failed) {
                     TimeUnit.NANOSECONDS.sleep(PAUSE_AFTER_FAILURE.toNanos());
                     wake();
                 }
@@ -134,25 +144,26 @@ final class CheckpointScheduler implements AutoCloseable {
         }
     }
 
-    private boolean logIsTooLong() {
-        return deltas.bytes() - timeline.windowBytes() > settings.logBytes();
+    /** Whether no checkpoint is due, and no file of the log can be deleted. */
+    boolean isDone() {
+        return next().isEmpty() && !deltas.hasFileBefore(needed(timeline.oldest().number()));
     }
 
-    /** Writes those chunks to disk whose files are missing or too old. Returns false if that failed. */
+    /** Deletes the deltas that nothing needs, and writes the next chunk if it is due. Returns false if that failed. */
     private boolean write() throws InterruptedException {
-        boolean all = localChunksLoaded && logIsTooLong();
-        if (!all && chunks.keySet().stream().allMatch(onDisk::containsKey)) {
+        if (!failed && isDone()) {
             return true;
         }
-        try (EpochTimeline.Pin oldest = timeline.pinOldest()) {
-            writeOlderThan(all ? oldest.epoch().number() : 0, oldest.epoch());
-            if (all) {
-                keepOverflow(oldest.epoch());
-                deltas.forgetBefore(needed(oldest.epoch().number()));
-            }
+        try {
+            shortenLog();
+            next().ifPresent(this::write);
             problems.report(WHAT, "");
+            wake();
             return true;
         } catch (MorphogenException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("the node stops within a checkpoint");
+            }
             LOG.warn("Writing checkpoints failed; the older files stay. {}", e.explain());
             problems.report(WHAT, "checkpoint: " + e.explain());
             return false;
@@ -163,21 +174,45 @@ final class CheckpointScheduler implements AutoCloseable {
         }
     }
 
-    private void writeOlderThan(long epoch, KnownEpoch at) throws InterruptedException {
-        for (LiveChunk chunk : chunks.values()) {
-            if (onDisk.getOrDefault(chunk.id(), NOT_ON_DISK) < epoch) {
-                write(chunk, at);
-            }
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
+    /** Returns a chunk that has no usable file, or else the one whose turn has come. */
+    private Optional<LiveChunk> next() {
+        List<Stored> oldestFirst = chunks.values().stream()
+                .map(chunk -> new Stored(chunk, onDisk.getOrDefault(chunk.id(), NOT_ON_DISK)))
+                .sorted(Comparator.comparingLong(Stored::epoch))
+                .toList();
+        return oldestFirst.stream()
+                .findFirst()
+                .filter(first -> first.epoch() == NOT_ON_DISK || (localChunksLoaded && isDue(oldestFirst)))
+                .map(Stored::chunk);
+    }
+
+    private boolean isDue(List<Stored> oldestFirst) {
+        long window = timeline.oldest().number();
+        List<LogLimits.ChunkAge> ages = oldestFirst.stream()
+                .map(stored -> new LogLimits.ChunkAge(stored.chunk().bytes(), deltas.between(stored.epoch(), window)))
+                .toList();
+        long cycleBytes = limits.cycleBytes(ages.stream().mapToLong(LogLimits.ChunkAge::bytes).sum());
+        long first = oldestFirst.getFirst().epoch();
+        // The log's files are deleted whole, so a chunk keeps more of the log than it needs.
+        return first < window && (limits.isDue(ages) || deltas.bytesKept(first, window) > cycleBytes);
+    }
+
+    private void shortenLog() {
+        KnownEpoch oldest = timeline.oldest();
+        long needed = needed(oldest.number());
+        if (deltas.hasFileBefore(needed)) {
+            keepOverflow(oldest.overflow());
+            deltas.forgetBefore(needed);
         }
     }
 
     /** Writes the overflow of an epoch to disk, so that the log needs only the deltas after that epoch for it. */
-    private void keepOverflow(KnownEpoch at) {
-        if (!at.overflow().equals(Overflow.EMPTY)) {
-            OverflowFile.write(folder.path(), at.overflow());
+    private void keepOverflow(Overflow overflow) {
+        if (!overflow.equals(Overflow.EMPTY) && !overflow.equals(writtenOverflow)) {
+            // A write that fails may have replaced the file nevertheless.
+            writtenOverflow = Overflow.EMPTY;
+            OverflowFile.write(folder.path(), overflow);
+            writtenOverflow = overflow;
         }
     }
 
@@ -186,21 +221,26 @@ final class CheckpointScheduler implements AutoCloseable {
      * {@code otherwise}. The log must keep the deltas after it. Ignores chunks that were removed from this node, since
      * their files may have been written later.
      */
-    private long needed(long otherwise) {
+    private synchronized long needed(long otherwise) {
+        if (!localChunksLoaded) {
+            return NOT_ON_DISK;
+        }
         long oldestCopied = copying.values().stream().mapToLong(Long::longValue).reduce(otherwise, Math::min);
         return chunks.keySet().stream()
                 .mapToLong(id -> onDisk.getOrDefault(id, NOT_ON_DISK))
                 .reduce(oldestCopied, Math::min);
     }
 
-    private void write(LiveChunk chunk, KnownEpoch at) {
+    private void write(LiveChunk chunk) {
         Optional<ChunkLease> held = chunk.lease();
         if (held.isEmpty()) {
             return;
         }
         Path file = folder.checkpointFile(chunk.id());
-        try (ChunkLease lease = held.get()) {
-            CheckpointFile.write(file, new ChunkAtEpoch(chunk, at), lease.rows(), settings.watch());
+        try (ChunkLease lease = held.get();
+                EpochTimeline.Pin oldest = timeline.pinOldest()) {
+            KnownEpoch at = oldest.epoch();
+            CheckpointFile.write(file, new ChunkAtEpoch(chunk, at), lease.rows(), settings);
             onDisk.put(chunk.id(), at.number());
             DurableFile.delete(folder.chunkFile(chunk.id()));
         } catch (IOException e) {

@@ -1,24 +1,19 @@
 package org.morphogen.node.epoch;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.DeltaCodec;
-import org.morphogen.epoch.DeltaHeader;
-import org.morphogen.epoch.DeltaPieceDigest;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
@@ -27,43 +22,45 @@ import org.morphogen.node.disk.StorageFailures;
 import org.morphogen.protocol.v1.DeltaLogRecord;
 import org.morphogen.server.disk.DurableFile;
 import org.morphogen.snapshot.ChunkId;
-import org.morphogen.snapshot.Manifest;
 
 /**
  * The deltas of one generation on disk, in the order in which they came, and the rewinds to earlier epochs. Each is
  * synced before {@link #append} or {@link #rewind} returns. The files are {@code deltas-0000000001.log} and so on; the
  * oldest are deleted when no chunk needs them any more. The log starts at the snapshot's epoch, or at the one given to
- * {@link #replace}. It keeps some 200 bytes per delta in memory, and the code hashes that the delta adds. Thread-safe.
+ * {@link #replace}. It keeps one file open, and some 450 bytes per delta on the heap. Thread-safe.
  *
  * <p>A crash may leave an incomplete record at the log's end, which was never acknowledged: opening the log removes it.
- * Damage anywhere else is an error and never skipped.
+ * Of the older files, opening reads only the indexes. Damage is found when the bytes are needed, and never skipped.
  */
 final class DeltaLog implements AutoCloseable {
     /** Marks the exception for a delta log that can be read but is damaged, so that a retry is useless. */
     static final String DAMAGED = "damagedLog";
 
-    private static final Pattern NAME = Pattern.compile("deltas-(\\d{10})\\.log");
+    /** Files are deleted whole, so those with tiny deltas must end too. */
+    private static final int MAX_FILE_RECORDS = 256;
 
-    private final Path folder;
-    private final long fileBytes;
+    private final LogFolder folder;
+    private final LongSupplier fileBytes;
     private final CrashPointListener watch;
-    private final Deque<DeltaLogFile> files = new ArrayDeque<>();
-    /** The position of each delta in the log, by the digest of the epoch that the delta leads to. */
-    private final Map<Bytes32, DeltaLogEntry> entries = new HashMap<>();
+    private final List<IndexedLogFile> files = new ArrayList<>();
+    private final Map<ChunkId, ChunkId> internedIds = new ConcurrentHashMap<>();
+    /** The deltas that lead to the newest epoch, by the number of the epoch that each leads to. */
+    private final NavigableMap<Long, DeltaLogEntry> chain = new TreeMap<>();
 
     /**
      * For each chunk, the last epoch whose delta changed the chunk but is stored without the chunk's part. Such deltas
-     * came before the chunk was assigned to this node.
+     * came before the chunk was assigned to this node, or the part is damaged.
      */
     private final Map<ChunkId, Long> lastWithoutPiece = new HashMap<>();
 
     private Optional<Epoch> beginning = Optional.empty();
     private Optional<Bytes32> tip = Optional.empty();
+    private @Nullable DeltaLogFile newest;
     private long nextNumber = 1;
     private boolean broken;
 
-    private DeltaLog(Path folder, long fileBytes, CrashPointListener watch) {
-        this.folder = folder;
+    private DeltaLog(Path folder, LongSupplier fileBytes, CrashPointListener watch) {
+        this.folder = new LogFolder(folder);
         this.fileBytes = fileBytes;
         this.watch = watch;
     }
@@ -73,7 +70,7 @@ final class DeltaLog implements AutoCloseable {
      *
      * @param fileBytes size at which the log continues in a new file
      */
-    static DeltaLog open(Path folder, long fileBytes, CrashPointListener watch) {
+    static DeltaLog open(Path folder, LongSupplier fileBytes, CrashPointListener watch) {
         DeltaLog log = new DeltaLog(folder, fileBytes, watch);
         try {
             log.openFiles();
@@ -96,19 +93,20 @@ final class DeltaLog implements AutoCloseable {
      * STORAGE_FAILED.
      */
     static void replace(Path folder, Epoch beginning, CrashPointListener watch) {
+        LogFolder log = new LogFolder(folder);
         try {
-            for (Path old : filesIn(folder)) {
-                DurableFile.delete(old);
+            for (long old : log.numbers()) {
+                LogFolder.delete(log.file(old));
                 watch.reached(CrashPointListener.Step.LOG_SHORTENED);
             }
-            try (DeltaLogFile file = DeltaLogFile.open(folder.resolve(name(1)))) {
+            try (DeltaLogFile file = DeltaLogFile.open(log.file(1))) {
                 file.append(DeltaLogRecord.newBuilder()
                         .setBeginAt(DeltaCodec.write(beginning))
                         .build()
                         .toByteArray());
                 file.sync();
             }
-            DurableFile.syncFolderOf(folder.resolve(name(1)));
+            DurableFile.syncFolderOf(log.file(1));
             watch.reached(CrashPointListener.Step.LOG_BEGUN);
         } catch (IOException e) {
             throw StorageFailures.failed("replace the delta log in", folder, e);
@@ -130,7 +128,7 @@ final class DeltaLog implements AutoCloseable {
 
     /** Returns the total size of the delta log's files. */
     synchronized long bytes() {
-        return files.stream().mapToLong(DeltaLogFile::size).sum();
+        return files.stream().mapToLong(IndexedLogFile::diskBytes).sum();
     }
 
     /**
@@ -153,53 +151,65 @@ final class DeltaLog implements AutoCloseable {
      * reaches.
      */
     synchronized List<DeltaLogEntry> chain() {
-        List<DeltaLogEntry> newestFirst = new ArrayList<>();
-        Optional<DeltaLogEntry> entry = tip.map(entries::get);
-        while (entry.isPresent()) {
-            newestFirst.add(entry.get());
-            entry = Optional.ofNullable(entries.get(entry.get().parentDigest()));
-        }
-        return newestFirst.reversed();
+        return List.copyOf(chain.values());
     }
 
-    /** Reads a delta from the log. Any thread may call this while the entry is in the log. */
-    Delta read(DeltaLogEntry entry, Manifest manifest) {
-        try {
-            DeltaLogRecord record = DeltaLogFile.read(entry.file().path(), entry.at())
-                    .map(DeltaLog::parse)
-                    .filter(DeltaLogRecord::hasDelta)
-                    .orElseThrow(() -> damaged(entry.file(), entry.at()));
-            return DeltaCodec.read(record.getDelta(), manifest);
-        } catch (IllegalArgumentException e) {
-            throw FailureReason.STORAGE_FAILED
-                    .because(entry.file().path() + " is damaged: " + e.getMessage() + ".")
-                    .causedBy(e);
-        } catch (IOException e) {
-            throw StorageFailures.failed("read", entry.file().path(), e);
+    /** Returns the part of {@link #chain} that leads from one epoch to a later one. */
+    synchronized List<DeltaLogEntry> chain(long from, long to) {
+        return List.copyOf(chain.subMap(from, false, to, true).values());
+    }
+
+    /** Whether one of the deltas that lead to the newest epoch starts at this epoch. */
+    synchronized boolean leadsOnFrom(Epoch epoch) {
+        DeltaLogEntry next = chain.get(epoch.number() + 1);
+        return next != null && next.parentDigest().equals(epoch.digest());
+    }
+
+    /** Returns how much the log has grown from one epoch to another, undone deltas included. */
+    synchronized LogSpan between(long from, long to) {
+        return from < to ? new LogSpan(endOf(to) - endOf(from), to - from) : LogSpan.NONE;
+    }
+
+    private long endOf(long epoch) {
+        Map.Entry<Long, DeltaLogEntry> last = chain.floorEntry(epoch);
+        if (last != null) {
+            return last.getValue().end();
         }
+        return files.isEmpty() ? 0 : files.getFirst().start();
+    }
+
+    /** Returns the bytes up to epoch {@code to} that stay for rows at {@code from}; 0 if one file has both epochs. */
+    synchronized long bytesKept(long from, long to) {
+        return startOfFile(from) < startOfFile(to) ? endOf(to) - startOfFile(from) : 0;
+    }
+
+    private long startOfFile(long epoch) {
+        Map.Entry<Long, DeltaLogEntry> first = chain.ceilingEntry(epoch);
+        return first == null ? 0 : first.getValue().file().start();
     }
 
     /**
-     * Appends a delta to the log. The delta survives a crash once this method returns. Fails with STORAGE_FAILED, and
-     * then leaves the log unchanged.
+     * Returns the length of the log from its second file up to an epoch. The first does not count: it may stay however
+     * new the checkpoints are, and have a delta of any size.
      */
-    synchronized void append(Delta delta) {
-        DeltaLogRecord record =
-                DeltaLogRecord.newBuilder().setDelta(DeltaCodec.write(delta)).build();
-        DeltaLogFile file = fileWithRoom();
-        long at = write(file, record);
-        DeltaLogEntry entry = DeltaLogEntry.of(delta.header(), file, at);
-        recordMissingPieces(delta.header(), delta.pieces().keySet());
-        entries.put(entry.epoch().digest(), entry);
-        tip = Optional.of(entry.epoch().digest());
+    synchronized LogSpan backlog(long epoch) {
+        if (!hasFileBefore(epoch)) {
+            return LogSpan.NONE;
+        }
+        return new LogSpan(endOf(epoch) - files.getFirst().end(), epoch - chain.firstKey());
     }
 
-    private void recordMissingPieces(DeltaHeader header, Set<ChunkId> present) {
-        for (DeltaPieceDigest changed : header.pieces()) {
-            if (!present.contains(changed.chunk())) {
-                lastWithoutPiece.merge(changed.chunk(), header.number(), Math::max);
-            }
-        }
+    /**
+     * Appends a delta to the log, and returns the size of its record. The delta survives a crash once this method
+     * returns. Fails with STORAGE_FAILED, and then leaves the log unchanged.
+     */
+    synchronized long append(Delta delta) {
+        return add(DeltaLogRecord.newBuilder().setDelta(DeltaCodec.write(delta)).build());
+    }
+
+    /** Records that the log cannot give a chunk's piece of the delta that leads to an epoch. */
+    synchronized void recordMissingPiece(ChunkId chunk, long epoch) {
+        lastWithoutPiece.merge(chunk, epoch, Math::max);
     }
 
     /**
@@ -207,10 +217,14 @@ final class DeltaLog implements AutoCloseable {
      * method returns.
      */
     synchronized void rewind(Bytes32 to) {
-        write(
-                fileWithRoom(),
-                DeltaLogRecord.newBuilder().setRewindTo(DeltaCodec.bytes(to)).build());
-        tip = Optional.of(to);
+        add(DeltaLogRecord.newBuilder().setRewindTo(DeltaCodec.bytes(to)).build());
+    }
+
+    /** Whether {@link #forgetBefore} would delete a file. */
+    synchronized boolean hasFileBefore(long epoch) {
+        return files.size() > 1
+                && startOfFile(epoch) > files.getFirst().start()
+                && beginning.filter(at -> at.number() >= epoch).isEmpty();
     }
 
     /**
@@ -218,111 +232,109 @@ final class DeltaLog implements AutoCloseable {
      * {@code epoch} itself stays, since it contains that epoch's block.
      */
     synchronized void forgetBefore(long epoch) {
-        while (files.size() > 1) {
-            DeltaLogFile oldest = files.getFirst();
-            boolean needed = entries.values().stream()
-                    .anyMatch(entry -> entry.file() == oldest && entry.epoch().number() >= epoch);
-            if (needed || beginning.filter(at -> at.number() >= epoch).isPresent()) {
-                return;
-            }
+        while (hasFileBefore(epoch)) {
+            IndexedLogFile oldest = files.getFirst();
             try {
                 // Deletes the file before the log forgets it: if the deletion fails, the later files must stay too.
-                DurableFile.delete(oldest.path());
-                files.removeFirst();
-                beginning = Optional.empty();
-                entries.values().removeIf(entry -> entry.file() == oldest);
-                oldest.close();
+                LogFolder.delete(oldest.path());
             } catch (IOException e) {
                 throw StorageFailures.failed("remove", oldest.path(), e);
+            }
+            files.removeFirst();
+            beginning = Optional.empty();
+            while (chain.sequencedValues().getFirst().file().equals(oldest)) {
+                chain.pollFirstEntry();
             }
             watch.reached(CrashPointListener.Step.LOG_SHORTENED);
         }
     }
 
     private void openFiles() throws IOException {
-        List<Path> found = filesIn(folder);
-        for (Path path : found) {
-            long number = number(path);
+        folder.deleteStrayIndexes();
+        List<Long> numbers = folder.numbers();
+        for (long number : numbers) {
             if (!files.isEmpty() && number != nextNumber) {
-                throw damaged("File " + name(nextNumber) + " of the delta log in " + folder + " is missing");
+                throw damaged("File " + folder.file(nextNumber) + " of the delta log is missing");
             }
             nextNumber = number + 1;
-            files.add(DeltaLogFile.open(path));
-            index(files.getLast(), path.equals(found.getLast()));
-        }
-    }
-
-    /** Returns the delta log's files, oldest first. */
-    private static List<Path> filesIn(Path folder) throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(path ->
-                            NAME.matcher(String.valueOf(path.getFileName())).matches())
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    private void index(DeltaLogFile file, boolean last) throws IOException {
-        long at = DeltaLogFile.firstRecord();
-        for (Optional<DeltaLogFile.Found> found = file.read(at); found.isPresent(); found = file.read(at)) {
-            index(file, at, parse(found.get()));
-            at = found.get().next();
-        }
-        if (at < file.size()) {
-            if (!last || file.hasRecordAfter(at)) {
-                throw damaged(file, at);
-            }
-            file.cut(at);
-        }
-    }
-
-    private void index(DeltaLogFile file, long at, DeltaLogRecord record) {
-        try {
-            if (record.hasDelta()) {
-                DeltaHeader header = DeltaCodec.read(record.getDelta().getHeader());
-                DeltaLogEntry entry = DeltaLogEntry.of(header, file, at);
-                recordMissingPieces(header, DeltaCodec.chunks(record.getDelta()));
-                entries.put(entry.epoch().digest(), entry);
-                tip = Optional.of(entry.epoch().digest());
-            } else if (record.hasBeginAt()) {
-                beginning = Optional.of(DeltaCodec.read(record.getBeginAt()));
-                tip = beginning.map(Epoch::digest);
+            IndexedLogFile file = addFile(folder.file(number));
+            if (number < numbers.getLast()) {
+                follow(file.loadFinished());
             } else {
-                tip = Optional.of(DeltaCodec.bytes32("rewind_to", record.getRewindTo()));
+                newest = DeltaLogFile.open(file.path());
+                follow(file.loadNewest(newest));
             }
-        } catch (IllegalArgumentException e) {
-            throw damaged(file, at);
         }
     }
 
-    private static DeltaLogRecord parse(DeltaLogFile.Found found) {
-        try {
-            return DeltaLogRecord.parseFrom(found.body());
-        } catch (InvalidProtocolBufferException e) {
-            throw FailureReason.STORAGE_FAILED
-                    .because("A record of the delta log is not one of this version.")
-                    .causedBy(e);
+    private IndexedLogFile addFile(Path path) {
+        long start = files.isEmpty() ? 0 : files.getLast().end();
+        files.add(new IndexedLogFile(path, start, id -> internedIds.computeIfAbsent(id, _ -> id)));
+        return files.getLast();
+    }
+
+    /** Moves the chain as the next records of the last file say. */
+    private void follow(LogIndex.Summary records) {
+        records.lastWithoutPiece().forEach(this::recordMissingPiece);
+        for (LogStep step : records.steps()) {
+            switch (step) {
+                case LogStep.Begin begin -> {
+                    beginning = Optional.of(begin.epoch());
+                    endChainAt(begin.epoch().digest());
+                }
+                case LogStep.Rewind rewind -> endChainAt(rewind.to());
+                case LogStep.Append append -> {
+                    endChainAt(append.parentDigest());
+                    chain.put(append.epoch().number(), new DeltaLogEntry(append, files.getLast()));
+                    tip = Optional.of(append.epoch().digest());
+                }
+            }
         }
+    }
+
+    private void endChainAt(Bytes32 digest) {
+        while (!chain.isEmpty()
+                && !chain.sequencedValues().getLast().epoch().digest().equals(digest)) {
+            chain.pollLastEntry();
+        }
+        tip = Optional.of(digest);
+    }
+
+    private long add(DeltaLogRecord record) {
+        DeltaLogFile file = fileWithRoom();
+        long at = write(file, record);
+        follow(files.getLast().add(record, file.size()));
+        return file.size() - at;
     }
 
     private DeltaLogFile fileWithRoom() {
         if (broken) {
             throw FailureReason.STORAGE_FAILED.because(
-                    "The delta log in " + folder + " could not be written. Fix the disk and restart the node.");
+                    "The delta log in " + folder.path() + " could not be written. Fix the disk and restart the node.");
+        }
+        DeltaLogFile current = newest;
+        if (current != null
+                && current.size() < fileBytes.getAsLong()
+                && files.getLast().records() < MAX_FILE_RECORDS) {
+            return current;
         }
         try {
-            if (files.isEmpty() || files.getLast().size() >= fileBytes) {
-                files.add(newFile());
-                watch.reached(CrashPointListener.Step.LOG_ROLLED);
+            DeltaLogFile next = newFile();
+            newest = next;
+            addFile(next.path());
+            if (current != null) {
+                files.get(files.size() - 2).finish();
+                current.close();
             }
-            return files.getLast();
+            watch.reached(CrashPointListener.Step.LOG_ROLLED);
+            return next;
         } catch (IOException e) {
-            throw StorageFailures.failed("write the delta log in", folder, e);
+            throw StorageFailures.failed("write the delta log in", folder.path(), e);
         }
     }
 
     private DeltaLogFile newFile() throws IOException {
-        Path path = folder.resolve(name(nextNumber));
+        Path path = folder.file(nextNumber);
         DeltaLogFile file = DeltaLogFile.open(path);
         try {
             DurableFile.syncFolderOf(path);
@@ -363,20 +375,8 @@ final class DeltaLog implements AutoCloseable {
         }
     }
 
-    private static long number(Path path) {
-        var matcher = NAME.matcher(String.valueOf(path.getFileName()));
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("not a log file's name");
-        }
-        return Long.parseLong(matcher.group(1));
-    }
-
-    private static String name(long number) {
-        return String.format(Locale.ROOT, "deltas-%010d.log", number);
-    }
-
-    private static MorphogenException damaged(DeltaLogFile file, long at) {
-        return damaged(file.path() + " is damaged at byte " + at + ", before deltas that were acknowledged");
+    static MorphogenException damaged(Path file, long at) {
+        return damaged(file + " is damaged at byte " + at + ", before deltas that were acknowledged");
     }
 
     /** Creates the exception for a delta log that lacks something which was acknowledged. */
@@ -391,7 +391,8 @@ final class DeltaLog implements AutoCloseable {
     @Override
     public synchronized void close() {
         broken = true;
-        for (DeltaLogFile file : files) {
+        DeltaLogFile file = newest;
+        if (file != null) {
             try {
                 file.close();
             } catch (IOException e) {

@@ -1,12 +1,20 @@
 package org.morphogen.node.epoch;
 
-import org.morphogen.epoch.DeltaHeader;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.hash.Bytes32;
 
-/** The position of one delta in the delta log, and the epoch that the delta leads to. */
-record DeltaLogEntry(Epoch epoch, Bytes32 parentDigest, DeltaLogFile file, long at) {
-    static DeltaLogEntry of(DeltaHeader header, DeltaLogFile file, long at) {
-        return new DeltaLogEntry(header.epoch(), header.parentDigest(), file, at);
+/** A delta in the delta log, and the file that has it. */
+record DeltaLogEntry(LogStep.Append step, IndexedLogFile file) {
+    Epoch epoch() {
+        return step.epoch();
+    }
+
+    Bytes32 parentDigest() {
+        return step.parentDigest();
+    }
+
+    /** Returns where the delta ends in the whole log. */
+    long end() {
+        return file.start() + step.end();
     }
 }

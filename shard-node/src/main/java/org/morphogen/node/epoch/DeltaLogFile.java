@@ -1,6 +1,7 @@
 package org.morphogen.node.epoch;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.morphogen.epoch.Delta;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.DeltaLogRecord;
 
 /**
  * One file of the delta log: eight bytes that identify the format, then records, each
@@ -46,7 +49,18 @@ final class DeltaLogFile implements AutoCloseable {
     }
 
     /** The body of a record, and the position of the next record in the file. */
-    record Found(ByteString body, long next) {}
+    record Found(ByteString body, long next) {
+        /** Decodes the body; fails with STORAGE_FAILED. */
+        DeltaLogRecord parse() {
+            try {
+                return DeltaLogRecord.parseFrom(body);
+            } catch (InvalidProtocolBufferException e) {
+                throw FailureReason.STORAGE_FAILED
+                        .because("A record of the delta log is not one of this version.")
+                        .causedBy(e);
+            }
+        }
+    }
 
     /**
      * Reads the record at {@code at}; empty if there is no complete one. The file may be open elsewhere. Opens a
@@ -84,7 +98,7 @@ final class DeltaLogFile implements AutoCloseable {
             return;
         }
         ByteBuffer magic = ByteBuffer.allocate(MAGIC_BYTES);
-        readFully(magic, 0);
+        readFully(channel, magic, 0);
         if (magic.getLong(0) != MAGIC) {
             throw new NoDeltaLog(path);
         }
@@ -145,13 +159,13 @@ final class DeltaLogFile implements AutoCloseable {
             return Optional.empty();
         }
         ByteBuffer frame = ByteBuffer.allocate(FRAME_BYTES);
-        readFully(frame, at);
+        readFully(channel, frame, at);
         int length = frame.getInt(0);
         if (length < 0 || length > MAX_BODY_BYTES || size - at - FRAME_BYTES < length) {
             return Optional.empty();
         }
         ByteBuffer body = ByteBuffer.allocate(length);
-        readFully(body, at + FRAME_BYTES);
+        readFully(channel, body, at + FRAME_BYTES);
         return checksum(body.array()) == frame.getInt(Integer.BYTES)
                 ? Optional.of(new Found(UnsafeByteOperations.unsafeWrap(body.array()), at + FRAME_BYTES + length))
                 : Optional.empty();
@@ -164,7 +178,7 @@ final class DeltaLogFile implements AutoCloseable {
      */
     boolean hasRecordAfter(long at) throws IOException {
         ByteBuffer rest = ByteBuffer.allocate(Math.toIntExact(size - at));
-        readFully(rest, at);
+        readFully(channel, rest, at);
         for (int start = 1; start + FRAME_BYTES < rest.capacity(); start++) {
             int length = rest.getInt(start);
             if (length > 0
@@ -216,7 +230,8 @@ final class DeltaLogFile implements AutoCloseable {
         }
     }
 
-    private void readFully(ByteBuffer into, long at) throws IOException {
+    /** Fills a buffer from position {@code at} of a file. */
+    static void readFully(FileChannel channel, ByteBuffer into, long at) throws IOException {
         long from = at;
         while (into.hasRemaining()) {
             int count = channel.read(nextPart(into), from);

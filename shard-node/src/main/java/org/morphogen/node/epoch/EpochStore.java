@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
@@ -26,8 +27,6 @@ import org.morphogen.snapshot.TableManifest;
  * which the newest deltas are merged in the background. Thread-safe.
  */
 public final class EpochStore implements AutoCloseable {
-    private static final int FILES_PER_LOG = 8;
-    private static final long LEAST_FILE_BYTES = 64 << 10;
     /** This part of the window can be queried at least after a chunk has come late, as long as new epochs keep coming. */
     private static final int LEAST_PART = 16;
 
@@ -47,27 +46,41 @@ public final class EpochStore implements AutoCloseable {
     private final DeltaMerger merger;
     private final CheckpointScheduler checkpoints;
     private final ProblemListener problems;
+    private final LogLimits limits;
+    private final Backpressure backpressure;
+    private final DeltaMemory.Share share;
+    private final WrittenBytes written;
     private boolean closed;
     private volatile long lastAppendNanos = System.nanoTime() - LONGEST_BETWEEN_EPOCHS.toNanos();
 
     private EpochStore(
-            Epoch base, Manifest manifest, GenerationFolder folder, EpochSettings settings, ProblemListener problems) {
+            Epoch base,
+            Manifest manifest,
+            GenerationFolder folder,
+            EpochSettings settings,
+            Function<Epoch, Overflow> overflows,
+            ProblemListener problems) {
         this.manifest = manifest;
         this.base = base;
         this.folder = folder;
         this.problems = problems;
         this.leastEpochs = settings.windowEpochs() / LEAST_PART;
-        this.log = DeltaLog.open(
-                folder.path(), Math.max(LEAST_FILE_BYTES, settings.logBytes() / FILES_PER_LOG), settings.watch());
+        this.written = settings.written();
+        this.limits = new LogLimits(settings);
+        this.log = DeltaLog.open(folder.path(), limits::fileBytes, settings.watch());
         this.replay = new LogReplay(base, manifest, log);
+        this.share = settings.memory().open();
         try {
+            replay.lacksOverflow(folder).ifPresent(at -> OverflowFile.write(folder.path(), overflows.apply(at)));
             this.timeline = replay.timeline(folder, settings);
         } catch (RuntimeException | Error e) {
+            share.close();
             log.close();
             throw e;
         }
         this.merger = new DeltaMerger(timeline, chunks, settings.watch());
-        this.checkpoints = new CheckpointScheduler(folder, log, timeline, chunks, settings, problems);
+        this.checkpoints = new CheckpointScheduler(folder, log, timeline, chunks, settings, limits, problems);
+        this.backpressure = new Backpressure(timeline, log, limits);
     }
 
     /** Receives problems of whatever writes deltas and chunks to disk. */
@@ -84,10 +97,24 @@ public final class EpochStore implements AutoCloseable {
      * STORAGE_FAILED if the log cannot be read or is damaged, see {@link #isDamage}.
      *
      * @param base the snapshot's epoch
+     * @param overflows fetches the overflow of the epoch at which the log begins, if it is neither empty nor on disk
      */
     public static EpochStore open(
-            Epoch base, Manifest manifest, GenerationFolder folder, EpochSettings settings, ProblemListener problems) {
-        return new EpochStore(base, manifest, folder, settings, problems);
+            Epoch base,
+            Manifest manifest,
+            GenerationFolder folder,
+            EpochSettings settings,
+            Function<Epoch, Overflow> overflows,
+            ProblemListener problems) {
+        EpochStore store = new EpochStore(base, manifest, folder, settings, overflows, problems);
+        store.share.onShrink(store::trimWindow);
+        return store;
+    }
+
+    /** Takes the lock, since an epoch must not leave the window while {@link #rewind} goes back to it. */
+    private synchronized void trimWindow() {
+        timeline.trim();
+        checkpoints.wake();
     }
 
     /** Whether {@link #open} failed because the delta log is damaged, so that a retry is useless. */
@@ -106,28 +133,6 @@ public final class EpochStore implements AutoCloseable {
         folder.keepOnly(List.of(), List.of());
     }
 
-    /**
-     * Returns the epoch whose overflow must come from elsewhere before {@link #open}; empty if there is no need. That is
-     * so at the snapshot's epoch and after {@link #restartAt}, if the overflow is not empty there. Fails as {@link #open}
-     * does.
-     *
-     * @param base the snapshot's epoch
-     */
-    public static Optional<Epoch> lacksOverflow(Epoch base, GenerationFolder folder, EpochSettings settings) {
-        if (OverflowFile.isIn(folder.path())) {
-            return Optional.empty();
-        }
-        try (DeltaLog log = DeltaLog.open(folder.path(), settings.logBytes(), settings.watch())) {
-            Optional<Epoch> beginning = log.tip().isEmpty() ? Optional.of(base) : log.beginning();
-            return beginning.filter(at -> !at.overflow().equals(Overflow.EMPTY.digest()));
-        }
-    }
-
-    /** Writes an overflow to disk that was copied from another replica. Fails with STORAGE_FAILED. */
-    public static void keepOverflow(GenerationFolder folder, Overflow overflow) {
-        OverflowFile.write(folder.path(), overflow);
-    }
-
     /** Starts the threads that merge deltas into chunks and write chunks to disk. */
     public void start() {
         merger.start();
@@ -139,10 +144,16 @@ public final class EpochStore implements AutoCloseable {
         return timeline;
     }
 
+    /** Waits until old deltas leave room for a new one, or the time is over. {@link #apply} itself does not wait. */
+    public void awaitRoom(Set<ChunkId> held, Duration timeout) {
+        limits.holding(bytesOf(held));
+        backpressure.awaitRoom(timeout);
+    }
+
     /**
      * Adds the epoch that a delta leads to, as the new head. Once this method returns, the delta survives a crash and
      * its epoch can be queried. A delta that is already known is accepted again, without effect. Fails, changing
-     * nothing, with REQUEST_INVALID, EPOCH_MISMATCH, STORAGE_FAILED, or NOT_SERVING once this store is closed.
+     * nothing, with REQUEST_INVALID, EPOCH_MISMATCH, BUSY, STORAGE_FAILED, or NOT_SERVING once this store is closed.
      *
      * @param held chunks assigned to this node; the delta must have their parts, and those of other chunks are not
      *     stored
@@ -163,6 +174,8 @@ public final class EpochStore implements AutoCloseable {
             throw mismatch("the delta does not lead on from this node's head", head.epoch());
         }
         KnownEpoch next = next(head, own);
+        limits.holding(bytesOf(needed));
+        requireRoom();
         write(own);
         timeline.append(next);
         lastAppendNanos = System.nanoTime();
@@ -171,10 +184,26 @@ public final class EpochStore implements AutoCloseable {
         return next.epoch();
     }
 
+    /** Tells the caller alone: a reported problem would fail a publication that is just slow. */
+    private void requireRoom() {
+        Optional<MorphogenException> refusal = backpressure.refusal();
+        if (refusal.isPresent()) {
+            // A failed merge pins its deltas, and no new one would trigger its retry.
+            merger.wake();
+            throw refusal.get();
+        }
+    }
+
+    private long bytesOf(Set<ChunkId> ids) {
+        return ids.stream()
+                .mapToLong(id -> manifest.table(id.table()).orElseThrow().geometry().bytes(id.index()))
+                .sum();
+    }
+
     /** Writes a delta to disk. While that fails, the node takes no blocks and reports why. */
     private void write(Delta delta) {
         try {
-            log.append(delta);
+            written.deltas().add(log.append(delta));
         } catch (MorphogenException e) {
             problems.report(BLOCKS, "blocks: " + e.explain());
             throw e;
@@ -208,8 +237,7 @@ public final class EpochStore implements AutoCloseable {
         if (log.lacksPiece(id, rowsEpoch.number())) {
             return false;
         }
-        return timeline.known(rowsEpoch.digest()).isPresent()
-                || log.chain().stream().anyMatch(entry -> entry.parentDigest().equals(rowsEpoch.digest()));
+        return timeline.known(rowsEpoch.digest()).isPresent() || log.leadsOnFrom(rowsEpoch);
     }
 
     /**
@@ -273,7 +301,7 @@ public final class EpochStore implements AutoCloseable {
      * @param rowsEpoch epoch of the rows
      */
     public LiveChunk addChunk(ChunkId id, SegmentGeometry segments, ChunkMemory memory, Epoch rowsEpoch) {
-        EpochTimeline.Pin pin = timeline.pin(rowsEpoch.digest()).orElseGet(() -> bringToHead(id, memory, rowsEpoch));
+        EpochTimeline.Pin pin = timeline.pin(rowsEpoch.digest()).orElseGet(() -> bringToWindow(id, memory, rowsEpoch));
         synchronized (this) {
             long lastIncomplete = log.lastEpochWithoutPiece(id);
             // Finds the newest epoch that the rows' epoch and the head have in common: a reorganisation may have undone
@@ -298,8 +326,12 @@ public final class EpochStore implements AutoCloseable {
         }
     }
 
-    /** Removes a chunk that is no longer assigned to this node, and releases its memory. */
+    /**
+     * Removes a chunk, and releases its memory. It may be loaded again from its file, so no deltas are deleted until
+     * the next call of {@link #localChunksLoaded}.
+     */
     public void removeChunk(LiveChunk chunk) {
+        checkpoints.localChunksLoaded(false);
         chunks.remove(chunk.id(), chunk);
         checkpoints.forget(chunk.id());
         chunk.release();
@@ -340,7 +372,7 @@ public final class EpochStore implements AutoCloseable {
             int behind = chunks.values().stream()
                     .mapToInt(chunk -> chunk.segmentsBehind(head.epoch()))
                     .sum();
-            return new EpochStats(timeline.span(), timeline.entryBytes(), log.bytes(), behind);
+            return new EpochStats(timeline.span(), timeline.heapBytes(), log.bytes(), behind);
         }
     }
 
@@ -375,6 +407,11 @@ public final class EpochStore implements AutoCloseable {
         return right;
     }
 
+    /** Whether no checkpoint is due, and the log is as short as the chunks' files allow. */
+    boolean isCheckpointed() {
+        return checkpoints.isDone();
+    }
+
     /** Returns the epoch of the snapshot from which the generation started. */
     public Epoch base() {
         return base;
@@ -391,6 +428,7 @@ public final class EpochStore implements AutoCloseable {
         }
         merger.close();
         checkpoints.close();
+        share.close();
         log.close();
     }
 
@@ -430,21 +468,16 @@ public final class EpochStore implements AutoCloseable {
     }
 
     /**
-     * Merges deltas from the log into rows that are older than all epochs in memory, until the rows are at the head.
-     * Returns the pin that keeps the head readable.
+     * Merges deltas from the log into rows that are older than all epochs in memory, until the rows are at the window's
+     * oldest epoch. Returns the pin that keeps it readable. The later deltas are merged from memory.
      */
-    private EpochTimeline.Pin bringToHead(ChunkId id, ChunkMemory memory, Epoch rowsEpoch) {
-        EpochTimeline.Pin head;
-        List<DeltaLogEntry> chain;
-        synchronized (this) {
-            head = timeline.pinHead();
-            chain = log.chain();
-        }
+    private EpochTimeline.Pin bringToWindow(ChunkId id, ChunkMemory memory, Epoch rowsEpoch) {
+        EpochTimeline.Pin oldest = timeline.pinOldest();
         try {
-            replay.merge(chain, id, memory, rowsEpoch);
-            return head;
+            replay.merge(id, memory, rowsEpoch, oldest.epoch().number());
+            return oldest;
         } catch (RuntimeException | Error e) {
-            head.close();
+            oldest.close();
             throw e;
         }
     }

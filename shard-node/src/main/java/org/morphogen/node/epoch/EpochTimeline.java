@@ -22,12 +22,15 @@ import org.slf4j.LoggerFactory;
 public final class EpochTimeline {
     private static final Logger LOG = LoggerFactory.getLogger(EpochTimeline.class);
 
+    /** Readers walk the epochs back to theirs, so even empty ones need a limit. */
+    private static final int MAX_PINNED_EPOCHS = 16_384;
+
     private final int windowEpochs;
-    private final long windowBytes;
+    private final DeltaMemory memory;
     /** The epochs in memory, oldest first; each is the parent of the next. Never empty. */
     private final Deque<KnownEpoch> chain = new ArrayDeque<>();
 
-    /** Number of the oldest epoch that may be in the window. An epoch that has left the window does not return. */
+    /** Number of the oldest epoch in the window. An epoch that has left the window does not return. */
     private long oldest;
 
     private final Map<KnownEpoch, Integer> pins = new HashMap<>();
@@ -58,7 +61,7 @@ public final class EpochTimeline {
     /** Creates the timeline with {@code root} as its only epoch. */
     public EpochTimeline(KnownEpoch root, EpochSettings settings) {
         this.windowEpochs = settings.windowEpochs();
-        this.windowBytes = settings.windowBytes();
+        this.memory = settings.memory();
         this.oldest = root.number();
         chain.add(root);
     }
@@ -75,19 +78,14 @@ public final class EpochTimeline {
 
     /** Returns the epochs that can be queried, newest first; at least the head. */
     public synchronized List<KnownEpoch> window() {
-        long bytes = 0;
-        int count = 0;
-        List<KnownEpoch> newestFirst = List.copyOf(chain).reversed();
-        while (count < Math.min(windowEpochs, newestFirst.size())
-                && newestFirst.get(count).number() >= oldest) {
-            count++;
-            // Counts the delta that leads to this epoch, since it is needed to go back from there to the epoch before.
-            bytes += newestFirst.get(count - 1).entryBytes();
-            if (bytes > windowBytes) {
+        List<KnownEpoch> window = new ArrayList<>();
+        for (KnownEpoch known : chain.reversed()) {
+            if (known.number() < oldest) {
                 break;
             }
+            window.add(known);
         }
-        return newestFirst.subList(0, count);
+        return window;
     }
 
     /** Returns the oldest and the newest epoch that can be queried. */
@@ -95,14 +93,21 @@ public final class EpochTimeline {
         return new EpochSpan(oldest().epoch(), head().epoch());
     }
 
-    /** Returns the size of the window's deltas in bytes. More deltas may be in memory while older epochs are pinned. */
-    synchronized long windowBytes() {
-        return window().stream().mapToLong(KnownEpoch::entryBytes).sum();
+    /** Returns the heap that all epochs up to the head take, pinned ones included. */
+    synchronized long heapBytes() {
+        return head().heapBytesSince(chain.getFirst()) + head().heapBytes();
     }
 
-    /** Returns the size of all deltas in memory in bytes. */
-    synchronized long entryBytes() {
-        return chain.stream().mapToLong(KnownEpoch::entryBytes).sum();
+    /** Whether pins keep more epochs beyond the window than they may, so that no more should be appended. */
+    synchronized boolean isFull() {
+        return isTooOld(chain.getFirst());
+    }
+
+    private boolean isTooOld(KnownEpoch pinned) {
+        KnownEpoch first = oldest();
+        long windowBytes = head().heapBytesSince(first) + head().heapBytes();
+        return first.heapBytesSince(pinned) > memory.pinnedBytes(windowBytes)
+                || first.number() - pinned.number() > MAX_PINNED_EPOCHS;
     }
 
     /**
@@ -121,8 +126,8 @@ public final class EpochTimeline {
     }
 
     /**
-     * Like {@link #pin(long, byte[])}, for hours. The pin ends by itself once epochs that have left the window take as
-     * much memory as those in the window may.
+     * Like {@link #pin(long, byte[])}, for hours. New blocks cannot wait that long, so the pin ends by itself once it
+     * keeps more than pins may.
      */
     public synchronized Pin keep(long number, byte[] mark) {
         Pin pin = pin(number, mark);
@@ -131,15 +136,16 @@ public final class EpochTimeline {
     }
 
     private void endKeeping() {
-        kept.removeIf(pin -> pin.closed.get());
-        if (!kept.isEmpty() && entryBytes() - windowBytes() > windowBytes) {
-            LOG.warn(
-                    "Blocks since epoch {} have changed more than 'windowMemory' allows, so it cannot be copied any"
-                            + " longer. If a backup fails, set that higher.",
-                    kept.getFirst().epoch().number());
-            kept.forEach(Pin::close);
-            kept.clear();
+        for (Pin pin : kept) {
+            if (!pin.closed.get() && isTooOld(pin.epoch().commonAncestor(head()))) {
+                LOG.warn(
+                        "Blocks since epoch {} have changed more than 'windowMemory' allows, so it cannot be copied any"
+                                + " longer. If a backup fails, raise the heap, and that setting if it is set.",
+                        pin.epoch().number());
+                pin.close();
+            }
         }
+        kept.removeIf(pin -> pin.closed.get());
     }
 
     /** Creates the exception EPOCH_OUTSIDE_WINDOW, which states the oldest and the newest epoch that can be queried. */
@@ -215,7 +221,22 @@ public final class EpochTimeline {
             throw new IllegalArgumentException("epoch " + next.epoch() + " does not follow the head");
         }
         chain.addLast(next);
-        oldest = oldest().number();
+        trim();
+    }
+
+    /** Shortens the window to its limits. */
+    synchronized void trim() {
+        long room = memory.windowBytes();
+        int count = 0;
+        for (KnownEpoch known : window()) {
+            // Counts the delta that leads to this epoch, since it is needed to go back from there to the epoch before.
+            room -= known.heapBytes();
+            count++;
+            if (room < 0 || count == windowEpochs) {
+                oldest = known.number();
+                break;
+            }
+        }
         forget();
         endKeeping();
     }
@@ -237,7 +258,7 @@ public final class EpochTimeline {
     }
 
     private void forget() {
-        long needed = oldest().number();
+        long needed = oldest;
         for (KnownEpoch pinned : pins.keySet()) {
             needed = Math.min(needed, pinned.commonAncestor(head()).number());
         }

@@ -5,9 +5,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.morphogen.epoch.Delta;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.epoch.DeltaPiece;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
+import org.morphogen.epoch.OverflowChange;
 import org.morphogen.snapshot.ChunkId;
 
 /**
@@ -17,19 +19,32 @@ import org.morphogen.snapshot.ChunkId;
  * for the parent, which {@link EpochTimeline} removes when no reader needs older epochs; thread-safe.
  */
 public final class KnownEpoch {
+    /** Heap for an epoch's objects and hashes, rounded up. */
+    private static final int EPOCH_BYTES = 512;
+
+    /** Heap for the objects around a piece or an entry of the overflow, its table's name among them, rounded up. */
+    private static final int ITEM_BYTES = 192;
+
     private final Epoch epoch;
     private final Map<ChunkId, DeltaPiece> pieces;
     private final Overflow overflow;
-    private final long entryBytes;
+    private final long heapBytes;
+    /** The sum of {@link #heapBytes} over all ancestors. */
+    private final long heapBytesBefore;
+
     private volatile @Nullable KnownEpoch parent;
 
-    private KnownEpoch(Epoch epoch, Map<ChunkId, DeltaPiece> pieces, Overflow overflow, @Nullable KnownEpoch parent) {
+    private KnownEpoch(
+            Epoch epoch,
+            Map<ChunkId, DeltaPiece> pieces,
+            Overflow overflow,
+            long heapBytes,
+            @Nullable KnownEpoch parent) {
         this.epoch = epoch;
         this.pieces = pieces;
         this.overflow = overflow;
-        this.entryBytes = pieces.values().stream()
-                .mapToLong(piece -> piece.entries().length)
-                .sum();
+        this.heapBytes = heapBytes;
+        this.heapBytesBefore = parent == null ? 0 : parent.heapBytesBefore + parent.heapBytes;
         this.parent = parent;
     }
 
@@ -39,7 +54,7 @@ public final class KnownEpoch {
      * @param overflow the keys without a row at this epoch
      */
     public static KnownEpoch root(Epoch epoch, Overflow overflow) {
-        return new KnownEpoch(epoch, Map.of(), overflow, null);
+        return new KnownEpoch(epoch, Map.of(), overflow, 0, null);
     }
 
     /**
@@ -55,7 +70,21 @@ public final class KnownEpoch {
         if (!after.digest().equals(delta.header().overflow())) {
             throw new IllegalArgumentException("overflow: does not have the digest that the header states");
         }
-        return new KnownEpoch(delta.header().epoch(), delta.pieces(), after, this);
+        return new KnownEpoch(delta.header().epoch(), delta.pieces(), after, heapBytesOf(delta, after), this);
+    }
+
+    private static long heapBytesOf(Delta delta, Overflow after) {
+        long bytes = EPOCH_BYTES;
+        for (DeltaPiece piece : delta.pieces().values()) {
+            bytes += ITEM_BYTES + piece.entries().length + (long) Long.BYTES * piece.count();
+        }
+        if (!delta.overflow().equals(OverflowChange.NONE)) {
+            // A changed overflow is a new list, which shares the entries that stay.
+            bytes += (long) Long.BYTES * after.entries().size()
+                    + (long) ITEM_BYTES * delta.overflow().entering().size()
+                    + DeltaCodec.write(delta.overflow()).getEntering().size();
+        }
+        return bytes;
     }
 
     /** Returns the epoch's number, digest and block. */
@@ -72,8 +101,14 @@ public final class KnownEpoch {
         return epoch.number();
     }
 
-    long entryBytes() {
-        return entryBytes;
+    /** Returns the heap that this epoch and its delta take. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns the heap that the epochs from an ancestor up to this one's parent take. */
+    long heapBytesSince(KnownEpoch ancestor) {
+        return heapBytesBefore - ancestor.heapBytesBefore;
     }
 
     Optional<KnownEpoch> parent() {

@@ -94,6 +94,10 @@ public final class LiveChunk {
             to.close();
             return;
         }
+        if (!pins.isEmpty() && pins.getLast().epoch() == to.epoch()) {
+            // Retries of a failing merge must not collect pins.
+            pins.removeLast().close();
+        }
         pins.addLast(to);
         try (ChunkLease lease = held.get()) {
             if (lease.rows().isLost()) {

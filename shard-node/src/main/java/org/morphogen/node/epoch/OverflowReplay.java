@@ -3,9 +3,9 @@ package org.morphogen.node.epoch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import org.morphogen.epoch.Delta;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
+import org.morphogen.epoch.OverflowChange;
 
 /**
  * Finds the overflow of an epoch after a restart. It is known where it is empty, and where the list on disk has the
@@ -33,9 +33,9 @@ record OverflowReplay(List<Epoch> epochs, Optional<Overflow> onDisk) {
      * Returns the overflow of an epoch.
      *
      * @param index at least {@link #firstKnown}
-     * @param deltas returns the delta that leads from the epoch with that index to the next
+     * @param changes returns the change that leads from the epoch with that index to the next
      */
-    Overflow at(int index, IntFunction<Delta> deltas) {
+    Overflow at(int index, IntFunction<OverflowChange> changes) {
         int from = index;
         while (known(from).isEmpty()) {
             from--;
@@ -43,7 +43,7 @@ record OverflowReplay(List<Epoch> epochs, Optional<Overflow> onDisk) {
         Overflow overflow = known(from).orElseThrow();
         for (int step = from; step < index; step++) {
             if (!isOf(overflow, step + 1)) {
-                overflow = deltas.apply(step).overflow().applyTo(overflow);
+                overflow = changes.apply(step).applyTo(overflow);
             }
         }
         return overflow;

@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.failure.FailureReason;
@@ -111,13 +112,11 @@ final class GenerationLoader implements AutoCloseable {
             Manifest manifest = held.manifest().orElseThrow();
             try {
                 Epoch base = held.assignment().base();
-                EpochStore.lacksOverflow(base, folder, settings.epochs())
-                        .ifPresent(at -> EpochStore.keepOverflow(
-                                folder,
-                                manifest.overflow().equals(Optional.of(at.overflow()))
-                                        ? SmallFileDownloader.overflow(sources, at.overflow(), LONGEST_PULL)
-                                        : copyOverflow(at)));
-                held.setStore(EpochStore.open(base, manifest, folder, settings.epochs(), this::updateProblem));
+                Function<Epoch, Overflow> overflows = at -> manifest.overflow().equals(Optional.of(at.overflow()))
+                        ? SmallFileDownloader.overflow(sources, at.overflow(), LONGEST_PULL)
+                        : copyOverflow(at);
+                held.setStore(
+                        EpochStore.open(base, manifest, folder, settings.epochs(), overflows, this::updateProblem));
             } catch (MorphogenException e) {
                 if (EpochStore.isDamage(e)) {
                     held.markLogDamaged();

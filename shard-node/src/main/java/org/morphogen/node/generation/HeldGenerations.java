@@ -22,6 +22,7 @@ import org.morphogen.node.disk.GenerationFolder;
 import org.morphogen.node.epoch.EpochStats;
 import org.morphogen.node.epoch.EpochStore;
 import org.morphogen.node.epoch.LiveChunk;
+import org.morphogen.node.epoch.WrittenBytes;
 import org.morphogen.node.handover.DonorReplicas;
 import org.morphogen.node.pull.ChunkCopy;
 import org.morphogen.node.pull.SmallFileDownloader;
@@ -322,6 +323,11 @@ public final class HeldGenerations implements AutoCloseable {
     /** Returns how many chunks were found damaged, in memory or on disk. */
     public long damagedChunks() {
         return settings.damagedChunks().sum();
+    }
+
+    /** Returns the counters of what this node writes to follow the chain. */
+    public WrittenBytes written() {
+        return settings.epochs().written();
     }
 
     void countDamage() {

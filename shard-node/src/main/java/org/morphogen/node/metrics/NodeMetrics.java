@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -57,6 +58,15 @@ public final class NodeMetrics {
         gauge("morphogen.chunk.memory.limit", "Bytes that chunks may take.", Tags.empty(), budget::limitBytes);
         FunctionCounter.builder("morphogen.chunks.damaged", generations, HeldGenerations::damagedChunks)
                 .description("Chunks that were found damaged, in memory or on disk.")
+                .register(registry);
+        FunctionCounter.builder("morphogen.delta.written.bytes", generations.written().deltas(), LongAdder::doubleValue)
+                .description("Bytes of deltas that were appended to the delta log.")
+                .register(registry);
+        FunctionCounter.builder(
+                        "morphogen.checkpoint.written.bytes",
+                        generations.written().checkpoints(),
+                        LongAdder::doubleValue)
+                .description("Bytes of rows that were written to checkpoints.")
                 .register(registry);
         carousel(carousel);
         epochs(generations);

@@ -50,7 +50,7 @@ class DeltaLogTest {
         Epochs epochs = new Epochs(2);
         Epoch at = epochs.root().epoch();
         Path oldest = folder.resolve("deltas-0000000001.log");
-        try (DeltaLog log = DeltaLog.open(folder, 1, CrashPointListener.NONE)) {
+        try (DeltaLog log = DeltaLog.open(folder, () -> 1, CrashPointListener.NONE)) {
             for (int block = 0; block < 4; block++) {
                 Delta delta = epochs.delta(at, List.of());
                 log.append(delta);
@@ -78,8 +78,24 @@ class DeltaLogTest {
         }
     }
 
+    @Test
+    void emptyDeltasAreDeletedToo() {
+        Epochs epochs = new Epochs(3);
+        Epoch at = epochs.root().epoch();
+        try (DeltaLog log = open()) {
+            for (int block = 0; block < 260; block++) {
+                Delta delta = epochs.delta(at, List.of());
+                log.append(delta);
+                at = delta.header().epoch();
+            }
+            log.forgetBefore(at.number());
+            assertThat(log.chain()).hasSize(4);
+        }
+        assertThat(folder.toFile().list()).containsExactly("deltas-0000000002.log");
+    }
+
     private DeltaLog open() {
-        return DeltaLog.open(folder, 64 << 20, CrashPointListener.NONE);
+        return DeltaLog.open(folder, () -> 64 << 20, CrashPointListener.NONE);
     }
 
     private static DeltaPiece largePiece() {

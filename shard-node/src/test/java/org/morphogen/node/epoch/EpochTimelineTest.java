@@ -50,7 +50,7 @@ class EpochTimelineTest {
     @Test
     void whatIsKeptForHoursTakesNoMoreThanTheWindowMay() {
         Epochs epochs = new Epochs(1);
-        long deltaBytes = changes().entries().length;
+        long deltaBytes = epochs.next(epochs.root(), List.of(changes())).heapBytes();
         EpochTimeline timeline =
                 new EpochTimeline(epochs.root(), new EpochSettings(3, 10 * deltaBytes, 1, CrashPointListener.NONE));
         KnownEpoch kept = timeline.head();
@@ -91,7 +91,7 @@ class EpochTimelineTest {
             random = new SplittableRandom(seed);
             epochs = new Epochs(seed);
             windowEpochs = 1 + random.nextInt(8);
-            windowBytes = random.nextLong(1, 400);
+            windowBytes = random.nextLong(1, 8000);
             chain.add(epochs.root());
             timeline = new EpochTimeline(
                     chain.getLast(), new EpochSettings(windowEpochs, windowBytes, 1, CrashPointListener.NONE));
@@ -158,9 +158,7 @@ class EpochTimelineTest {
                     break;
                 }
                 window.add(epoch);
-                bytes += pieces.getOrDefault(epoch, List.of()).stream()
-                        .mapToLong(piece -> piece.entries().length)
-                        .sum();
+                bytes += epoch.heapBytes();
             }
             return window;
         }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.epoch.Overflow;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.node.disk.ChunkReader;
 import org.morphogen.node.disk.GenerationFolder;
@@ -235,8 +236,8 @@ class HeldChunksTest {
         empty.create();
         EpochSettings settings = new EpochSettings(WINDOW, 64 << 20, LOG_BYTES, CrashPointListener.NONE);
         CountDownLatch shortened = new CountDownLatch(1);
-        try (EpochStore store =
-                EpochStore.open(snapshot.base(), snapshot.manifest(), empty, settings, (what, problem) -> {
+        try (EpochStore store = EpochStore.open(
+                snapshot.base(), snapshot.manifest(), empty, settings, _ -> Overflow.EMPTY, (what, problem) -> {
                     if (what.equals("checkpoint")) {
                         shortened.countDown();
                     }
@@ -254,8 +255,8 @@ class HeldChunksTest {
             }
         }
         assertThat(empty.path().resolve("deltas-0000000001.log")).doesNotExist();
-        try (EpochStore store =
-                EpochStore.open(snapshot.base(), snapshot.manifest(), empty, settings, (what, problem) -> {})) {
+        try (EpochStore store = EpochStore.open(
+                snapshot.base(), snapshot.manifest(), empty, settings, _ -> Overflow.EMPTY, (what, problem) -> {})) {
             assertThat(store.epochs().window()).hasSize(WINDOW);
         }
     }

@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.morphogen.epoch.Delta;
-import org.morphogen.epoch.DeltaHeader;
 import org.morphogen.epoch.Epoch;
 import org.morphogen.epoch.Overflow;
 import org.morphogen.epoch.OverflowChange;
@@ -30,12 +28,12 @@ class OverflowReplayTest {
 
         assertThat(replay.firstKnown()).isZero();
         for (int index = 0; index < lists.size(); index++) {
-            assertThat(replay.at(index, step -> delta(lists, step)))
+            assertThat(replay.at(index, step -> change(lists, step)))
                     .as("epoch %d", index)
                     .isEqualTo(lists.get(index));
         }
         deltasRead.clear();
-        replay.at(5, step -> delta(lists, step));
+        replay.at(5, step -> change(lists, step));
         assertThat(deltasRead).as("deltas that change the list").containsExactly(2, 4);
     }
 
@@ -45,7 +43,7 @@ class OverflowReplayTest {
         OverflowReplay replay = new OverflowReplay(epochs(lists), Optional.of(ONE));
 
         assertThat(replay.firstKnown()).isEqualTo(1);
-        assertThat(replay.at(3, step -> delta(lists, step))).isEqualTo(TWO);
+        assertThat(replay.at(3, step -> change(lists, step))).isEqualTo(TWO);
         assertThat(deltasRead).containsExactly(2);
     }
 
@@ -57,13 +55,9 @@ class OverflowReplayTest {
         }
     }
 
-    private Delta delta(List<Overflow> lists, int step) {
+    private OverflowChange change(List<Overflow> lists, int step) {
         deltasRead.add(step);
-        Epoch parent = epochs(lists).get(step);
-        Overflow after = lists.get(step + 1);
-        DeltaHeader header =
-                new DeltaHeader(parent.digest(), step + 1, parent.block(), Bytes32.ZERO, after.digest(), List.of());
-        return Delta.of(header, OverflowChange.between(lists.get(step), after), List.of());
+        return OverflowChange.between(lists.get(step), lists.get(step + 1));
     }
 
     private static List<Epoch> epochs(List<Overflow> lists) {

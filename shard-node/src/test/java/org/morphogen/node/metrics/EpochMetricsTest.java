@@ -3,6 +3,7 @@ package org.morphogen.node.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.CodedOutputStream;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.epoch.Delta;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.control.NodeStateTracker;
 import org.morphogen.node.engine.ScalarEngine;
@@ -54,9 +56,14 @@ class EpochMetricsTest {
             node.awaitComplete(1);
             Chain chain = new Chain(snapshot, new SplittableRandom(SEED));
             long bytes = 0;
+            long logged = 0;
             for (int block = 0; block < 3; block++) {
                 Delta delta = chain.next(9);
-                bytes += delta.entryBytes();
+                bytes += 512 + delta.entryBytes();
+                bytes += delta.pieces().values().stream()
+                        .mapToLong(piece -> 192 + 8L * piece.count())
+                        .sum();
+                logged += 8 + CodedOutputStream.computeMessageSize(1, DeltaCodec.write(delta));
                 node.generations()
                         .find(1)
                         .flatMap(held -> held.store())
@@ -70,6 +77,8 @@ class EpochMetricsTest {
                             "morphogen_epoch_head_block "
                                     + (double) chain.head().block().number() + "\n",
                             "morphogen_epoch_oldest 7.0\n",
+                            "morphogen_delta_written_bytes_total " + (double) logged + "\n",
+                            "morphogen_checkpoint_written_bytes_total 0.0\n",
                             "morphogen_delta_memory_bytes " + (double) bytes + "\n")
                     .doesNotContain("morphogen_delta_log_bytes 0.0\n");
         }

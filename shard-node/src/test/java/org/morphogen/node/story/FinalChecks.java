@@ -54,7 +54,7 @@ final class FinalChecks {
         boolean complete = node.chunks().size() == node.assigned().size();
         long needed = story.loggedSince(story.model().window().getFirst().number());
         require(
-                !complete || logBytes() <= needed + Math.max(settings.logBytes(), LOG_SLACK),
+                !complete || logBytes() <= needed + Math.max(settings.logBytes().orElseThrow(), LOG_SLACK),
                 "the log has " + logBytes() + " bytes, " + needed + " of which are needed");
     }
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import org.morphogen.epoch.Epoch;
+import org.morphogen.epoch.Overflow;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.node.carousel.Carousel;
 import org.morphogen.node.carousel.TimedCarousel;
@@ -66,7 +67,8 @@ final class SimulatedNode {
         this.folder = new GenerationFolder(path);
         this.assigned = new TreeSet<>(assigned);
         folder.keepOnly(assigned, List.of());
-        store = EpochStore.open(snapshot.base(), snapshot.manifest(), folder, settings, (what, problem) -> {});
+        store = EpochStore.open(
+                snapshot.base(), snapshot.manifest(), folder, settings, _ -> Overflow.EMPTY, (what, problem) -> {});
         store.start();
         carousel = TimedCarousel.open(workers, new PointedEngine(), schedule::nanoTime);
     }

@@ -1,0 +1,45 @@
+package org.morphogen.node.epoch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class DeltaMemoryTest {
+    @Test
+    void followsFromTheHeapUnlessItIsSet() {
+        assertThat(DeltaMemory.ofHeap(1L << 30).windowBytes()).isEqualTo(320L << 20);
+        assertThat(DeltaMemory.ofHeap(11L << 30).windowBytes()).isEqualTo(2L << 30);
+        DeltaMemory set = DeltaMemory.perGeneration(1000);
+        try (DeltaMemory.Share _ = set.open();
+                DeltaMemory.Share _ = set.open()) {
+            assertThat(set.windowBytes()).isEqualTo(1000);
+        }
+    }
+
+    @Test
+    void aWindowMakesRoomForOtherGenerationsAndDoesNotReachBackAfterwards() {
+        DeltaMemory memory = DeltaMemory.ofHeap(1 << 20);
+        Epochs epochs = new Epochs(1);
+        EpochTimeline timeline = new EpochTimeline(
+                epochs.root(),
+                new EpochSettings(1000, memory, OptionalLong.empty(), new WrittenBytes(), CrashPointListener.NONE));
+        memory.open().onShrink(timeline::trim);
+        for (int block = 0; block < 1000; block++) {
+            timeline.append(epochs.next(timeline.head(), List.of()));
+        }
+        assertThat(timeline.heapBytes()).isBetween(320L << 10, 321L << 10);
+        try (DeltaMemory.Share _ = memory.open();
+                DeltaMemory.Share _ = memory.open();
+                EpochTimeline.Pin _ = timeline.pinOldest()) {
+            assertThat(timeline.heapBytes()).isBetween(160L << 10, 161L << 10);
+            for (int block = 0; block < 1000 && !timeline.isFull(); block++) {
+                timeline.append(epochs.next(timeline.head(), List.of()));
+            }
+            assertThat(timeline.heapBytes()).isBetween(192L << 10, 193L << 10);
+        }
+        assertThat(memory.windowBytes()).isEqualTo(320L << 10);
+        assertThat(timeline.window()).hasSize(321);
+    }
+}
