@@ -10,22 +10,26 @@ import org.morphogen.protocol.v1.QueryRequest;
 import org.morphogen.server.fairness.FairShares;
 import org.morphogen.server.fairness.Peer;
 import org.morphogen.server.fairness.RateLimit;
+import org.morphogen.server.fairness.RecentDemand;
 import org.morphogen.server.grpc.RefusalCounters;
 import org.morphogen.server.grpc.RefusalCounters.Refusal;
 import org.morphogen.server.lifecycle.MonotonicClock;
 
 /**
- * Limits how many queries this node holds at once, waiting ones included. When it is full, the newest query of the caller with
- * the most is evicted. Thread-safe.
+ * Limits how many queries this node holds at once, waiting ones included. When it is full, callers that have
+ * recently asked for little have priority, and the newest query of the caller with the most is evicted. Thread-safe.
  */
 final class QueryAdmission {
     /** What a key takes of the heap beside its sum, and with the widest row. */
     private static final int KEY_BYTES = 512;
 
     private static final int MAX_BYTES_OF_A_KEY = KEY_BYTES + 4096;
+    /** Each query counts as this many keys more, a refused one too, so a caller that keeps trying is not light. */
+    private static final int KEYS_OF_AN_ATTEMPT = 16;
 
     private final FairShares queries;
     private final FairShares keys;
+    private final RecentDemand demand;
     private final Optional<RateLimit> ceiling;
     private final LongSupplier retryAfterMillis;
 
@@ -37,6 +41,7 @@ final class QueryAdmission {
     QueryAdmission(QueryLimits limits, MonotonicClock clock, LongSupplier retryAfterMillis) {
         this.queries = new FairShares(limits.maxQueriesInFlight(), FairShares.Victim.NEWEST);
         this.keys = new FairShares(limits.maxKeysInFlight(), FairShares.Victim.NEWEST);
+        this.demand = new RecentDemand(clock);
         this.ceiling = limits.callerScanRate().map(rate -> new RateLimit((double) rate.bytes(), clock));
         this.retryAfterMillis = retryAfterMillis;
     }
@@ -57,6 +62,7 @@ final class QueryAdmission {
             place.close();
             throw busy();
         }
+        place.asked.charge(work);
         return place;
     }
 
@@ -81,14 +87,17 @@ final class QueryAdmission {
     /** What an admitted query holds, until it is answered or dropped. */
     final class Place implements AutoCloseable {
         private final Peer from;
+        private final RecentDemand.Request asked;
         private final FairShares.Share query;
         private final FairShares.Share itsKeys;
 
         private Place(Peer from) {
             this.from = from;
+            this.asked = demand.open(from);
+            asked.charge(KEYS_OF_AN_ATTEMPT);
             // The carousel finds out by itself, when it asks whether the query is cancelled.
-            this.query = queries.newShare(from, () -> {});
-            this.itsKeys = keys.newShare(from, () -> {});
+            this.query = queries.newShare(from, asked.rank(), () -> {});
+            this.itsKeys = keys.newShare(from, asked.rank(), () -> {});
         }
 
         /** Counts the query as it was checked: with more keys, if those in its lanes take more memory. Fails with BUSY. */
@@ -112,6 +121,7 @@ final class QueryAdmission {
         public void close() {
             query.close();
             itsKeys.close();
+            asked.close();
         }
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -18,7 +19,10 @@ import org.morphogen.server.lifecycle.MonotonicClock;
  * A limited resource that a server's clients hold, such as connections or places in a queue. Anybody may take what is free.
  * When too little is, the largest holder is evicted, as long as it holds more than the newcomer then would: first among callers,
  * then among the newcomer's own addresses and connections (see {@link Peer}). Processes of this party are never evicted, and may
- * evict anybody. Thread-safe.
+ * evict anybody.
+ *
+ * <p>By that rule alone, many small holders would keep every large request out. So a share with a rank may get
+ * {@linkplain Priorities priority}: it then evicts holders of any size, and no client evicts it. Thread-safe.
  */
 public final class FairShares {
     /** Among equal holders nobody is the largest, so a full pool would stay with those who came first. */
@@ -29,6 +33,7 @@ public final class FairShares {
     private final Executor evictions;
     private final MonotonicClock clock;
     private final Holder all;
+    private final Priorities<Share> priorities;
     private long holders;
     private long taken;
     /** Counts the shares that were taken, and so tells which was used last without a clock. */
@@ -53,6 +58,7 @@ public final class FairShares {
         this.evictions = evictions;
         this.clock = clock;
         this.all = new Holder(null, "");
+        this.priorities = new Priorities<>(limit);
     }
 
     /**
@@ -66,9 +72,18 @@ public final class FairShares {
     }
 
     /** Returns a share that holds nothing yet. */
-    public synchronized Share newShare(Peer peer, Runnable onEviction) {
+    public Share newShare(Peer peer, Runnable onEviction) {
+        return newShare(peer, Optional.empty(), onEviction);
+    }
+
+    /** Returns a share that holds nothing yet, and that has priority while its rank is among the lightest. */
+    public Share newShare(Peer peer, RecentDemand.Rank rank, Runnable onEviction) {
+        return newShare(peer, Optional.of(rank), onEviction);
+    }
+
+    private synchronized Share newShare(Peer peer, Optional<RecentDemand.Rank> rank, Runnable onEviction) {
         sequence = sequence + 1;
-        return new Share(peer, onEviction, sequence);
+        return new Share(peer, rank, onEviction, sequence);
     }
 
     /** Returns how much all clients hold together. */
@@ -83,10 +98,12 @@ public final class FairShares {
     private boolean makeRoom(Share wanting, long more) {
         while (more <= limit && taken + more > limit) {
             Holder largest = largerThan(wanting, more);
-            if (largest == null) {
+            Share evicted = largest != null
+                    ? largest.victim()
+                    : priorities.last().filter(_ -> wanting.isMember).orElse(null);
+            if (evicted == null) {
                 return false;
             }
-            Share evicted = largest.victim();
             evicted.evicted = true;
             evicted.close();
             evictions.execute(evicted.onEviction);
@@ -96,7 +113,7 @@ public final class FairShares {
 
     /** Returns the holder that has to give way, if there is one. */
     private @Nullable Holder largerThan(Share wanting, long more) {
-        if (wanting.isMember) {
+        if (wanting.isMember || wanting.hasPriority) {
             return all.bySize.isEmpty() ? null : all;
         }
         Holder level = all;
@@ -125,15 +142,20 @@ public final class FairShares {
     public final class Share implements AutoCloseable {
         private final Peer peer;
         private final boolean isMember;
+        private final Optional<RecentDemand.Rank> rank;
+        private final long number;
         private final Runnable onEviction;
         private volatile long lastUse;
         private volatile boolean evicted;
         private boolean closed;
+        private boolean hasPriority;
         private long amount;
 
-        private Share(Peer peer, Runnable onEviction, long number) {
+        private Share(Peer peer, Optional<RecentDemand.Rank> rank, Runnable onEviction, long number) {
             this.peer = peer;
             this.isMember = peer.isCertified();
+            this.rank = isMember ? Optional.empty() : rank;
+            this.number = number;
             this.onEviction = onEviction;
             this.lastUse = number;
         }
@@ -141,7 +163,12 @@ public final class FairShares {
         /** Changes the amount. Returns false, and leaves it as it is, if there is no room or the share has ended. */
         public boolean resize(long newAmount) {
             synchronized (FairShares.this) {
-                if (closed || (newAmount > amount && !makeRoom(this, newAmount - amount))) {
+                if (closed) {
+                    return false;
+                }
+                seekPriority(newAmount);
+                if (newAmount > amount && !makeRoom(this, newAmount - amount)) {
+                    seekPriority(amount);
                     return false;
                 }
                 hold(newAmount);
@@ -149,11 +176,30 @@ public final class FairShares {
             }
         }
 
+        private void seekPriority(long wanted) {
+            if (rank.isPresent()) {
+                priorities.revoke(this);
+                Optional<List<Share>> displaced = priorities.grant(this, peer, rank.get(), wanted);
+                displaced.ifPresent(shares -> shares.forEach(share -> share.setPriority(false)));
+                setPriority(displaced.isPresent());
+            }
+        }
+
+        /** Moves the share out of the holders, among which victims are chosen, or back. */
+        private void setPriority(boolean has) {
+            if (has != hasPriority) {
+                long held = amount;
+                hold(0);
+                hasPriority = has;
+                hold(held);
+            }
+        }
+
         private void hold(long newAmount) {
             long more = newAmount - amount;
             amount = newAmount;
             taken += more;
-            if (isMember || more == 0) {
+            if (isMember || hasPriority || more == 0) {
                 return;
             }
             Holder holder = all;
@@ -182,6 +228,7 @@ public final class FairShares {
         public void close() {
             synchronized (FairShares.this) {
                 closed = true;
+                priorities.revoke(this);
                 hold(0);
             }
         }
@@ -191,7 +238,9 @@ public final class FairShares {
     private final class Holder {
         private final @Nullable Holder parent;
         private final Object key;
-        private final long number = holders++;
+        /** Orders equal holders: the oldest has had its turn, and the newest loses the least work. */
+        private final long number = victim == Victim.IDLEST ? holders++ : holders--;
+
         private final long sinceNanos = clock.nanos();
         private final Map<Object, Holder> children = new HashMap<>();
         private final NavigableSet<Holder> bySize =
@@ -228,7 +277,7 @@ public final class FairShares {
             }
             return switch (victim) {
                 case IDLEST -> Collections.min(shares, Comparator.comparingLong(share -> share.lastUse));
-                case NEWEST -> shares.getLast();
+                case NEWEST -> Collections.max(shares, Comparator.comparingLong(share -> share.number));
             };
         }
     }

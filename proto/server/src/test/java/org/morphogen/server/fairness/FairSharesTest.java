@@ -2,6 +2,7 @@ package org.morphogen.server.fairness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.fixture.Seeds;
 import org.morphogen.server.fairness.FairShares.Share;
 import org.morphogen.server.fairness.FairShares.Victim;
@@ -138,6 +141,60 @@ final class FairSharesTest {
         all.forEach(Share::close);
 
         assertThat(shares.taken()).as("seed %d", seed).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {21, 700, 3000})
+    void aLightCallersLargeShareGetsInAndStaysBesideManySmallOnes(int callers) {
+        FairShares keys = new FairShares(16_384, Victim.NEWEST, Runnable::run, () -> nanos);
+        Runnable refill = () -> IntStream.range(0, 6000).forEach(i -> ranked(keys, i % callers, 1000, 24));
+        refill.run();
+
+        List<Share> wave = IntStream.of(792, 48, 792, 792)
+                .mapToObj(amount -> ranked(keys, callers, 999, amount).orElseThrow())
+                .toList();
+        refill.run();
+
+        assertThat(wave).noneMatch(Share::isEvicted);
+        assertThat(keys.taken()).isBetween(16_384L - 23, 16_384L);
+    }
+
+    @Test
+    void largeSharesFromEverNewAddressesLeaveAHeavyCallerItsSmallOne() {
+        IntStream.range(1, 100).forEach(caller -> ranked(shares, caller, 0, LIMIT / 8));
+        Share small = ranked(shares, 0, 1_000_000, 4).orElseThrow();
+        IntStream.range(100, 200).forEach(caller -> ranked(shares, caller, 0, LIMIT / 8));
+
+        assertThat(small.isEvicted()).isFalse();
+    }
+
+    @Test
+    void oneCallerHasPriorityForAQuarterAndGivesWayToMembers() {
+        IntStream.range(1, 2 * LIMIT).forEach(caller -> ranked(shares, caller, 1000, 1));
+        ranked(shares, 0, 0, LIMIT / 4).orElseThrow().close();
+
+        assertThat(ranked(shares, 0, 0, LIMIT / 4)).isPresent();
+        assertThat(ranked(shares, 0, 0, 1)).isEmpty();
+        assertThat(takeAll(Peer.of(InetAddress.ofLiteral("192.0.2.2"), () -> true)))
+                .hasSize(LIMIT);
+    }
+
+    @Test
+    void aShareKeepsItsPriorityWhenItGrows() {
+        IntStream.range(1, 2 * LIMIT).forEach(caller -> ranked(shares, caller, 1000, 1));
+        Share light = ranked(shares, 0, 0, 3).orElseThrow();
+
+        assertThat(light.resize(LIMIT / 4)).isTrue();
+        assertThat(light.resize(LIMIT / 2)).isFalse();
+        IntStream.range(1, 2 * LIMIT).forEach(caller -> ranked(shares, caller, 1000, 1));
+        assertThat(light.isEvicted()).isFalse();
+        assertThat(shares.taken()).isEqualTo(LIMIT);
+    }
+
+    private static Optional<Share> ranked(FairShares pool, int caller, long demand, long amount) {
+        Peer peer = Peer.of(InetAddresses.fromInteger(caller));
+        Share share = pool.newShare(peer, new RecentDemand.Rank(demand, caller), () -> {});
+        return share.resize(amount) ? Optional.of(share) : Optional.empty();
     }
 
     private static long held(List<Share> taken) {
