@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +52,9 @@ public final class CrowdBench implements AutoCloseable {
     private final WalletBench parties;
     private final Target target;
     private final Script script;
+    /** The largest wave that wallets send, which the half hour lacks. */
+    private final Script.Wave portfolio;
+
     private final Optional<Failover> failover;
     /** One more half hour joins it after each trial, so that the baseline is as warm as the trials. */
     private final Tally lone = new Tally();
@@ -67,6 +72,7 @@ public final class CrowdBench implements AutoCloseable {
         try {
             LocalCluster cluster = parties.chain().cluster();
             script = record();
+            portfolio = recordPortfolio();
             failover = withFailover ? Optional.of(Failover.measure(cluster)) : Optional.empty();
             cluster.party(1).processes().forEach(ChildProcess::kill);
             target = new Target(
@@ -106,6 +112,17 @@ public final class CrowdBench implements AutoCloseable {
         Script recorded = recorder.script();
         recorder.beginAt(Script.LENGTH);
         return recorded;
+    }
+
+    private Script.Wave recordPortfolio() throws IOException, InterruptedException {
+        parties.largePortfolio(GatewayBuild.of(ClusterPlan.ownLauncher()), new Costs((_, _) -> {}))
+                .problem()
+                .ifPresent(why -> {
+                    throw new IllegalStateException("the recorded portfolio has failed: " + why);
+                });
+        List<Script.Wave> waves = recorder.script().actions().getLast().waves();
+        recorder.beginAt(Script.LENGTH);
+        return Collections.max(waves, Comparator.comparingLong(Script.Wave::keys));
     }
 
     private void playAlone(Tally tally) throws InterruptedException {
@@ -149,7 +166,7 @@ public final class CrowdBench implements AutoCloseable {
     }
 
     public BesideGreedy besideGreedy() throws InterruptedException {
-        return BesideGreedy.measure(target, script);
+        return BesideGreedy.measure(target, script, portfolio);
     }
 
     public Newcomers newcomers() throws IOException {

@@ -88,6 +88,13 @@ final class CrowdResults {
                 one(found.burstBusy() / found.burstIdle()),
                 Optional.empty(),
                 format("%.0f ms; idle %.0f ms", found.burstBusy(), found.burstIdle())));
+        Spread small = found.portfolioBusy();
+        double alone = found.portfolioIdle().median();
+        rows.add(Result.ratio(
+                "  a portfolio at a queue full of small queries",
+                new Spread(small.least() / alone, small.median() / alone, small.most() / alone),
+                Optional.empty(),
+                format("%.0f ms; idle %.0f ms", small.median(), alone)));
         rows.add(new Result(
                 "  refusals and failures of those wallets",
                 one(found.troubles().refusals() + found.troubles().failures()),

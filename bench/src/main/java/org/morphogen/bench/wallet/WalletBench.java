@@ -21,6 +21,7 @@ public final class WalletBench implements AutoCloseable {
 
     private static final int BLOCKS_A_MINUTE = 5;
     private static final Holdings OF_SESSION = new Holdings(List.of(0, 1, 2), 0, 20);
+    private static final Holdings LARGE = Holdings.of(0, 200, 200);
     /** In a token that is not listed, and stands behind a proxy. */
     private static final Tokens.Holding UNLISTED = new Tokens.Holding(0, Tokens.ALL - 1);
 
@@ -112,6 +113,14 @@ public final class WalletBench implements AutoCloseable {
     public void session(GatewayBuild build, int minutes, IntConsumer clock, Costs costs)
             throws IOException, InterruptedException {
         session(build, minutes, 0, false, clock, costs);
+    }
+
+    /** Has a new wallet read enough balances for a wave of the largest shape. */
+    public Cost largePortfolio(GatewayBuild build, Costs costs) throws IOException, InterruptedException {
+        try (Visit visit = new Visit(stage, build, costs, Tokens.POPULAR, false)) {
+            var _ = visit.readList();
+            return visit.ask(stage.portfolio().byMulticall(LARGE));
+        }
     }
 
     private void session(
