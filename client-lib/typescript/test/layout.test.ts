@@ -7,10 +7,18 @@ const GATEWAY = '../gateway/src/main/java/org/morphogen/gateway';
 
 /** What one half has from a library or its platform, or keeps inside another file. */
 const ONLY_JAVA =
-  'head-changes head-settings trusted-source state-files hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file'.split(
+  'head-changes head-settings trusted-source state-files code-folder hex json-rpc batch-answers rpc-counts rpc-methods cancellation list-file'.split(
     ' ',
   );
-const ONLY_TYPESCRIPT = ['access-list', 'change-list', 'rlp-items', 'account-methods', 'forwarding', 'node-requests'];
+const ONLY_TYPESCRIPT = [
+  'access-list',
+  'change-list',
+  'list-trie',
+  'rlp-items',
+  'account-methods',
+  'forwarding',
+  'node-requests',
+];
 
 for (const folder of ['blocks', 'contracts', 'head', 'history', 'methods', 'rpc', 'state']) {
   test(`${folder} has the same files in the gateway and the provider`, () => {

@@ -8,10 +8,13 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.feed.block.HeaderRlp;
 import org.morphogen.coordinator.feed.json.JsonHex;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
+import org.morphogen.server.ethereum.ListTrie;
 
 /**
- * A raw block and its receipts in hex, of about the size of mainnet's and as compressible. Only the header can be verified.
+ * A raw block and its receipts in hex, of about the size of mainnet's and as compressible. Only the header and
+ * the root of the receipts can be verified.
  */
 record GeneratedBody(String block, List<String> receipts) {
     /** Signatures, addresses and hashes are random; padding and most of a bloom are zeros. */
@@ -19,6 +22,7 @@ record GeneratedBody(String block, List<String> receipts) {
 
     private static final int TRANSACTION_WORDS = 32;
     private static final int RECEIPT_WORDS = 56;
+    private static final byte RECEIPT_TYPE = 2;
     private static final int WORDS_PER_RANDOM_WORD = 4;
 
     static GeneratedBody of(GeneratedChain.Block block) {
@@ -35,9 +39,21 @@ record GeneratedBody(String block, List<String> receipts) {
                 .toArray(byte[][]::new);
         return new GeneratedBody(
                 JsonHex.ofBytes(Rlp.list(header, Rlp.list(transactions), Rlp.list(), Rlp.list())),
-                Stream.generate(() -> JsonHex.ofBytes(words(RECEIPT_WORDS, random)))
-                        .limit(count)
+                rawReceipts(block.info().number(), count).stream()
+                        .map(JsonHex::ofBytes)
                         .toList());
+    }
+
+    static Bytes32 receiptsRoot(long number, int count) {
+        return ListTrie.root(rawReceipts(number, count));
+    }
+
+    private static List<byte[]> rawReceipts(long number, int count) {
+        SplittableRandom random = new SplittableRandom(~number);
+        List<byte[]> receipts =
+                Stream.generate(() -> words(RECEIPT_WORDS, random)).limit(count).toList();
+        receipts.forEach(receipt -> receipt[0] = RECEIPT_TYPE);
+        return receipts;
     }
 
     private static byte[] words(int count, SplittableRandom random) {

@@ -253,7 +253,7 @@ final class GeneratedChain implements AutoCloseable {
                 .put("stateRoot", block.stateRoot().toString())
                 .put("timestamp", hex(System.currentTimeMillis() / 1000))
                 .put("miner", FEE_RECIPIENT)
-                .put("receiptsRoot", Bytes32.ZERO.toString())
+                .put("receiptsRoot", GeneratedBody.receiptsRoot(block.number(), transactions.size()).toString())
                 .put("logsBloom", "0x" + "00".repeat(BLOOM_BYTES))
                 .put("extraData", "0x")
                 .put("gasLimit", hex(GAS_LIMIT))

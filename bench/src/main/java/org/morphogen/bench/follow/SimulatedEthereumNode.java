@@ -109,7 +109,7 @@ final class SimulatedEthereumNode implements AutoCloseable {
                         body(numbered(block)).map(GeneratedBody::block).orElse("0x"));
             case String method
             when method.equals("debug_getRawReceipts") && !bodies.isEmpty() ->
-                body(hashed(block))
+                body(numbered(block))
                         .map(GeneratedBody::receipts)
                         .orElse(List.of())
                         .forEach(reply.putArray("result")::add);

@@ -17,6 +17,7 @@ import org.morphogen.coordinator.feed.probe.ExecutionClientReport;
 import org.morphogen.protocol.v1.BlobSchedule;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.PartyWarning;
+import org.morphogen.rlp.Rlp;
 
 class ChainFactsWatchTest {
     private static final ClusterView EARLIER =
@@ -84,6 +85,26 @@ class ChainFactsWatchTest {
             assertThat(report.warnings()).anyMatch(warning -> warning.contains(method));
             assertThat(report.lacks()).isEmpty();
         }
+    }
+
+    @Test
+    void receiptsMayBeWrappedInStrings() throws InterruptedException {
+        chain.sendsReceiptsAs(Rlp::string);
+        watch.poll();
+
+        assertThat(stated(watch, ClusterView.getDefaultInstance()).getServesBlocks())
+                .isTrue();
+        assertThat(watch.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0x02, 0xb9, 0xc0})
+    void receiptsThatMissTheRootAreNotServed(int onlyByte) throws InterruptedException {
+        chain.sendsReceiptsAs(_ -> new byte[] {(byte) onlyByte});
+        poll(ChainFactsWatch.FAILED_TRIALS);
+
+        assertThat(stated(watch, EARLIER).getServesBlocks()).isFalse();
+        assertThat(watch.warnings().getFirst().getDescription()).contains("receipts that do not fit the header");
     }
 
     @Test

@@ -41,6 +41,7 @@ import org.morphogen.gateway.rpc.Hex;
 import org.morphogen.gateway.rpc.RpcError;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.rlp.Rlp;
+import org.morphogen.server.ethereum.ListTrie;
 
 /** A process with a small heap asks a node whose replies would fill it. The process would end with the first lack of memory. */
 @Tag("slow")

@@ -3,6 +3,7 @@ package org.morphogen.coordinator.feed.block;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.morphogen.rlp.Rlp;
 import org.morphogen.rlp.RlpException;
 import org.morphogen.rlp.RlpReader;
 import org.morphogen.server.ethereum.HeaderFields;
+import org.morphogen.server.ethereum.ListTrie;
 
 /** The RLP of a block's header, whose hash is the block's. */
 public final class HeaderRlp {
@@ -51,20 +53,26 @@ public final class HeaderRlp {
 
     /** Returns the number of a header's block; fails with RlpException for what is no header. */
     public static long number(ByteString header) {
-        return quantity(header, "number");
+        return at(header, "number").number();
     }
 
     /** Returns the timestamp of a header's block; fails likewise. */
     public static Instant time(ByteString header) {
-        return Instant.ofEpochSecond(Math.clamp(quantity(header, "timestamp"), 0, Instant.MAX.getEpochSecond()));
+        return Instant.ofEpochSecond(Math.clamp(at(header, "timestamp").number(), 0, Instant.MAX.getEpochSecond()));
     }
 
-    private static long quantity(ByteString header, String field) {
+    /** Returns whether these are the receipts to which a header commits. */
+    public static boolean commitsTo(ByteString header, List<byte[]> receipts) {
+        return Arrays.equals(
+                at(header, "receiptsRoot").string(), ListTrie.root(receipts).bytes());
+    }
+
+    private static RlpReader at(ByteString header, String field) {
         RlpReader fields = new RlpReader(header.toByteArray()).list();
         for (int before = FIELDS.indexOf(field); before > 0; before--) {
             fields.skip();
         }
-        return fields.number();
+        return fields;
     }
 
     /** Returns the hash of the block access list that a header states; empty before Amsterdam. */

@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.morphogen.coordinator.feed.block.HeaderRlp;
 import org.morphogen.coordinator.feed.json.InvalidJsonException;
 import org.morphogen.coordinator.feed.json.Json;
 import org.morphogen.coordinator.feed.json.JsonHex;
@@ -46,10 +47,9 @@ public final class RawBlockReader {
 
     /** Asks for a block of the client's chain. Fails with UNAVAILABLE if the client does not answer. */
     public Outcome fetch(long number, Bytes32 hash) throws InterruptedException {
-        // Not every client finds a raw block by its hash. Receipts by number could be those of a block that replaced
-        // it.
+        // Not every client takes a hash. If a reorg has replaced the block, its hash or its receipts' root shows that.
         List<RpcAnswer<List<byte[]>>> answers = node.ask(
-                List.of(RpcCall.of(BLOCK, JsonHex.ofNumber(number)), RpcCall.of(RECEIPTS, hash.toString())),
+                List.of(RpcCall.of(BLOCK, JsonHex.ofNumber(number)), RpcCall.of(RECEIPTS, JsonHex.ofNumber(number))),
                 RawBlockReader::strings);
         if (answers.getFirst() instanceof RpcAnswer.Refusal<List<byte[]>> refusal) {
             return refused(BLOCK, refusal);
@@ -77,7 +77,8 @@ public final class RawBlockReader {
         RlpReader whole = new RlpReader(block);
         RlpReader parts = whole.list();
         whole.expectEnd();
-        if (!Keccak256.of(parts.item()).equals(hash)) {
+        byte[] header = parts.item();
+        if (!Keccak256.of(header).equals(hash)) {
             return new Outcome.Missing("answers " + BLOCK + " with a block of another hash", false);
         }
         int transactions = 0;
@@ -88,8 +89,26 @@ public final class RawBlockReader {
         if (receipts.size() != transactions) {
             return new Outcome.Missing("answers " + RECEIPTS + " without a receipt for each transaction", false);
         }
-        byte[] list = Rlp.list(receipts.stream().map(Rlp::string).toArray(byte[][]::new));
+        List<byte[]> bare = receipts.stream().map(RawBlockReader::unwrapped).toList();
+        if (!HeaderRlp.commitsTo(UnsafeByteOperations.unsafeWrap(header), bare)) {
+            return new Outcome.Missing("answers " + RECEIPTS + " with receipts that do not fit the header", false);
+        }
+        byte[] list = Rlp.list(bare.stream().map(Rlp::string).toArray(byte[][]::new));
         return new Outcome.Found(UnsafeByteOperations.unsafeWrap(Rlp.list(block, list)));
+    }
+
+    /** Takes a typed receipt out of the RLP string in which some releases of Besu wrap it. */
+    private static byte[] unwrapped(byte[] receipt) {
+        // A receipt itself begins with a type below 0x80, or is a list, from 0xc0.
+        if (receipt.length == 0 || (receipt[0] & 0xc0) != 0x80) {
+            return receipt;
+        }
+        try {
+            return new RlpReader(receipt).string();
+        } catch (RlpException e) {
+            // The check of the root reports it.
+            return receipt;
+        }
     }
 
     /** Reads null, hex, or an array of hex. */

@@ -24,7 +24,7 @@ public record BlockSupply(Level level, String description, String advice) {
     private static final String NO_BLOCKS = ", so this party serves wallets no blocks or receipts.";
 
     private static final String METHOD_ADVICE =
-            "Start geth or reth with --http.api eth,debug,web3, and let it sync. Until"
+            "Start geth or reth with --http.api eth,debug,web3, and let it sync; upgrade another client. Until"
                     + " then wallets take blocks from the other party, or need --upstream.";
 
     /** How much the client supplies. */
@@ -40,15 +40,14 @@ public record BlockSupply(Level level, String description, String advice) {
 
     /** Tries the newest block, and one of the oldest. Fails with UNAVAILABLE if the client does not answer. */
     static BlockSupply of(EthereumNodeConnection node, BlockHeader head) throws InterruptedException {
-        if (fetch(node, head) instanceof RawBlockReader.Outcome.Missing(String what, boolean isMethodUnknown)) {
+        if (fetch(node, newestWithTransactions(node, head))
+                instanceof RawBlockReader.Outcome.Missing(String what, boolean isMethodUnknown)) {
             return new BlockSupply(
                     isMethodUnknown ? Level.NEVER : Level.NOT_NOW, "It " + what + NO_BLOCKS, METHOD_ADVICE);
         }
         long oldest = Math.max(1, head.block().number() - SERVED_BLOCKS + 1);
         for (long number = oldest; number < Math.min(head.block().number(), oldest + MAX_SEARCHED_BLOCKS); number++) {
-            Optional<BlockHeader> header = node.ask(RpcCall.header(number), BlockHeaderReader::ofNode)
-                    .result()
-                    .flatMap(Function.identity());
+            Optional<BlockHeader> header = header(node, number);
             if (header.isEmpty()) {
                 return pruned(number);
             }
@@ -60,6 +59,25 @@ public record BlockSupply(Level level, String description, String advice) {
             }
         }
         return new BlockSupply(Level.ALL, "", "");
+    }
+
+    /** Returns the head if none of the last blocks has a transaction. */
+    private static BlockHeader newestWithTransactions(EthereumNodeConnection node, BlockHeader head)
+            throws InterruptedException {
+        long newest = head.block().number();
+        for (long number = newest; number > Math.max(0, newest - MAX_SEARCHED_BLOCKS); number--) {
+            Optional<BlockHeader> header = number == newest ? Optional.of(head) : header(node, number);
+            if (header.isPresent() && !header.get().transactions().isEmpty()) {
+                return header.get();
+            }
+        }
+        return head;
+    }
+
+    private static Optional<BlockHeader> header(EthereumNodeConnection node, long number) throws InterruptedException {
+        return node.ask(RpcCall.header(number), BlockHeaderReader::ofNode)
+                .result()
+                .flatMap(Function.identity());
     }
 
     private static RawBlockReader.Outcome fetch(EthereumNodeConnection node, BlockHeader header)

@@ -1,4 +1,4 @@
-package org.morphogen.gateway.blocks;
+package org.morphogen.server.ethereum;
 
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import org.morphogen.hash.Keccak256;
 import org.morphogen.rlp.Rlp;
 
 /** Computes the Merkle Patricia trie root of a block's transactions, receipts or withdrawals. */
-final class ListTrie {
+public final class ListTrie {
     private static final int RADIX = 16;
     private static final byte[] NOTHING = Rlp.string(new byte[0]);
 
@@ -21,7 +21,7 @@ final class ListTrie {
 
     private ListTrie() {}
 
-    static Bytes32 root(List<byte[]> values) {
+    public static Bytes32 root(List<byte[]> values) {
         List<Leaf> leaves = IntStream.range(0, values.size())
                 .mapToObj(i -> new Leaf(
                         HexFormat.of()
