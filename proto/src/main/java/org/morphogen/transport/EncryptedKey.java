@@ -1,7 +1,6 @@
 package org.morphogen.transport;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -63,7 +62,7 @@ final class EncryptedKey {
     }
 
     private static char[] passphrase(Path file) {
-        return new String(PemFiles.read("tls.passphraseFile", file), StandardCharsets.UTF_8)
+        return PemFiles.text(PemFiles.read("tls.passphraseFile", file))
                 .lines()
                 .findFirst()
                 .orElse("")

@@ -1,7 +1,9 @@
 package org.morphogen.transport;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -23,16 +25,18 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 
 /** Reads certificates and keys in PEM form. All methods fail with SETTINGS_INVALID, and name the setting and the file. */
 public final class PemFiles {
-    private static final Pattern PKCS8 = Pattern.compile(
-            "-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END (ENCRYPTED )?PRIVATE KEY-----");
+    private static final String BASE64 = "([A-Za-z0-9+/=\\s\\h]+)";
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN (ENCRYPTED |RSA |EC |)PRIVATE KEY-----" + BASE64 + "-----END \\1PRIVATE KEY-----");
+    /** Also matches the first line of a broken certificate, which must not be skipped. */
     private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----");
+            Pattern.compile("-----BEGIN CERTIFICATE-----(?:" + BASE64 + "-----END CERTIFICATE-----)?");
+
     private static final byte[] PROBE = "morphogen".getBytes(StandardCharsets.UTF_8);
 
     private PemFiles() {}
@@ -40,13 +44,14 @@ public final class PemFiles {
     /** Returns the certificates of a file, at least one. */
     public static List<X509Certificate> certificates(String setting, Path file) {
         byte[] bytes = read(setting, file);
-        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        String text = text(bytes);
         if (text.contains("PRIVATE KEY") && !text.contains("BEGIN CERTIFICATE")) {
             throw unusable(setting, file, "has a private key where a certificate belongs");
         }
         try {
             List<X509Certificate> certificates = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(withoutKeys(text, bytes)))
+                    .generateCertificates(new ByteArrayInputStream(
+                            CERTIFICATE.matcher(text).find() ? certificatesIn(setting, file, text) : bytes))
                     .stream()
                     .map(X509Certificate.class::cast)
                     .toList();
@@ -59,16 +64,36 @@ public final class PemFiles {
         throw unusable(setting, file, "has no certificate in PEM form");
     }
 
-    /** Returns the certificates alone of a file that has a private key too, as ZooKeeper wants it. */
-    private static byte[] withoutKeys(String text, byte[] bytes) {
-        return text.contains("PRIVATE KEY")
-                ? CERTIFICATE
-                        .matcher(text)
-                        .results()
-                        .map(MatchResult::group)
-                        .collect(Collectors.joining("\n"))
-                        .getBytes(StandardCharsets.ISO_8859_1)
-                : bytes;
+    /** Returns the DER of a text's certificates, without what stands between them, such as a key. */
+    private static byte[] certificatesIn(String setting, Path file, String text) {
+        ByteArrayOutputStream der = new ByteArrayOutputStream();
+        for (MatchResult block : CERTIFICATE.matcher(text).results().toList()) {
+            if (block.group(1) == null) {
+                throw damaged(setting, file);
+            }
+            der.writeBytes(decode(setting, file, block.group(1)));
+        }
+        return der.toByteArray();
+    }
+
+    private static byte[] decode(String setting, Path file, String base64) {
+        try {
+            return Base64.getMimeDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw damaged(setting, file);
+        }
+    }
+
+    private static MorphogenException damaged(String setting, Path file) {
+        return unusable(setting, file, "is cut short or broken after a line with BEGIN. Copy it again");
+    }
+
+    /** Decodes UTF-8, or the UTF-16 that PowerShell writes. Comments may be in any encoding, so nothing is refused. */
+    static String text(byte[] bytes) {
+        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        boolean isUtf16 = mark == 0xFEFF || mark == 0xFFFE;
+        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replaceFirst("^\\x{FEFF}", "");
     }
 
     /**
@@ -82,19 +107,25 @@ public final class PemFiles {
             Optional<Path> passphraseFile,
             Path certificateFile,
             X509Certificate certificate) {
-        Matcher pem = PKCS8.matcher(new String(read(setting, file), StandardCharsets.ISO_8859_1));
+        String text = text(read(setting, file));
+        Matcher pem = KEY.matcher(text);
         if (!pem.find()) {
             throw unusable(
                     setting,
                     file,
-                    "has no PKCS#8 private key in PEM form. To convert another key:"
-                            + " openssl pkcs8 -topk8 -nocrypt -in OLD -out " + file.getFileName());
+                    text.contains("DEK-Info:")
+                            ? "is encrypted in OpenSSL's old way. To encrypt it again:"
+                                    + " openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out " + file.getFileName()
+                            : "has no whole private key in PEM form (PKCS#8, PKCS#1 or SEC 1). To convert another key:"
+                                    + " openssl pkcs8 -topk8 -nocrypt -in OLD -out " + file.getFileName());
         }
-        byte[] encoded = Base64.getMimeDecoder().decode(pem.group(2));
-        PKCS8EncodedKeySpec plain = pem.group(1) == null
-                ? new PKCS8EncodedKeySpec(encoded)
-                : EncryptedKey.open(setting, file, encoded, passphraseFile);
+        byte[] encoded = decode(setting, file, pem.group(2));
         PublicKey publicKey = certificate.getPublicKey();
+        PKCS8EncodedKeySpec plain = switch (pem.group(1)) {
+            case "" -> new PKCS8EncodedKeySpec(encoded);
+            case "ENCRYPTED " -> EncryptedKey.open(setting, file, encoded, passphraseFile);
+            default -> TraditionalKey.wrap(encoded, publicKey);
+        };
         try {
             PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(plain);
             if (signs(key, publicKey)) {

@@ -1,0 +1,94 @@
+package org.morphogen.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.failure.MorphogenException;
+
+final class PemFilesTest {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"RSA, 2048", "EC, 256", "EC, 521"})
+    void traditionalKeysAreReadHoweverTheyWereSaved(String algorithm, int bits) throws Exception {
+        KeyPair keys = keys(algorithm, bits);
+        String pem = certificate(keys) + pem(keys.getPrivate());
+        assertThat(pem).contains("BEGIN " + algorithm + " PRIVATE KEY");
+
+        for (String text : List.of(pem, "\uFEFF" + pem, pem.replace("\n", " \r\n"), pem.indent(4), pem + "# end")) {
+            assertThat(read(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(keys.getPrivate());
+            assertThat(read(text.getBytes(StandardCharsets.UTF_16))).isEqualTo(keys.getPrivate());
+        }
+    }
+
+    @Test
+    void whatIsWrongWithAFileIsNamed() throws Exception {
+        KeyPair keys = keys("EC", 256);
+        String certificate = certificate(keys);
+        String key = pem(keys.getPrivate());
+        Map.of(
+                        pem(keys("EC", 256).getPrivate()), "not the key of",
+                        pem(keys("RSA", 1024).getPrivate()), "not the key of",
+                        key.substring(0, 60), "no whole private key",
+                        key.replaceFirst("\n", "\n="), "Copy it again",
+                        key.replaceFirst("\n", "\nDEK-Info: AES-128-CBC,00\n"), "OpenSSL's old way",
+                        key + certificate.substring(0, 60), "cut short")
+                .forEach((rest, why) -> assertThatThrownBy(
+                                () -> read((certificate + rest).getBytes(StandardCharsets.UTF_8)))
+                        .isInstanceOf(MorphogenException.class)
+                        .hasMessageContaining(why));
+    }
+
+    private PrivateKey read(byte[] both) throws IOException {
+        Path file = Files.write(folder.resolve("both.pem"), both);
+        return PemFiles.privateKey(
+                "key", file, Optional.empty(), file, PemFiles.certificates("certificate", file).getFirst());
+    }
+
+    private static KeyPair keys(String algorithm, int bits) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        return generator.generateKeyPair();
+    }
+
+    private static String certificate(KeyPair keys)
+            throws GeneralSecurityException, IOException, OperatorCreationException {
+        X500Name name = new X500Name("CN=test");
+        Date date = Date.from(Instant.EPOCH);
+        return pem(new JcaX509v3CertificateBuilder(name, BigInteger.ONE, date, date, name, keys.getPublic())
+                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys("EC", 256).getPrivate())));
+    }
+
+    private static String pem(Object value) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+            writer.writeObject(value);
+        }
+        return text.toString();
+    }
+}
