@@ -6,7 +6,9 @@ kind: Service
 metadata: {name: coordinator-0}
 spec:
   type: LoadBalancer
-  # Keeps clients' addresses, among which a process divides what it can do.
+  # Keeps clients' addresses, among which a process divides what it can do, but only if the balancer forwards packets.
+  # Behind one that proxies connections, all wallets are one caller. Have that one send the PROXY protocol, and name its
+  # addresses under both clients and web in settings/coordinator.yaml and settings/node.yaml: proxies: [10.0.0.0/24]
   externalTrafficPolicy: Local
   selector: {statefulset.kubernetes.io/pod-name: coordinator-0}
   ports:

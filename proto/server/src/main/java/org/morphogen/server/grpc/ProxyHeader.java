@@ -10,6 +10,7 @@ import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Reads the header of the PROXY protocol, version 1 or 2, with which a proxy begins a connection. The copy of Netty within gRPC
@@ -17,8 +18,12 @@ import java.util.Optional;
  */
 final class ProxyHeader {
     private static final int MAX_TLV_BYTES = 4096;
+    private static final int MAX_LINE_BYTES = 108;
+    /** The start of a header of version 1, up to where one of its ports begins. */
+    private static final Pattern BEFORE_PORT = Pattern.compile("PROXY TCP[46] \\S+ \\S+ (\\d+ )?");
 
     private final EmbeddedChannel decoder = new EmbeddedChannel(new HAProxyMessageDecoder(MAX_TLV_BYTES));
+    private final StringBuilder line = new StringBuilder();
 
     /** A whole header. */
     static final class Read {
@@ -48,7 +53,7 @@ final class ProxyHeader {
 
     /** Takes the next bytes of the connection; empty while more are needed. Throws a RuntimeException if they are no header. */
     Optional<Read> add(byte[] bytes) {
-        decoder.writeInbound(Unpooled.wrappedBuffer(bytes));
+        decoder.writeInbound(Unpooled.wrappedBuffer(withoutPortZero(bytes)));
         HAProxyMessage header = decoder.readInbound();
         if (header == null) {
             return Optional.empty();
@@ -63,6 +68,18 @@ final class ProxyHeader {
         } finally {
             header.release();
         }
+    }
+
+    /** Turns port 0 into 1: Netty refuses it in version 1, Tor sends it for some circuits, and nothing here uses ports. */
+    private byte[] withoutPortZero(byte[] bytes) {
+        byte[] changed = bytes.clone();
+        for (int i = 0; i < bytes.length && line.length() < MAX_LINE_BYTES; i++) {
+            if (bytes[i] == '0' && BEFORE_PORT.matcher(line).matches()) {
+                changed[i] = '1';
+            }
+            line.append((char) Byte.toUnsignedInt(bytes[i]));
+        }
+        return changed;
     }
 
     private static Optional<InetAddress> client(HAProxyMessage header) {
