@@ -11,13 +11,18 @@ import java.util.function.Supplier;
 import org.morphogen.coordinator.feed.block.HeaderRlp;
 import org.morphogen.coordinator.feed.block.RawBlock;
 import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.failure.MorphogenException;
 import org.morphogen.protocol.v1.EpochBinding;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the time of the newest block that both parties list, as wallets do: in its header, or else as the time since which a
  * party has had no newer one. One thread polls; any may read the age.
  */
 public final class BlockAgeWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockAgeWatch.class);
+
     private final Supplier<Optional<Prober.Sight>> sight;
     private final Headers headers;
     private final Duration limit;
@@ -53,10 +58,20 @@ public final class BlockAgeWatch {
             return;
         }
         ByteString hash = lacking.get().getBlockHash();
-        dated = headers.of(Set.of(lacking.get().getBlockNumber())).stream()
+        dated = headersAt(lacking.get().getBlockNumber()).stream()
                 .filter(rlp -> DeltaCodec.bytes(RawBlock.hash(rlp)).equals(hash))
                 .findFirst()
                 .map(rlp -> new Dated(hash, HeaderRlp.time(rlp)));
+    }
+
+    private List<ByteString> headersAt(long number) throws InterruptedException {
+        try {
+            return headers.of(Set.of(number));
+        } catch (MorphogenException e) {
+            // This is usual at a start, and the status reports a lasting cause. The next poll asks again.
+            LOG.debug("Block {} cannot be dated: {}", number, e.getMessage());
+            return List.of();
+        }
     }
 
     /** Until the next poll, a new block has the time of the one before: a party that catches up must not seem to be there. */
