@@ -21,3 +21,17 @@ test('only the newest transactions keep their blocks, and all their receipts', (
   );
   assert.deepEqual(again.find(hashes[0])?.outcome?.receipt, {});
 });
+
+test('the oldest transactions go when all take too many characters', () => {
+  let text = '';
+  const notes = { getItem: () => text, setItem: (_: string, value: string) => (text = value) };
+  const hashes = [1n, 2n, 3n].map(word);
+  for (const hash of hashes) {
+    new SentStore(notes, 'sent').add({ hash, isAccepted: true, pending: { input: '0'.repeat(800_000) } });
+  }
+
+  assert.deepEqual(
+    new SentStore(notes, 'sent').all().map(({ hash }) => hash),
+    hashes.slice(1),
+  );
+});

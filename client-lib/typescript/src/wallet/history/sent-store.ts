@@ -8,6 +8,8 @@ import { isRecent, type SentTransaction } from './sent-transaction.js';
  * Maximum number of stored transactions. It is low because a browser's localStorage holds about 5 million characters.
  */
 const MAX_TRANSACTIONS = 256;
+/** Bounds their JSON too, since one transaction may have much data or many logs. The newest is always kept. */
+const MAX_CHARS = 2 << 20;
 /**
  * Each of the user's mined transactions is stored with its block. Together, the stored blocks may list this many
  * transaction hashes (about 20 mainnet blocks' worth). Beyond that limit, the oldest blocks are dropped.
@@ -106,9 +108,15 @@ export class SentStore {
   }
 
   private save(all: readonly SentTransaction[]): void {
-    this.parsed = all;
+    const sizes = all.map((one) => JSON.stringify(one).length);
+    let chars = sizes.reduce((sum, size) => sum + size, 0);
+    let first = 0;
+    while (chars > MAX_CHARS && first < all.length - 1) {
+      chars -= sizes[first++];
+    }
+    this.parsed = all.slice(first);
     try {
-      const text = JSON.stringify(all);
+      const text = JSON.stringify(this.parsed);
       this.notes.setItem(this.key, text);
       this.text = text;
     } catch {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
+import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.disk.OwnFiles;
 import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.gateway.npm.Npm;
@@ -21,6 +22,8 @@ import org.morphogen.server.disk.WorkFolder;
 public final class EvmBundle {
     private static final String FILE = "evm.mjs";
     private static final Duration MAX_TIME = Duration.ofMinutes(3);
+    /** Gateways of other checkouts may share the folder, and restart their EVM from an earlier build. */
+    private static final int MAX_BUILDS = 8;
 
     private EvmBundle() {}
 
@@ -40,8 +43,10 @@ public final class EvmBundle {
         try {
             OwnFiles.requireFolder(PrivateFolder.createIfMissing(folder));
             Path made = folder.toAbsolutePath().resolve("evm-" + digest(sources).substring(0, 16) + ".mjs");
+            Leftovers.remove(folder, "making-[0-9]+", 0);
             if (Files.notExists(made)) {
                 make(sources.resolve("gateway/build.sh"), made, packages);
+                Leftovers.remove(folder, "evm-[0-9a-f]{16}\\.mjs", MAX_BUILDS);
             }
             OwnFiles.require(made);
             return made;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.morphogen.gateway.blocks.Transaction;
+import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.disk.PrivateFolder;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -28,6 +29,9 @@ public final class SentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SentStore.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_TRANSACTIONS = 4096;
+    /** Bounds the transactions with their receipts, as JSON. One of them may have megabytes of data or logs. */
+    private static final long MAX_BYTES = 32 << 20;
+
     private static final long MAX_FILE_BYTES = 64 << 20;
     /**
      * Each of the user's mined transactions is stored with its block. Together, the stored blocks may list this many
@@ -39,18 +43,29 @@ public final class SentStore {
 
     private final Path folder;
     private final Map<Bytes32, SentTransaction> all = new HashMap<>();
+    private final Map<Bytes32, Long> sizes = new HashMap<>();
+    private final long maxBytes;
 
     /** Loads the stored transactions from the folder, if it exists. Unreadable files are skipped and left in place. */
     public SentStore(Path folder) {
+        this(folder, MAX_BYTES);
+    }
+
+    SentStore(Path folder, long maxBytes) {
         this.folder = folder;
+        this.maxBytes = maxBytes;
         if (Files.notExists(folder)) {
             return;
         }
+        Leftovers.removeUnfinished(folder);
         int damaged = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.json")) {
             for (Path file : files) {
                 Optional<SentTransaction> sent = read(file);
-                sent.ifPresent(one -> all.put(one.transaction().hash(), one));
+                sent.ifPresent(one -> {
+                    all.put(one.transaction().hash(), one);
+                    sizes.put(one.transaction().hash(), file.toFile().length());
+                });
                 damaged += sent.isEmpty() ? 1 : 0;
             }
         } catch (IOException e) {
@@ -116,12 +131,18 @@ public final class SentStore {
             return false;
         }
         put(SentTransaction.of(transaction, nextSequence(), now), true);
-        if (all.size() > MAX_TRANSACTIONS) {
+        trim();
+        return true;
+    }
+
+    /** Forgets the oldest transactions beyond the limits, but never the newest. */
+    private void trim() {
+        while (all.size() > MAX_TRANSACTIONS
+                || (all.size() > 1 && sizes.values().stream().mapToLong(Long::longValue).sum() > maxBytes)) {
             remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence))
                     .transaction()
                     .hash());
         }
-        return true;
     }
 
     /** Records that a node accepted the transaction, which now replaces earlier ones with the same nonce. */
@@ -149,6 +170,7 @@ public final class SentStore {
             put(sent, shouldPersist);
             if (sent.block().isPresent()) {
                 forgetOldBlocks();
+                trim();
             }
         }
     }
@@ -169,9 +191,12 @@ public final class SentStore {
 
     private void put(SentTransaction sent, boolean shouldPersist) {
         all.put(sent.transaction().hash(), sent);
+        sizes.computeIfAbsent(sent.transaction().hash(), _ -> 2L * sent.transaction().raw().length);
         try {
             if (shouldPersist && sent.sentAt().isPresent()) {
-                PrivateFolder.write(file(sent.transaction().hash()), JSON.writeValueAsBytes(sent.json()));
+                byte[] json = JSON.writeValueAsBytes(sent.json());
+                sizes.put(sent.transaction().hash(), (long) json.length);
+                PrivateFolder.write(file(sent.transaction().hash()), json);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -183,6 +208,7 @@ public final class SentStore {
 
     private void remove(Bytes32 hash) {
         all.remove(hash);
+        sizes.remove(hash);
         try {
             Files.deleteIfExists(file(hash));
         } catch (IOException e) {

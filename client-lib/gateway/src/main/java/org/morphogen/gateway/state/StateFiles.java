@@ -70,7 +70,7 @@ public record StateFiles(Path folder, long chainId, boolean remembers) {
 
     private static void deleteCode(Path in) throws IOException {
         if (Files.isDirectory(in)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(in, CodeStore::isCodeFile)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(in, CodeFolder::isCodeFile)) {
                 for (Path file : files) {
                     Files.deleteIfExists(file);
                 }

@@ -157,4 +157,17 @@ class RelayTest {
         assertThat(new SentStore(folder).all()).hasSize(1);
         assertThat(damaged).hasContent(content);
     }
+
+    @Test
+    void theOldestTransactionsGoWhenAllTakeTooManyBytes() {
+        for (byte nonce = 1; nonce <= 5; nonce++) {
+            byte[] raw = RAW.clone();
+            raw[2] = nonce;
+            new SentStore(folder, 700).accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100));
+        }
+
+        assertThat(new SentStore(folder).all())
+                .extracting(sent -> (int) sent.transaction().raw()[2])
+                .containsExactlyInAnyOrder(4, 5);
+    }
 }
