@@ -1,6 +1,6 @@
 import { shuffled } from './batch.js';
 import { MorphogenError } from '../failure.js';
-import type { CommonView } from '../view/common.js';
+import { type CommonView, partiesWithoutNode } from '../view/common.js';
 import type { Replica } from '../view/view.js';
 
 const MAX_ATTEMPTS_PER_PARTY = 3;
@@ -17,6 +17,8 @@ export class Sources {
     const replicas = agreement.generations.flatMap(({ shards }) => shards.map((shard) => shard.replicas));
     this.nodes = shuffled(replicas.flat().map(({ web }) => web));
     this.attemptsPerParty = Math.min(MAX_ATTEMPTS_PER_PARTY, Math.max(1, ...replicas.map(({ length }) => length)));
+    // A node that hangs would hold the read up for its whole deadline, so the other party is asked first.
+    partiesWithoutNode(agreement).forEach((party) => this.partyFailures[party]++);
   }
 
   /**

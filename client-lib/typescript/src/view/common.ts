@@ -95,3 +95,10 @@ function agreementOrFailure(views: readonly [PartyView, PartyView]): Agreement |
 function newestBlock({ epochs }: Agreement): number {
   return epochs[epochs.length - 1].block.number;
 }
+
+/** Returns the parties that have a shard without a ready replica. */
+export function partiesWithoutNode({ generations }: Agreement): number[] {
+  return [0, 1].filter((party) =>
+    generations[party].shards.some(({ replicas }) => !replicas.some(({ isReady }) => isReady)),
+  );
+}

@@ -78,6 +78,10 @@ export class StoryParties implements Parties {
       .map(({ header }) => header);
   }
 
+  withoutNode() {
+    return this.behaviour.withoutNode ?? [];
+  }
+
   chain() {
     const { finalized } = this.behaviour;
     return { safe: finalized, finalized, servesBlocks: this.serve };

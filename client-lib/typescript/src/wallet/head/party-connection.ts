@@ -1,7 +1,7 @@
 import type { Client } from '../../client.js';
 import type { Block } from '../../read/account.js';
 import type { Agreement } from '../../view/agreement.js';
-import type { CommonView } from '../../view/common.js';
+import { type CommonView, partiesWithoutNode } from '../../view/common.js';
 import { statedByBoth } from '../../view/stated-chain.js';
 import type { Parties } from './parties.js';
 
@@ -26,6 +26,7 @@ export function partiesOf(client: Client): Parties {
       return zero !== undefined && zero === one ? client.blockParts.changeList(block.hash, `0x${zero}`) : undefined;
     },
     accessList: (header) => client.accessList(header),
+    withoutNode: () => (last === undefined ? [] : partiesWithoutNode(last.agreement)),
     wave(block, wave) {
       // The user's light client or own node confirmed this block when the chain head was polled. Asking again would
       // tell the light client or node when the wallet reads state.

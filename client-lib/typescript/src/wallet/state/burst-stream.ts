@@ -53,6 +53,8 @@ export class BurstStream extends WaveStream {
   private readonly sending = new Set<TrackKind>();
   private hasBurstEnded = false;
   private answeredAt = -Infinity;
+  /** Why the last wave was not answered, which names the party; empty if it was. */
+  private refusal = '';
 
   constructor(
     private readonly waves: Waves,
@@ -109,7 +111,9 @@ export class BurstStream extends WaveStream {
 
   protected failureOf({ waitingSince }: PendingRead, now: number): Error | undefined {
     const isSilent = now > Math.max(waitingSince, this.answeredAt) + MAX_SILENCE;
-    return isSilent || now > waitingSince + MAX_WAIT ? failed(TIMEOUT_MESSAGE) : this.backOffError();
+    return isSilent || now > waitingSince + MAX_WAIT
+      ? failed(`${TIMEOUT_MESSAGE} ${this.refusal}`.trim())
+      : (this.backOffError() ?? this.waves.outages.failure());
   }
 
   protected update(read: PendingRead, now: number): void {
@@ -222,6 +226,7 @@ export class BurstStream extends WaveStream {
 
   private onAnswered(burst: Burst, filled: FilledWave, proven: ProvenWave): void {
     this.answeredAt = this.clock.now();
+    this.refusal = '';
     const outcome = outcomeOf(proven);
     burst.recordOutcome(outcome, this.answeredAt);
     if (outcome === 'wrong seal') {
@@ -261,6 +266,7 @@ export class BurstStream extends WaveStream {
   }
 
   private onRefused(burst: Burst, why: MorphogenError): void {
+    this.refusal = why.message;
     burst.recordOutcome('refused', this.clock.now());
     if (burst.hasExhaustedRetries) {
       // Make a "block unavailable" error non-retryable: an automatic retry would show the PIR server that an RPC call

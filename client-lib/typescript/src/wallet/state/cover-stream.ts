@@ -129,7 +129,7 @@ export class CoverStream extends WaveStream {
     }
     const { latest } = this.pinned!;
     if (isSame(read.block, latest)) {
-      return undefined;
+      return this.waves.outages.failure();
     }
     if (read.call.followsLatest) {
       return new MorphogenError('EPOCH_REPLACED', 'The latest block has moved.');

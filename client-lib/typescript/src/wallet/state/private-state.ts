@@ -80,7 +80,7 @@ export class PrivateState {
     );
     const stateDiffs = new StateDiffFollower(parties, chain, cache, usage, trustsChangeLists, wrongAnswer);
     const contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
-    const waves = new Waves(parties, stateDiffs, cache, this.remembered);
+    const waves = new Waves(parties, stateDiffs, cache, this.remembered, clock);
     this.stream =
       coverSeconds === undefined
         ? new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock, {
@@ -131,7 +131,7 @@ export class PrivateState {
     this.stream.serveAll();
     this.sources.cache.codes.save();
     this.sources.cache.publicCodes.save();
-    this.remembered.save();
+    this.remembered.saveIfDue(this.clock.now());
   }
 
   /** Resumes PIR lookups at the user's request, resetting the back-off that a corrupt answer caused. */
@@ -143,6 +143,7 @@ export class PrivateState {
   close(): void {
     this.stream.stop();
     this.tick();
+    this.remembered.save();
   }
 
   /**

@@ -7,6 +7,8 @@ import { isCode, isLeaf } from './leaf.js';
 const MAX_TARGETS = 8192;
 const MAX_REQUESTS = 256;
 const MAX_LEAVES = 16_384;
+/** An entry has up to some 110 bytes, so this wait between saves keeps the writes near 1 GB a day at worst. */
+const SAVE_MILLIS_PER_ENTRY = 10;
 
 interface StoredReads {
   readonly targets: readonly string[];
@@ -20,6 +22,7 @@ interface StoredReads {
 export class ReadHistory {
   private readonly targets = new Recent<string, true>(MAX_TARGETS);
   private readonly reads = new Recent<string, readonly Leaf[]>(MAX_LEAVES, ({ length }) => length);
+  private saveDue = -Infinity;
 
   constructor(private readonly store: PersistedJson<StoredReads>) {
     store.load(({ targets, reads }) => {
@@ -62,6 +65,15 @@ export class ReadHistory {
   /** Persists the read history if it has changed. */
   save(): void {
     this.store.save(() => ({ targets: [...this.targets].map(([target]) => target), reads: [...this.reads] }));
+  }
+
+  /** Saves the less often the longer the history is, since each save writes all of it. */
+  saveIfDue(now: number): void {
+    if (now >= this.saveDue) {
+      const entries = [...this.reads].reduce((sum, [, { length }]) => sum + 1 + length, [...this.targets].length);
+      this.saveDue = now + SAVE_MILLIS_PER_ENTRY * entries;
+      this.save();
+    }
   }
 
   private put(key: string, leaves: readonly Leaf[]): void {

@@ -1,10 +1,12 @@
 import type { Block } from '../../read/account.js';
 import type { ProvenWave, Wave, WaveShape } from '../../read/wave.js';
 import { contradicted } from '../../view/headers.js';
+import type { Clock } from '../clock.js';
 import type { Leaf } from '../evm/leaves.js';
 import { isSame } from '../head/head.js';
 import type { Parties } from '../head/parties.js';
 import type { StateDiffFollower } from './state-diff-follower.js';
+import { OutageWatch } from './outage-watch.js';
 import type { PendingRead } from './pending-read.js';
 import type { ReadHistory } from './read-history.js';
 import { SpotChecks } from './spot-checks.js';
@@ -23,6 +25,7 @@ export interface FilledWave {
 
 /** Assembles and sends waves (fixed-size batches of PIR lookups), and caches the proven results. Holds private data. */
 export class Waves {
+  readonly outages: OutageWatch;
   private readonly spotChecks: SpotChecks;
 
   constructor(
@@ -30,7 +33,9 @@ export class Waves {
     private readonly stateDiffs: StateDiffFollower,
     private readonly cache: StateCache,
     private readonly remembered: ReadHistory,
+    clock: Clock,
   ) {
+    this.outages = new OutageWatch(parties, clock);
     this.spotChecks = new SpotChecks(cache);
   }
 
@@ -59,7 +64,7 @@ export class Waves {
 
   /** Sends a wave (batch of PIR lookups) to both servers. Throws if an answer is missing. */
   async send(block: Block, wave: Wave): Promise<ProvenWave> {
-    const proven = await this.parties.wave(block, wave);
+    const proven = await this.outages.watch(() => this.parties.wave(block, wave));
     // The proofs were checked against a state root that the servers supplied. That root must match the root that the
     // wallet already knows for this block.
     if (!isSame(proven.block, block)) {

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.morphogen.addressing.LaneChoice;
 import org.morphogen.client.internal.connection.Hedging;
 import org.morphogen.client.internal.connection.NodeStreams;
@@ -214,6 +215,11 @@ public final class MorphogenClient implements AutoCloseable {
      */
     public List<String> outages() {
         return views.outages();
+    }
+
+    /** Returns the parties that say that they have no node ready for a part of the state. Asks nobody. */
+    public List<Integer> partiesWithoutNode() {
+        return Stream.of(0, 1).filter(views::lacksNode).toList();
     }
 
     /** Returns the blocks whose state can be looked up now, oldest first; at least one. Asks nobody. */

@@ -278,6 +278,7 @@ final class FailoverTest {
 
         try (MorphogenClient client = connect(Duration.ofSeconds(20))) {
             assertFound(client);
+            assertThat(client.partiesWithoutNode()).containsExactly(0, 1);
         }
     }
 

@@ -110,6 +110,18 @@ final class PlainReaderTest {
                 .containsEntry(AccountLeaf.NO_CODE, new byte[0]);
     }
 
+    @Test
+    void aPartyWithoutAReadyNodeIsNotAskedFirst() {
+        parties.party(0).changeServing(serving -> serving.getShardsBuilder(0)
+                .getReplicasBuilderList()
+                .forEach(replica -> replica.setReady(false)));
+
+        try (MorphogenClient later = MorphogenClient.connect(parties.settings())) {
+            assertReadsAll(later.atBlock(BlockChoice.LATEST).inTheClear());
+        }
+        assertThat(requests(0)).isEmpty();
+    }
+
     private void react(int party, PlainReaction reaction) {
         parties.party(party).nodes().forEach(node -> node.reactInTheClear(reaction));
     }

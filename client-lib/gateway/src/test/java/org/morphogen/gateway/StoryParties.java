@@ -206,6 +206,11 @@ final class StoryParties implements Parties {
     }
 
     @Override
+    public List<Integer> withoutNode() {
+        return behaviour.path("withoutNode").valueStream().map(JsonNode::asInt).toList();
+    }
+
+    @Override
     public List<String> outages() {
         return List.of();
     }

@@ -48,4 +48,7 @@ public interface Parties extends PartyHistory {
 
     /** Returns a message for each PIR server that is partly or wholly unavailable. Makes no network request. */
     List<String> outages();
+
+    /** Returns the parties that say that they have no node ready for a part of the state. Sends no request. */
+    List<Integer> withoutNode();
 }

@@ -105,6 +105,11 @@ public final class PartyConnection implements Parties, AutoCloseable {
     }
 
     @Override
+    public List<Integer> withoutNode() {
+        return client.map(MorphogenClient::partiesWithoutNode).orElse(List.of());
+    }
+
+    @Override
     public List<String> outages() {
         return client.map(MorphogenClient::outages).orElse(List.of());
     }

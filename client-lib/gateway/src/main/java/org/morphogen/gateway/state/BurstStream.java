@@ -41,6 +41,8 @@ public final class BurstStream extends WaveStream {
     private final Condition changed = lock.newCondition();
     private int replica = new SecureRandom().nextInt();
     private long answeredAt = Long.MIN_VALUE;
+    /** Why the last wave was not answered, which names the party; empty if it was. */
+    private String refusal = "";
     /** The queues of RPC calls whose sender threads have not yet seen the latest change to the PIR schedule. */
     private final Set<Track.Kind> tracksToPoll = EnumSet.noneOf(Track.Kind.class);
 
@@ -124,8 +126,8 @@ public final class BurstStream extends WaveStream {
     Optional<RuntimeException> failureOf(PendingRead read, long now) {
         boolean isSilent = now > Math.max(read.waitingSince, answeredAt) + MAX_SILENCE;
         return isSilent || now > read.waitingSince + MAX_WAIT
-                ? Optional.of(RpcError.failed(TIMEOUT_MESSAGE))
-                : backOffError();
+                ? Optional.of(RpcError.failed((TIMEOUT_MESSAGE + " " + refusal).strip()))
+                : backOffError().or(waves::outage);
     }
 
     @Override
@@ -264,6 +266,7 @@ public final class BurstStream extends WaveStream {
 
     private void onAnswered(Burst burst, FilledWave filled, ProvenWave proven, long now) {
         answeredAt = now;
+        refusal = "";
         Burst.Outcome outcome = Burst.Outcome.of(proven);
         burst.recordOutcome(outcome, now);
         if (outcome == Burst.Outcome.WRONG_SEAL) {
@@ -302,6 +305,7 @@ public final class BurstStream extends WaveStream {
     }
 
     private void onRefused(Burst burst, MorphogenException why) {
+        refusal = String.valueOf(why.getMessage());
         burst.recordOutcome(Burst.Outcome.REFUSED, clock.getAsLong());
         if (burst.hasExhaustedRetries()) {
             // Make a "block unavailable" error non-retryable: an automatic retry would show the PIR server that an RPC

@@ -262,7 +262,7 @@ public final class CoverStream extends WaveStream {
         }
         BlockInfo latest = pinned.orElseThrow().latest();
         if (read.block.equals(latest)) {
-            return Optional.empty();
+            return waves.outage();
         }
         if (read.call.followsLatest) {
             return Optional.of(FailureReason.EPOCH_REPLACED.because("The latest block has moved."));

@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
 import org.morphogen.gateway.blocks.HeaderChain;
+import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.head.ChainHead;
 import org.morphogen.gateway.head.Parties;
 import org.morphogen.gateway.head.Usage;
@@ -58,6 +59,7 @@ public final class PrivateState implements AutoCloseable {
         if (!files.remembers()) {
             files.forget();
         }
+        Leftovers.removeUnfinished(files.folder().resolve("private"));
         long origin = monotonic.nanos();
         this.clock = () -> TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - origin);
         this.wallClock = wallClock;
@@ -67,7 +69,7 @@ public final class PrivateState implements AutoCloseable {
         this.remembered = new ReadHistory(files.reads());
         this.stateDiffs = new StateDiffFollower(parties, chain, cache, codes, usage, trustsChangeLists);
         this.contracts = new PublicContracts(list, parties, head, stateDiffs, cache, usage);
-        Waves waves = new Waves(parties, stateDiffs, cache, remembered);
+        Waves waves = new Waves(parties, stateDiffs, cache, remembered, clock);
         this.stream = cover.isPresent()
                 ? new CoverStream(waves, head, stateDiffs, contracts, cache, cover.get(), clock)
                 : new BurstStream(waves, head, stateDiffs, contracts, cache, roundPause, clock);
@@ -145,7 +147,7 @@ public final class PrivateState implements AutoCloseable {
      */
     public void tick() {
         stream.serveAll();
-        remembered.save();
+        remembered.saveIfDue(clock.getAsLong());
         saveBackOff();
     }
 
@@ -201,5 +203,6 @@ public final class PrivateState implements AutoCloseable {
     public void close() {
         stream.close();
         tick();
+        remembered.save();
     }
 }

@@ -20,10 +20,14 @@ final class ReadHistory {
     private static final int MAX_TARGETS = 8192;
     private static final int MAX_REQUESTS = 256;
     private static final int MAX_LEAVES = 16_384;
+    /** An entry has up to some 110 bytes, so this wait between saves keeps the writes near 1 GB a day at worst. */
+    private static final long SAVE_MILLIS_PER_ENTRY = 10;
 
     private final PersistedJson store;
     private final Recent<Bytes32, Bytes32> targets = new Recent<>(MAX_TARGETS);
     private final SequencedMap<Bytes32, List<Leaf>> reads = new LinkedHashMap<>();
+
+    private volatile long saveDue;
 
     ReadHistory(PersistedJson store) {
         this.store = store;
@@ -83,6 +87,19 @@ final class ReadHistory {
     /** Persists the read history if it has changed. */
     void save() {
         store.save(this::json);
+    }
+
+    /** Saves the less often the longer the history is, since each save writes all of it. */
+    void saveIfDue(long now) {
+        if (now >= saveDue) {
+            saveDue = now + SAVE_MILLIS_PER_ENTRY * entries();
+            save();
+        }
+    }
+
+    private synchronized int entries() {
+        return targets.size()
+                + reads.values().stream().mapToInt(leaves -> 1 + leaves.size()).sum();
     }
 
     private synchronized JsonNode json() {

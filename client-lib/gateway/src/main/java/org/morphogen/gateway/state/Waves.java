@@ -2,7 +2,9 @@ package org.morphogen.gateway.state;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.morphogen.client.proof.ProvenWave;
 import org.morphogen.client.proof.Wave;
@@ -27,6 +29,7 @@ final class Waves {
     private final StateCache cache;
     private final ReadHistory remembered;
     private final SpotChecks spotChecks;
+    private final OutageWatch outages;
 
     /**
      * A wave (batch of PIR lookups) that is ready to send.
@@ -35,12 +38,18 @@ final class Waves {
      */
     record FilledWave(BlockInfo block, Wave wave, Set<Leaf> leaves, Set<Leaf> spotChecked) {}
 
-    Waves(Parties parties, StateDiffFollower stateDiffs, StateCache cache, ReadHistory remembered) {
+    Waves(Parties parties, StateDiffFollower stateDiffs, StateCache cache, ReadHistory remembered, LongSupplier clock) {
         this.parties = parties;
         this.stateDiffs = stateDiffs;
         this.cache = cache;
         this.remembered = remembered;
         this.spotChecks = new SpotChecks(cache);
+        this.outages = new OutageWatch(parties::withoutNode, clock);
+    }
+
+    /** Returns an error that names a party which is down, if waves wait for one. */
+    Optional<RuntimeException> outage() {
+        return outages.failure();
     }
 
     /** Returns a builder for a new wave (batch of PIR lookups), which skips the state in {@code excluded}. */
@@ -71,7 +80,7 @@ final class Waves {
 
     /** Sends a wave (batch of PIR lookups) to both servers. Throws MorphogenException if an answer is missing. */
     ProvenWave send(BlockInfo block, Wave wave) {
-        ProvenWave proven = parties.wave(block, wave);
+        ProvenWave proven = outages.watch(() -> parties.wave(block, wave));
         // The proofs were checked against a state root that the servers supplied. That root must match the root that
         // the wallet already knows for this block.
         if (!proven.asOf().block().equals(block)) {

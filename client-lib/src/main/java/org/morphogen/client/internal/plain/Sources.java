@@ -37,6 +37,8 @@ final class Sources {
                 replicas = Math.max(replicas, shard.replicas().size());
             }
             shards.add(own);
+            // A node that hangs would hold the read up for its whole deadline, so the other party is asked first.
+            partyFailures[party] = view.served(party).lacksNode() ? 1 : 0;
         }
         this.attemptsPerParty = Math.min(replicas, maxAttempts);
     }

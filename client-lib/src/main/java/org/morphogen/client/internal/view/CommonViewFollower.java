@@ -109,12 +109,16 @@ public final class CommonViewFollower implements AutoCloseable {
                                 .proxy()
                                 .map(proxy -> " Check that the proxy " + proxy + " runs.")
                                 .orElse(""));
-            } else if (last.served(party).shards().stream()
-                    .anyMatch(shard -> shard.replicas().stream().noneMatch(ShardReplica::ready))) {
+            } else if (lacksNode(party)) {
                 outages.add("Party " + party + " has no node ready for a part of the state.");
             }
         }
         return outages;
+    }
+
+    /** Returns whether a party's view has a shard without a ready replica. */
+    public boolean lacksNode(int party) {
+        return last.served(party).lacksNode();
     }
 
     /** Returns the coordinators of party 0 and of party 1. */

@@ -50,6 +50,11 @@ public record GenerationView(
         return window.head();
     }
 
+    /** Returns whether a shard has no ready replica. */
+    public boolean lacksNode() {
+        return shards.stream().anyMatch(shard -> shard.replicas().stream().noneMatch(ShardReplica::ready));
+    }
+
     private static void requireFrom(Epoch base, Epoch oldest) {
         long after = oldest.number() - base.number();
         if (after < 0) {
