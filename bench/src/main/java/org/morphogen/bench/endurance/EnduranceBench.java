@@ -1,5 +1,6 @@
 package org.morphogen.bench.endurance;
 
+import org.morphogen.bench.measure.FileSizes;
 import java.util.ArrayList;
 import org.morphogen.settings.ByteSize;
 import org.morphogen.deploy.cluster.ChildProcess;

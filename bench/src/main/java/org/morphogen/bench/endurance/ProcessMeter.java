@@ -1,5 +1,6 @@
 package org.morphogen.bench.endurance;
 
+import org.morphogen.bench.measure.FileSizes;
 import java.nio.file.Files;
 import java.io.IOException;
 import java.util.List;

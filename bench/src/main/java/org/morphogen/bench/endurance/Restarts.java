@@ -1,5 +1,6 @@
 package org.morphogen.bench.endurance;
 
+import org.morphogen.bench.measure.FileSizes;
 import org.morphogen.coordinator.cli.admin.AdminClient;
 import com.google.protobuf.ByteString;
 import org.morphogen.deploy.cluster.ChildProcess;

@@ -1,5 +1,6 @@
 package org.morphogen.bench.endurance;
 
+import org.morphogen.bench.measure.LoggedDeltas;
 import java.util.ArrayList;
 import org.morphogen.deploy.cluster.ChildProcess;
 import java.util.HashMap;
@@ -17,9 +18,7 @@ final class Sampler {
     private final Map<String, ProcessMeter> meters = new LinkedHashMap<>();
     private final List<Sample> samples = new ArrayList<>();
     private final long beginNanos = System.nanoTime();
-
-    /** The last size of every file that the delta log has had. */
-    private final Map<Path, Long> logFiles = new HashMap<>();
+    private final LoggedDeltas deltas = new LoggedDeltas();
 
     Sampler(InstrumentedLauncher launcher, LocalParty party) {
         this.launcher = launcher;
@@ -35,7 +34,7 @@ final class Sampler {
 
     void watchDisks() {
         meters.values().forEach(ProcessMeter::watchDisk);
-        FileSizes.ofDeltaLog(nodeData).forEach((file, bytes) -> logFiles.merge(file, bytes, Math::max));
+        deltas.watch(nodeData);
     }
 
     void sample(long blocks) throws IOException, InterruptedException {
@@ -46,7 +45,7 @@ final class Sampler {
             Path histogram = launcher.script().resolveSibling("heap-" + meter.getKey() + "-" + blocks + ".txt");
             footprints.put(meter.getKey(), meter.getValue().sample(histogram));
         }
-        samples.add(new Sample(blocks, seconds, FileSizes.sum(logFiles), footprints));
+        samples.add(new Sample(blocks, seconds, deltas.bytes(), footprints));
     }
 
     List<Sample> samples() {

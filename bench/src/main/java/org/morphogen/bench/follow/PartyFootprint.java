@@ -1,5 +1,6 @@
 package org.morphogen.bench.follow;
 
+import org.morphogen.bench.measure.LoggedDeltas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ final class PartyFootprint {
     private final LocalParty party;
     private final int nodes;
     private final List<Double> deltaBytes = new ArrayList<>();
-    private long logBytes;
+    private final LoggedDeltas logged = new LoggedDeltas();
 
     /** Watches a party that has each chunk on one node, and has not followed any block yet. */
     PartyFootprint(LocalParty party, int nodes) {
@@ -27,25 +28,16 @@ final class PartyFootprint {
     }
 
     /** Notes and returns by how many bytes the nodes' logs of deltas have grown, after a block has become the head. */
-    long blockTaken() throws IOException {
-        long before = logBytes;
-        logBytes = 0;
+    long blockTaken() {
+        long before = logged.bytes();
         for (int node = 0; node < nodes; node++) {
-            logBytes += logBytes(party.nodeData(node));
+            logged.watch(party.nodeData(node));
         }
-        deltaBytes.add((double) (logBytes - before));
-        return logBytes - before;
+        deltaBytes.add((double) (logged.bytes() - before));
+        return logged.bytes() - before;
     }
 
-    private static long logBytes(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.getFileName().toString().startsWith("deltas-"))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
-    }
-
-    /** Returns both as text. The bytes are a median, since logs shrink now and then. */
+    /** Returns both as text. */
     String text() throws IOException {
         StringJoiner memory = new StringJoiner(", ");
         for (ChildProcess process : party.processes()) {

@@ -1,4 +1,4 @@
-package org.morphogen.bench.endurance;
+package org.morphogen.bench.measure;
 
 import java.util.stream.Collectors;
 import java.util.Map;
@@ -8,20 +8,20 @@ import com.google.common.collect.Streams;
 import java.io.File;
 
 /** Lists the files of a folder in which a running process creates and deletes them. */
-final class FileSizes {
+public final class FileSizes {
     private FileSizes() {}
 
-    static Map<Path, Long> of(Path folder) {
+    public static Map<Path, Long> of(Path folder) {
         return Streams.stream(com.google.common.io.Files.fileTraverser().breadthFirst(folder.toFile()))
                 .filter(File::isFile)
                 .collect(Collectors.toMap(File::toPath, File::length, Math::max));
     }
 
-    static Map<Path, Long> ofDeltaLog(Path nodeData) {
-        return Maps.filterKeys(of(nodeData), file -> file.toFile().getName().startsWith("deltas-"));
+    public static Map<Path, Long> ofDeltaLog(Path nodeData) {
+        return Maps.filterKeys(of(nodeData), file -> file.toFile().getName().matches("deltas-.*[.]log"));
     }
 
-    static long sum(Map<Path, Long> sizes) {
+    public static long sum(Map<Path, Long> sizes) {
         return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 }
