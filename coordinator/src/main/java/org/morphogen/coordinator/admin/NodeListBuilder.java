@@ -88,6 +88,10 @@ final class NodeListBuilder {
                 info.setState(State.WAITING);
             }
         });
+        // A node's last status outlasts a few missed polls, but must not pass for an answer.
+        if (observation.filter(known -> known.missed() > 0).isPresent()) {
+            info.setState(State.UNREACHABLE);
+        }
         return info.build();
     }
 
