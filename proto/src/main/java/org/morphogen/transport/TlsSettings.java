@@ -9,7 +9,7 @@ import org.morphogen.settings.Setting;
  *
  * @param certificate certificate chain of this process; required for a server, and for a client that calls party-only
  *     services
- * @param privateKey the certificate's key, PKCS#8; may be encrypted
+ * @param privateKey the certificate's key, PEM; may be encrypted
  * @param passphraseFile file with the pass phrase of an encrypted key
  * @param trusted whom this process believes when it calls others; if absent, the authorities that Java knows
  * @param members whose certificates may command this process if it is a server, each as its role allows
@@ -18,7 +18,7 @@ import org.morphogen.settings.Setting;
 public record TlsSettings(
         @Setting("Certificate chain of this process, PEM.") Optional<Path> certificate,
 
-        @Setting("Private key of the certificate, PEM, PKCS#8.")
+        @Setting("Private key of the certificate, PEM.")
         Optional<Path> privateKey,
 
         @Setting("File with the pass phrase of the private key, if that is encrypted.")

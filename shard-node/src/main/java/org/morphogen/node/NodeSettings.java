@@ -86,7 +86,7 @@ public record NodeSettings(
 
         @Setting(
                 value =
-                        "Maximum queries at once, waiting ones included; beyond it, the caller with the most gets BUSY.",
+                        "Maximum queries at once, waiting ones included; beyond it, heavy callers get BUSY.",
                 byDefault = "1024")
         int maxQueriesInFlight,
 

@@ -51,7 +51,7 @@ final class AdminOptions {
             scope = ScopeType.INHERIT,
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "Private key of the certificate, PEM, PKCS#8.")
+            description = "Private key of the certificate, PEM.")
     private @Nullable Path privateKey;
 
     @Option(
