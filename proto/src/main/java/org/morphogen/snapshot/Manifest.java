@@ -19,15 +19,15 @@ import org.morphogen.hash.Bytes32;
  * @param renewBlocks after how many blocks a party replaces a generation by one with new hash seeds and more room
  * @param renewAt number of the block whose state the next generation starts with, so that both parties build the same
  *     one without communicating
- * @param sources the input that each table was built from
+ * @param sources the input that each custom table was built from, and the load limits of a state's tables
  * @param tries the tries whose pieces stand in the tables; ordered by name, without duplicates
  * @param tables ordered by name, without duplicates
  * @param overflow SHA-256 of the file {@link #OVERFLOW_FILE}; empty unless some keys had no row when the snapshot was
  *     saved
  * @param saved which epoch of which generation the snapshot holds, if a party saved it from what it served; the
  *     generation goes on from there when the snapshot is served
- * @param loadCheckBlocks if present, the generation is also renewed when its tables fill, which is checked at each block
- *     whose number is a multiple of this
+ * @param loadCheckBlocks if present, a generation without load limits in {@code sources} is also renewed when its tables
+ *     fill, which is checked at each block whose number is a multiple of this
  */
 public record Manifest(
         @JsonProperty(required = true) String format,
@@ -93,7 +93,7 @@ public record Manifest(
         }
     }
 
-    /** Creates the manifest of a snapshot that is not renewed by load. */
+    /** Creates the manifest of a snapshot without {@code loadCheckBlocks}. */
     public Manifest(
             String format,
             BlockInfo block,

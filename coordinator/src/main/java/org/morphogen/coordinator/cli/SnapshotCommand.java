@@ -9,6 +9,8 @@ import org.morphogen.coordinator.building.BuildReport;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.snapshot.Manifest;
@@ -93,9 +95,18 @@ public final class SnapshotCommand {
                             paramLabel = "N",
                             fallbackValue = "" + Manifest.DEFAULT_LOAD_CHECK_BLOCKS,
                             description =
-                                    "Also renew when a table is nearly full, checked every N blocks. Servers and Java clients"
-                                            + " before 0.4.0 cannot read such a snapshot. Default: off; without N, ${FALLBACK-VALUE}.")
+                                    "Blocks between two checks of whether a table needs a renewal. Default: "
+                                            + LoadLimit.DEFAULT_CHECK_BLOCKS
+                                            + ", or off with --sizing fixed; without N, ${FALLBACK-VALUE}.")
                     Optional<Long> loadCheckBlocks,
+            @Option(
+                            names = "--sizing",
+                            defaultValue = "forecast",
+                            paramLabel = "RULE",
+                            description =
+                                    "How a state's tables are sized: forecast, for the grown tries, or fixed, as"
+                                            + " releases up to 0.5.0 do. Default: ${DEFAULT-VALUE}.")
+                    TableSizing sizing,
             @Option(
                             names = "--output",
                             defaultValue = "text",
@@ -106,7 +117,7 @@ public final class SnapshotCommand {
                     List<TableOptions> tables) {
         SnapshotPlan plan = new SnapshotPlan(
                 state.block(),
-                state.plan(),
+                state.plan().map(all -> all.with(sizing)),
                 Optional.ofNullable(tables).orElse(List.of()).stream()
                         .map(TableOptions::plan)
                         .toList(),

@@ -2,6 +2,8 @@ package org.morphogen.coordinator.cli;
 
 import java.util.List;
 import java.util.Locale;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
@@ -14,6 +16,7 @@ import org.morphogen.snapshot.TrieManifest;
  * @param digest identifies the snapshot
  * @param renewAt block of which the next snapshot is due
  * @param loadCheckBlocks blocks between two checks of the tables' load; 0 unless the snapshot is renewed by load
+ * @param sizing the rule by which the tables got their sizes
  * @param matrixBytes bytes of all chunks
  * @param tries the tries whose pieces the tables hold
  */
@@ -23,6 +26,7 @@ record SnapshotSummary(
         BlockInfo block,
         long renewAt,
         long loadCheckBlocks,
+        String sizing,
         long matrixBytes,
         List<TrieManifest> tries,
         List<Table> tables) {
@@ -65,7 +69,8 @@ record SnapshotSummary(
                 snapshot.digest().hex(),
                 snapshot.manifest().block(),
                 snapshot.manifest().renewAt(),
-                snapshot.manifest().loadCheckBlocks().orElse(0L),
+                LoadLimit.checkBlocksOf(snapshot.manifest()).orElse(0L),
+                TableSizing.of(snapshot.manifest()).toString(),
                 snapshot.manifest().matrixBytes(),
                 snapshot.manifest().tries(),
                 snapshot.manifest().tables().stream().map(Table::of).toList());
@@ -94,6 +99,7 @@ record SnapshotSummary(
                 "state root  " + block.stateRoot(),
                 "renew at    " + renewAt
                         + (loadCheckBlocks == 0 ? "" : ", or by load, checked every " + loadCheckBlocks + " blocks"),
+                "sizing      " + sizing,
                 "",
                 table + trieText());
     }

@@ -35,7 +35,7 @@ final class ProblemChecks {
             ProblemChecks::head,
             ProblemChecks::lag,
             ProblemChecks::overflow,
-            ProblemChecks::load,
+            TableFillingCheck::problems,
             ProblemChecks::fork,
             ProblemChecks::renewal,
             ProblemChecks::backups,
@@ -51,9 +51,6 @@ final class ProblemChecks {
      * always being processed.
      */
     static final long MAX_BLOCKS_BEHIND = 5;
-
-    /** A day in blocks. A renewal within that time comes soon enough for tables that fill. */
-    private static final long RENEWAL_SOON_BLOCKS = 7_200;
 
     /** Problems that make wallets' lookups fail. */
     private static final Set<Kind> FATAL = Set.of(
@@ -178,20 +175,6 @@ final class ProblemChecks {
                         "Run 'morphogen admin renew' at both parties soon: the next generation has other hash seeds and more"
                                 + " room. When the list has 1 MiB, no newer block is taken in."))
                 : Stream.empty();
-    }
-
-    private static Stream<Problem> load(ObservedParty party) {
-        long renewal = party.maintenance().renewal().getBlock();
-        boolean renewsSoon = renewal != 0 && renewal - party.headBlock() <= RENEWAL_SOON_BLOCKS;
-        return party.maintenance().load().filter(load -> load.needsRenewal() && !renewsSoon).stream()
-                .map(
-                        load -> problem(
-                                Kind.TABLES_FILLING,
-                                load.table(),
-                                "Table %s was %d.%d%% full at block %d, and no renewal is due soon. When it is full, no newer block is taken in."
-                                        .formatted(
-                                                load.table(), load.perMille() / 10, load.perMille() % 10, load.block()),
-                                "Run 'morphogen admin renew' at both parties within days. Snapshots that are built with --renew-by-load do so by themselves."));
     }
 
     private static Stream<Problem> fork(ObservedParty party) {

@@ -9,6 +9,8 @@ import org.morphogen.coordinator.building.SnapshotPlan;
 import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.readback.SnapshotOrigin;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.snapshot.Manifest;
@@ -41,7 +43,7 @@ record NextSnapshot(Manifest now) {
     /** A renewal by load comes one check later, when no reorg can change what the check has found. */
     private Optional<Long> byLoad(Optional<TableLoad> load) {
         return load.filter(found -> found.needsRenewal() && found.gapless())
-                .flatMap(found -> now.loadCheckBlocks().map(blocks -> found.filledAt() + blocks));
+                .flatMap(found -> LoadLimit.checkBlocksOf(now).map(blocks -> found.filledAt() + blocks));
     }
 
     /**
@@ -76,13 +78,13 @@ record NextSnapshot(Manifest now) {
                         new SnapshotOrigin(saved),
                         Optional.empty(),
                         Optional.empty(),
-                        before.table(StateTables.ACCOUNTS).isPresent())),
+                        before.table(StateTables.ACCOUNTS).isPresent()).with(TableSizing.of(before))),
                 List.of(),
                 Optional.empty(),
                 LoadFactor.DEFAULT,
                 chunkRows(before),
                 before.renewBlocks(),
-                before.loadCheckBlocks());
+                LoadLimit.checkBlocksOf(before));
     }
 
     /** Returns the limit of rows in a chunk under which these tables were built. */

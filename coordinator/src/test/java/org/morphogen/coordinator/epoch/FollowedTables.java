@@ -17,6 +17,8 @@ import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.table.MasterSeed;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.block.BlockChanges;
@@ -46,8 +48,12 @@ final class FollowedTables {
 
     /** Builds the tables of the chain's newest state in a new folder. */
     FollowedTables(ScriptedChain chain, Path folder) throws IOException {
+        this(chain, folder, TableSizing.FORECAST);
+    }
+
+    FollowedTables(ScriptedChain chain, Path folder, TableSizing sizing) throws IOException {
         Path export = Files.write(Files.createDirectory(folder).resolve("export"), chain.export());
-        SnapshotDirectory snapshot = snapshot(chain.head(), export, folder.resolve("snapshot"));
+        SnapshotDirectory snapshot = snapshot(chain.head(), export, folder.resolve("snapshot"), sizing);
         manifest = snapshot.manifest();
         rows = new MemoryTables(snapshot);
         epoch = Epoch.base(0, snapshot.digest(), manifest.block());
@@ -55,9 +61,13 @@ final class FollowedTables {
 
     /** Builds a snapshot of the state in a file, always with the same seeds. */
     static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out) {
+        return snapshot(block, state, out, TableSizing.FORECAST);
+    }
+
+    private static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out, TableSizing sizing) {
         SnapshotPlan plan = new SnapshotPlan(
                 new SnapshotBlock.Given(block),
-                Optional.of(new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), true)),
+                Optional.of(new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), true).with(sizing)),
                 List.of(),
                 Optional.of(new MasterSeed("5a".repeat(32))),
                 LoadFactor.DEFAULT,
@@ -93,7 +103,9 @@ final class FollowedTables {
                 manifest.block(),
                 manifest.renewBlocks(),
                 manifest.renewAt(),
-                manifest.sources(),
+                LoadLimit.of(manifest).stream()
+                        .map(limit -> new LoadLimit(limit.table(), checkBlocks, limit.perMille()).source())
+                        .toList(),
                 manifest.tries(),
                 manifest.tables(),
                 manifest.overflow(),

@@ -8,10 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.SlotChange;
 import org.morphogen.epoch.Overflow;
@@ -28,9 +32,10 @@ class LoadCheckTest {
     private final Random random = new Random(Seeds.seed());
     private final ScriptedChain chain = new ScriptedChain();
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(TableSizing.class)
     @Tag("long")
-    void aTableNeedsRenewalWellBeforeAnItemFindsNoRow() throws IOException {
+    void aTableNeedsRenewalWellBeforeAnItemFindsNoRow(TableSizing sizing) throws IOException {
         chain.putAccount(CONTRACT.hash(), 1);
         Stream.generate(this::write)
                 .limit(18_000)
@@ -38,7 +43,7 @@ class LoadCheckTest {
                         CONTRACT.hash(),
                         Keccak256.of(slot.slot().bytes()),
                         slot.after().orElseThrow()));
-        FollowedTables tables = new FollowedTables(chain, folder.resolve("tables"));
+        FollowedTables tables = new FollowedTables(chain, folder.resolve("tables"), sizing);
 
         List<TableLoad> loads = new ArrayList<>();
         while (loads.stream().filter(TableLoad::needsRenewal).count() < 2) {
@@ -56,6 +61,47 @@ class LoadCheckTest {
         byte[] word = new byte[Bytes32.LENGTH];
         random.nextBytes(word);
         return new SlotChange(CONTRACT, ScriptedChain.number(random.nextLong()), Optional.of(Bytes32.of(word)));
+    }
+
+    /** The figures are those that 0.5.0 finds for these blocks. */
+    @Test
+    void fixedSizingIsCheckedAsBefore() throws IOException {
+        chain.putAccount(CONTRACT.hash(), 1);
+        FollowedTables tables = new FollowedTables(chain, folder.resolve("tables"), TableSizing.FIXED);
+        List<String> found = new ArrayList<>();
+        int accounts = 1;
+        for (int next : List.of(1, 360, 390)) {
+            tables.follow(chain.next(
+                    IntStream.rangeClosed(accounts, next)
+                            .mapToObj(i -> ScriptedChain.balance(ScriptedChain.address(i), 2))
+                            .toList(),
+                    IntStream.range(0, 3_000)
+                            .mapToObj(i -> new SlotChange(CONTRACT, ScriptedChain.number(i), Optional.of(CONTRACT.hash())))
+                            .toList()));
+            accounts = next;
+            TableLoad load = tables.load(1).orElseThrow();
+            found.add(load.table() + " " + load.perMille() + " " + load.filledAt());
+        }
+
+        assertThat(found).containsExactly("slot-groups 123 0", "accounts 898 0", "accounts 924 3");
+    }
+
+    @Test
+    void theTrendOfFixedSizingCountsLargeGroups() throws IOException {
+        chain.putAccount(CONTRACT.hash(), 1);
+        for (int block = 1; block < 1_000; block++) {
+            chain.next(List.of(), List.of());
+        }
+        for (int i = 0; i < 38 * 256; i++) {
+            chain.putSlot(CONTRACT.hash(), ScriptedChain.address(i).hash(), CONTRACT.hash());
+        }
+        FollowedTables tables = new FollowedTables(chain, folder.resolve("tables"), TableSizing.FIXED);
+        tables.follow(chain.next(List.of(), List.of()));
+
+        TableLoad load = tables.load(1_000).orElseThrow();
+
+        assertThat(load.perMille()).isLessThan(450);
+        assertThat(load.trend().orElseThrow().readings().getLast().perMille().get("slot-groups")).isGreaterThan(650);
     }
 
     @Test

@@ -21,6 +21,9 @@ import org.morphogen.coordinator.building.StatePlan;
 import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.readback.SnapshotOrigin;
+import org.morphogen.coordinator.building.sizing.TableSizing;
+import org.morphogen.coordinator.building.state.StateOrigin;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.hash.Bytes32;
@@ -38,21 +41,35 @@ class NextSnapshotTest {
 
     @BeforeAll
     static void build() throws IOException {
-        Path export = Files.write(
-                folder.resolve("export"), SyntheticState.random(5, 200, 1000).export());
-        state = SnapshotBuilder.build(
-                        new SnapshotPlan(
-                                new SnapshotBlock.WithRootOfState(BLOCK, Bytes32.parse("ab".repeat(32))),
-                                Optional.of(new StatePlan(
-                                        TableInput.file(export), Optional.empty(), Optional.empty(), true)),
-                                List.of(),
-                                Optional.empty(),
-                                LoadFactor.DEFAULT,
-                                OptionalInt.of(256),
-                                RENEW_BLOCKS),
-                        folder.resolve("state"),
-                        BuildListener.SILENT)
-                .snapshot();
+        state = snapshot("state", export(1000), TableSizing.FORECAST, Optional.empty());
+    }
+
+    private static StateOrigin export(int slots) throws IOException {
+        byte[] export = SyntheticState.random(5, slots / 5, slots).export();
+        return StateOrigin.of(TableInput.file(Files.write(folder.resolve("export"), export)));
+    }
+
+    private static SnapshotDirectory fixed(String name, int slots, Optional<Long> checkBlocks) throws IOException {
+        return snapshot(name, export(slots), TableSizing.FIXED, checkBlocks);
+    }
+
+    private static SnapshotDirectory snapshot(
+            String name, StateOrigin origin, TableSizing sizing, Optional<Long> checkBlocks) {
+        SnapshotPlan plan = new SnapshotPlan(
+                new SnapshotBlock.WithRootOfState(BLOCK, Bytes32.parse("ab".repeat(32))),
+                Optional.of(new StatePlan(origin, Optional.empty(), Optional.empty(), true).with(sizing)),
+                List.of(),
+                Optional.empty(),
+                LoadFactor.DEFAULT,
+                OptionalInt.of(256),
+                RENEW_BLOCKS,
+                checkBlocks);
+        return SnapshotBuilder.build(plan, folder.resolve(name), BuildListener.SILENT).snapshot();
+    }
+
+    private static SnapshotDirectory renew(SnapshotDirectory saved) {
+        Path out = folder.resolve("renewed-" + saved.folder().getFileName());
+        return SnapshotBuilder.build(NextSnapshot.plan(saved), out, BuildListener.SILENT).snapshot();
     }
 
     @Test
@@ -71,26 +88,14 @@ class NextSnapshotTest {
     }
 
     @Test
-    void onlyASnapshotThatAsksForItIsRenewedByLoad() {
+    void underFixedSizingOnlyASnapshotThatAsksForItIsRenewedByLoad() throws IOException {
         Optional<TableLoad> filled = Optional.of(new TableLoad(800, "code", 905, 700, true));
-        SnapshotPlan plain = NextSnapshot.plan(state);
-        SnapshotDirectory byLoad = SnapshotBuilder.build(
-                        new SnapshotPlan(
-                                plain.block(),
-                                plain.state(),
-                                plain.tables(),
-                                plain.seed(),
-                                plain.load(),
-                                plain.chunkRows(),
-                                RENEW_BLOCKS,
-                                Optional.of(100L)),
-                        folder.resolve("by-load"),
-                        BuildListener.SILENT)
-                .snapshot();
+        SnapshotDirectory plain = fixed("plain", 1000, Optional.empty());
+        SnapshotDirectory byLoad = fixed("by-load", 1000, Optional.of(100L));
         NextSnapshot next = new NextSnapshot(byLoad.manifest());
 
-        assertThat(new NextSnapshot(state.manifest()).block(0, true, filled)).hasValue(BLOCK + RENEW_BLOCKS);
-        assertThat(new String(ManifestCodec.encode(state.manifest()), StandardCharsets.UTF_8))
+        assertThat(new NextSnapshot(plain.manifest()).block(0, true, filled)).hasValue(BLOCK + RENEW_BLOCKS);
+        assertThat(new String(ManifestCodec.encode(plain.manifest()), StandardCharsets.UTF_8))
                 .doesNotContain("loadCheckBlocks");
         assertThat(next.block(0, true, filled)).hasValue(800);
         assertThat(next.block(0, true, Optional.of(new TableLoad(800, "code", 850, 0, true))))
@@ -103,14 +108,38 @@ class NextSnapshotTest {
         assertThat(NextSnapshot.plan(byLoad).loadCheckBlocks()).contains(100L);
     }
 
+    @Test
+    void aNewSnapshotIsRenewedByLoadWithoutAFieldThatReleasedClientsRefuse() {
+        Optional<TableLoad> filled = Optional.of(new TableLoad(800, "code", 905, 700, true));
+
+        assertThat(new NextSnapshot(state.manifest()).block(0, true, filled)).hasValue(800);
+        assertThat(state.manifest().loadCheckBlocks()).isEmpty();
+    }
+
+    /** The digests are those that 0.5.0 gives, both for the snapshot and for its renewal. */
+    @Test
+    void fixedSizingIsRenewedToTheBytesOfEarlierReleases() throws IOException {
+        List<SnapshotDirectory> before =
+                List.of(fixed("large", 40_000, Optional.empty()), fixed("checked", 1000, Optional.of(10L)));
+        List<String> digests = List.of(
+                "b4f9d657569caf698171134d3bf75264e592e0f2058eb80de583de6da208f7f8",
+                "83f792274698e848b40c309ec274580a0bfb7e1d61e3d208818d36e761cacdef");
+
+        assertThat(before.stream().map(snapshot -> snapshot.digest().hex())).isEqualTo(digests);
+        assertThat(before.stream().map(snapshot -> renew(snapshot).digest().hex())).isEqualTo(digests);
+    }
+
+    @Test
+    void aRebuildMovesASnapshotToTheForecast() throws IOException {
+        StateOrigin earlier = new SnapshotOrigin(fixed("earlier", 1000, Optional.empty()));
+
+        assertThat(snapshot("moved", earlier, TableSizing.FORECAST, Optional.empty()).digest()).isEqualTo(state.digest());
+    }
+
     /** Renewed from the very same block, a snapshot gives itself: the plan takes over everything that matters. */
     @Test
     void thePlanFollowsFromTheSnapshotAlone() {
-        SnapshotDirectory renewed = SnapshotBuilder.build(
-                        NextSnapshot.plan(state), folder.resolve("renewed"), BuildListener.SILENT)
-                .snapshot();
-
-        assertThat(renewed.digest()).isEqualTo(state.digest());
+        assertThat(renew(state).digest()).isEqualTo(state.digest());
     }
 
     @Test

@@ -29,10 +29,10 @@ class GethRenewalIT {
                 new GethParties(folder, new GethGenesis(), settings, Optional.of(CHECK_BLOCKS)).follow()) {
             Geth geth = parties.geth();
             ServedGeneration first = parties.status(0).getView().getServing();
-            // 312 rows, and then 39 more: 358 with the 7 of the system contracts.
-            long filled = createContracts(geth, 24, 0);
+            // 156 rows, and then 39 more: 202 with the 7 of the system contracts. The limit is near 177.
+            long filled = createContracts(geth, 12, 0);
             mineUntil(geth, filled + CHECK_BLOCKS);
-            filled = createContracts(geth, 3, 24);
+            filled = createContracts(geth, 3, 12);
             long renewal = Math.ceilDiv(filled, CHECK_BLOCKS) * CHECK_BLOCKS + CHECK_BLOCKS;
             mineUntil(geth, renewal + CHECK_BLOCKS);
 

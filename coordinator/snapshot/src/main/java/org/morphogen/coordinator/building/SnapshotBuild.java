@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.sizing.StateForecast;
+import org.morphogen.coordinator.building.sizing.TableRoom;
 import org.morphogen.coordinator.building.state.BuildFiles;
 import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.table.DuplicateKeys;
@@ -53,20 +57,25 @@ final class SnapshotBuild {
             Optional<StateSummary> summary =
                     stateStage.isPresent() ? Optional.of(stateStage.get().read()) : Optional.empty();
             BlockInfo block = block(summary, node);
+            StateForecast.Rooms rooms = new StateForecast.Rooms(Map.of());
             if (stateStage.isPresent()) {
                 stateStage.get().collectCode(node);
+                rooms = stateStage.get().rooms(summary.orElseThrow());
             }
+            List<TableManifest> tables = tables(plan.seed().orElseGet(() -> MasterSeed.of(block)), rooms);
+            List<SourceInfo> limits = limits(tables, rooms);
             Manifest manifest = new Manifest(
                     Manifest.FORMAT,
                     block,
                     plan.renewBlocks(),
                     block.number() + plan.renewBlocks(),
-                    sources,
+                    Stream.concat(sources.stream(), limits.stream()).toList(),
                     summary.map(StateStage::tries).orElse(List.of()),
-                    tables(plan.seed().orElseGet(() -> MasterSeed.of(block))),
+                    tables,
                     Optional.empty(),
                     Optional.empty(),
-                    plan.loadCheckBlocks());
+                    // Clients before 0.4.0 refuse this field, and earlier servers would apply their own limits.
+                    limits.isEmpty() ? plan.loadCheckBlocks() : Optional.empty());
             DurableFile.write(folder.snapshot().resolve(Manifest.FILE), ManifestCodec.encode(manifest));
             return summary;
         } finally {
@@ -93,10 +102,20 @@ final class SnapshotBuild {
         return block;
     }
 
-    private List<TableManifest> tables(MasterSeed seed) throws IOException {
+    private List<SourceInfo> limits(List<TableManifest> tables, StateForecast.Rooms rooms) {
+        long checkBlocks = plan.loadCheckBlocks().orElse(Math.min(LoadLimit.DEFAULT_CHECK_BLOCKS, plan.renewBlocks()));
+        return tables.stream()
+                .flatMap(table -> rooms.of(table.name()).stream()
+                        .map(room -> room.limitPerMille(table.ways() * table.rowsPerWay()))
+                        .map(perMille -> new LoadLimit(table.name(), checkBlocks, perMille).source()))
+                .toList();
+    }
+
+    private List<TableManifest> tables(MasterSeed seed, StateForecast.Rooms rooms) throws IOException {
         List<TableLayout> layouts = Stream.concat(
                         plan.state().stream().flatMap(state -> state.tables(plan.chunkRows()).stream()),
                         plan.ownLayouts().stream())
+                .map(layout -> layout.withMinRows(rooms.of(layout.name()).map(TableRoom::minRows).orElse(0L)))
                 .sorted(Comparator.comparingLong(this::recordBytes).thenComparing(TableLayout::name))
                 .toList();
         TableBuilder builder = new TableBuilder(folder.snapshot(), folder.journal(), seed, listener);

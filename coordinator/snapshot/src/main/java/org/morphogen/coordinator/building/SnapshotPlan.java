@@ -26,7 +26,8 @@ import org.morphogen.snapshot.Manifest;
  * @param load number of keys divided by number of rows, for tables of one's own
  * @param chunkRows most rows in a chunk, a power of two from 128; if empty, as many as fit into 1 GiB
  * @param renewBlocks after how many blocks the parties replace the snapshot by a newer one
- * @param loadCheckBlocks if present, they also replace it when its tables fill, and check that at this interval
+ * @param loadCheckBlocks blocks between two checks of whether the tables need a renewal; if empty, the default, or
+ *     under fixed sizing no renewal by load
  */
 public record SnapshotPlan(
         SnapshotBlock block,
@@ -68,7 +69,7 @@ public record SnapshotPlan(
         }
     }
 
-    /** Creates the plan of a snapshot that is not renewed by load. */
+    /** Creates the plan of a snapshot without an interval of its own for load checks. */
     public SnapshotPlan(
             SnapshotBlock block,
             Optional<StatePlan> state,

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.morphogen.coordinator.building.input.TableInput;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.StateOrigin;
 import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.building.table.TableLayout;
@@ -22,9 +23,15 @@ import org.morphogen.trie.TrieBuilder;
  * @param node an Ethereum node that knows the state's block and code, as far as they are missing
  * @param accounts whether to build the small table of accounts without proofs too
  * @param bytesPerSave about so much of an export is hashed again if the build stops; the result does not depend on it
+ * @param sizing the rule by which the tables get their sizes
  */
 public record StatePlan(
-        StateOrigin state, Optional<TableInput> code, Optional<URI> node, boolean accounts, long bytesPerSave) {
+        StateOrigin state,
+        Optional<TableInput> code,
+        Optional<URI> node,
+        boolean accounts,
+        long bytesPerSave,
+        TableSizing sizing) {
     /** The most that a group of leaves weighs. */
     static final int LIMIT = TrieBuilder.DEFAULT_LIMIT;
 
@@ -33,7 +40,7 @@ public record StatePlan(
 
     /** Creates a plan that saves what was read after each gibibyte. */
     public StatePlan(StateOrigin state, Optional<TableInput> code, Optional<URI> node, boolean accounts) {
-        this(state, code, node, accounts, BYTES_PER_SAVE);
+        this(state, code, node, accounts, BYTES_PER_SAVE, TableSizing.FORECAST);
     }
 
     /** Creates a plan for the state in geth's export or a genesis file. */
@@ -41,7 +48,12 @@ public record StatePlan(
         this(StateOrigin.of(state), code, node, accounts);
     }
 
-    /** Returns the layouts of all tables, each with a load that leaves room for half a year of mainnet's growth. */
+    /** Returns this plan with another sizing. */
+    public StatePlan with(TableSizing other) {
+        return new StatePlan(state, code, node, accounts, bytesPerSave, other);
+    }
+
+    /** Returns the layouts of all tables at their fixed load factors; a forecast adds rows to these. */
     List<TableLayout> tables(OptionalInt chunkRows) {
         Stream<TableLayout> tries = Stream.of(
                 layout(StateTables.ACCOUNT_BRANCHES, StateTables.BRANCHES, chunkRows, 0.85),

@@ -3,9 +3,12 @@ package org.morphogen.coordinator.building;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.morphogen.coordinator.building.journal.BuildJournal;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.StateForecast;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.BuildFiles;
 import org.morphogen.coordinator.building.state.CodeCollector;
 import org.morphogen.coordinator.building.state.StateInputs;
@@ -13,12 +16,14 @@ import org.morphogen.coordinator.building.state.StateReading;
 import org.morphogen.coordinator.building.state.StateSource;
 import org.morphogen.coordinator.building.state.StateSummary;
 import org.morphogen.coordinator.building.state.StateTables;
+import org.morphogen.coordinator.building.table.TableBuilder;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
 import org.morphogen.coordinator.feed.live.StateLookup;
+import org.morphogen.failure.FailureReason;
 import org.morphogen.snapshot.TrieManifest;
 import org.morphogen.trie.TrieCounts;
 
-/** Reads the whole state of a chain, then its code. Both steps are kept if the build stops. */
+/** Reads the whole state of a chain, then its code, and sizes its tables. Each step is kept if the build stops. */
 record StateStage(
         StatePlan plan, BuildFiles files, BuildJournal journal, BuildWorkers workers, BuildListener listener) {
     private static final int MIN_LEVELS = 8;
@@ -56,6 +61,32 @@ record StateStage(
             collector.finish();
         }
         journal.done("code", true);
+    }
+
+    /** Returns the room of each table; none under fixed sizing. The sizing can change until a table is sorted. */
+    StateForecast.Rooms rooms(StateSummary summary) throws IOException {
+        StateForecast.Rooms none = new StateForecast.Rooms(Map.of());
+        if (StateTables.ALL.stream().anyMatch(table -> TableBuilder.isSorted(journal, table))) {
+            // Journals of releases up to 0.5.0 lack this step.
+            StateForecast.Rooms before = journal.find("rooms", StateForecast.Rooms.class).orElse(none);
+            requireSizing(before.equals(none) ? TableSizing.FIXED : TableSizing.FORECAST);
+            return before;
+        }
+        StateForecast.Rooms rooms =
+                switch (plan.sizing()) {
+                    case FIXED -> none;
+                    case FORECAST -> new StateForecast(files, StatePlan.LIMIT, workers).rooms(summary, plan.accounts());
+                };
+        journal.done("rooms", rooms);
+        return rooms;
+    }
+
+    private void requireSizing(TableSizing begun) {
+        if (begun != plan.sizing()) {
+            throw FailureReason.SETTINGS_INVALID.because("sizing: the unfinished build has tables of another sizing."
+                    + " Finish it with --sizing " + begun + ", or remove its folder "
+                    + files.folder().getParent() + ".");
+        }
     }
 
     /** Returns the manifest's entries for the tries. */

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.morphogen.coordinator.building.StateSnapshots.Bytes;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.state.StateTables;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.coordinator.building.state.SyntheticState.Entry;
 import org.morphogen.hash.Bytes32;
@@ -157,12 +159,29 @@ class StateBuildTest {
                 .snapshot()
                 .manifest();
 
-        assertThat(manifest.sources()).isEmpty();
+        assertThat(manifest.sources()).hasSameSizeAs(manifest.tables());
+        assertThat(LoadLimit.of(manifest))
+                .allMatch(limit -> limit.checkBlocks() == LoadLimit.DEFAULT_CHECK_BLOCKS)
+                .extracting(LoadLimit::table)
+                .containsExactlyInAnyOrderElementsOf(StateTables.ALL);
         assertThat(manifest.tries()).hasSize(2).allSatisfy(trie -> {
             assertThat(trie.limit()).isEqualTo(3072);
             assertThat(trie.levels()).isEqualTo(8);
         });
         assertThat(manifest.renewAt()).isEqualTo(7 + Manifest.DEFAULT_RENEW_BLOCKS);
+    }
+
+    /** Parties of different releases must build the same bytes, so another forecast needs another {@link TableSizing}. */
+    @Test
+    @Tag("slow")
+    void forecastIsTheSameOnEveryMachineAndWithAnyThreads() {
+        SnapshotPlan plan = StateSnapshots.plan(SyntheticState.random(1, 2_000, 140_000).export());
+
+        for (int threads : List.of(1, 3)) {
+            BuildReport report = SnapshotBuilder.build(plan, folder.resolve("by-" + threads), threads, BuildListener.SILENT);
+            assertThat(report.snapshot().digest().hex())
+                    .isEqualTo("29be36899fc7c6e9b34ae154a48ea4aa56693376ad7e71ef5298f3bc5c16d79e");
+        }
     }
 
     /** Accounts that need no table of their own still make all of them, so that a growing chain finds them there. */

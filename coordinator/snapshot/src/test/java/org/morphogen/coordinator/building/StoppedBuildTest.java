@@ -17,6 +17,8 @@ import org.morphogen.coordinator.ChildJvm;
 import org.morphogen.coordinator.building.StateSnapshots.Bytes;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.progress.BuildListener.Stage;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
@@ -128,6 +130,27 @@ class StoppedBuildTest {
         SnapshotBlock other = new SnapshotBlock.WithRootOfState(8, Bytes32.ZERO);
         assertThatThrownBy(() -> SnapshotBuilder.build(SnapshotPlan.ofState(other, plan), out, 2, BuildListener.SILENT))
                 .hasMessageContaining("the unfinished build is of block 7");
+    }
+
+    @Test
+    void aBuildOfAnEarlierReleaseIsFinishedWithItsOwnSizing() throws IOException {
+        Bytes state = new Bytes("state", SyntheticState.random(3, 200, 400).export());
+        SnapshotPlan forecast = StateSnapshots.plan(state);
+        SnapshotPlan fixed = SnapshotPlan.ofState(StateSnapshots.BLOCK, forecast.state().orElseThrow().with(TableSizing.FIXED));
+        Path out = folder.resolve("snapshot");
+        assertThatThrownBy(() -> SnapshotBuilder.build(fixed, out, 2, new Stopping("WRITING account-groups")))
+                .hasMessage("stopped");
+        Path journal = folder.resolve("snapshot.unfinished/journal");
+        Files.writeString(journal, Files.readString(journal).replaceAll("rooms\t.*\n", ""));
+
+        assertThatThrownBy(() -> SnapshotBuilder.build(forecast, out, 2, BuildListener.SILENT))
+                .hasMessageContaining("Finish it with --sizing fixed");
+        Stopping second = new Stopping("none");
+        SnapshotBuilder.build(fixed, out, 2, second);
+
+        SnapshotBuilder.build(fixed, folder.resolve("whole"), 2, BuildListener.SILENT);
+        assertThat(second.steps).doesNotContain("READING accounts");
+        assertThat(Plans.files(out)).isEqualTo(Plans.files(folder.resolve("whole")));
     }
 
     /** Halts the process itself, so that nothing can be tidied up. */

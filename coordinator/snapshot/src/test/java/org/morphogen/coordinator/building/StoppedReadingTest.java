@@ -22,6 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
+import org.morphogen.coordinator.building.progress.BuildListener.Stage;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.state.StateOrigin;
 import org.morphogen.coordinator.building.state.SyntheticState;
 import org.morphogen.snapshot.BlockInfo;
@@ -162,7 +164,7 @@ class StoppedReadingTest {
 
     /** Builds, saves after every batch, and stops once {@code batches} of them are read. */
     private BuildReport build(TableInput input, int batches) {
-        StatePlan plan = new StatePlan(StateOrigin.of(input), Optional.empty(), Optional.empty(), true, 1);
+        StatePlan plan = new StatePlan(StateOrigin.of(input), Optional.empty(), Optional.empty(), true, 1, TableSizing.FORECAST);
         return SnapshotBuilder.build(
                 SnapshotPlan.ofState(StateSnapshots.BLOCK, plan), folder.resolve("snapshot"), 2, new Stopping(batches));
     }

@@ -19,6 +19,14 @@ public final class RowContent {
         return of(schema, row);
     }
 
+    /** Returns the value of which {@link #ofValue} has made this content. */
+    public static byte[] value(BytesN schema, byte[] content) {
+        byte[] row = new byte[schema.rowBytes()];
+        schema.encode(ANY_TAG, new byte[0], row, 0);
+        System.arraycopy(content, 0, row, RowTag.BYTES, content.length);
+        return schema.decode(row).bytes();
+    }
+
     /** Returns the content of an encoded row. */
     public static byte[] of(RowSchema schema, byte[] row) {
         int end = schema.rowBytes() - schema.sealBytes();

@@ -18,7 +18,7 @@ record RowCount(TableLayout table, long records, long perWay) {
     /** How many rows may hold a record that leaves no room for another of its size. */
     private static final double MAX_LOAD_OF_LARGE = 0.85;
 
-    /** Returns the number of rows that the table's load asks for. */
+    /** Returns the number of rows that the table's layout asks for. */
     static RowCount of(TableLayout table, RecordFile records) {
         double rows = table.schema() instanceof BinsN bins
                 ? Math.max(
@@ -26,7 +26,7 @@ record RowCount(TableLayout table, long records, long perWay) {
                                 / (table.load() * bins.itemBytes()),
                         largeRecords(records, bins.itemBytes() / 2) / MAX_LOAD_OF_LARGE)
                 : records.records() / table.load();
-        return new RowCount(table, records.records(), perWay(rows));
+        return new RowCount(table, records.records(), perWay(Math.max(rows, (double) table.minRows())));
     }
 
     /** Returns how many records take more than {@code bytes} of a row. */

@@ -62,7 +62,7 @@ public final class TableBuilder {
      */
     public SortedTable sort(TableLayout table, Path file, DuplicateKeys duplicates, BuildWorkers workers)
             throws IOException {
-        String step = "sorted " + table.name();
+        String step = sortingStep(table.name());
         Path sortedFile = file.resolveSibling(table.name() + ".sorted");
         Optional<SortedRecords> before = journal.find(step, SortedRecords.class);
         SortedRecords sorted = before.isPresent() ? before.get() : sort(table, file, sortedFile, duplicates, workers);
@@ -71,6 +71,15 @@ public final class TableBuilder {
         }
         Files.deleteIfExists(file);
         return new SortedTable(table, sortedFile, sorted);
+    }
+
+    /** Returns whether a build has sorted a table, which settles its size. */
+    public static boolean isSorted(BuildJournal journal, String table) {
+        return journal.find(sortingStep(table), SortedRecords.class).isPresent();
+    }
+
+    private static String sortingStep(String table) {
+        return "sorted " + table;
     }
 
     private SortedRecords sort(TableLayout table, Path file, Path into, DuplicateKeys duplicates, BuildWorkers workers)

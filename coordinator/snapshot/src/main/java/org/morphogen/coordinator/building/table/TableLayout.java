@@ -8,5 +8,16 @@ import org.morphogen.row.RowSchema;
  * @param chunkRows rows of each chunk but a way's last, a power of two
  * @param load how full the rows are to be: records for each row, or, where a row holds several, bytes of records for each
  *     byte that rows have for them
+ * @param minRows rows that all ways have together at least, whatever the load
  */
-public record TableLayout(String name, RowSchema schema, int chunkRows, double load) {}
+public record TableLayout(String name, RowSchema schema, int chunkRows, double load, long minRows) {
+    /** Creates a layout whose rows follow from the load alone. */
+    public TableLayout(String name, RowSchema schema, int chunkRows, double load) {
+        this(name, schema, chunkRows, load, 0);
+    }
+
+    /** Returns this layout with at least that number of rows. */
+    public TableLayout withMinRows(long rows) {
+        return new TableLayout(name, schema, chunkRows, load, rows);
+    }
+}

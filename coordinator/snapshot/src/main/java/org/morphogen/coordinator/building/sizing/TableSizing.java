@@ -1,0 +1,23 @@
+package org.morphogen.coordinator.building.sizing;
+
+import java.util.Locale;
+import org.morphogen.snapshot.Manifest;
+
+/** The rules by which the tables of a state get their sizes. A renewal keeps the rule of the generation before it. */
+public enum TableSizing {
+    /** A fixed load factor for each table, as releases up to 0.5.0 build them. */
+    FIXED,
+    /** Room for the pieces of the grown tries, and a load limit for each table. */
+    FORECAST;
+
+    /** Returns the rule by which a snapshot was built. */
+    public static TableSizing of(Manifest manifest) {
+        return LoadLimit.of(manifest).isEmpty() ? FIXED : FORECAST;
+    }
+
+    /** Returns the name that the command line uses. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
