@@ -1,5 +1,7 @@
 package org.morphogen.bench.endurance;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.morphogen.bench.measure.FileSizes;
 import java.util.ArrayList;
 import org.morphogen.settings.ByteSize;
@@ -32,6 +34,7 @@ import org.morphogen.bench.endurance.Scenario.Feature;
 public final class EnduranceBench implements AutoCloseable {
     private static final String SNAPSHOT = "made";
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_GRACE = Duration.ofHours(1);
     private static final Duration SLOT_TIME = Duration.ofSeconds(12);
     private static final int MAX_SAMPLES = 20;
     private static final int MIN_BLOCKS_PER_SAMPLE = 25;
@@ -50,6 +53,7 @@ public final class EnduranceBench implements AutoCloseable {
     private final LocalCluster cluster;
     private final PlainReadCheck reads;
     private final List<PartyAdminClient> admins = new ArrayList<>();
+    private final Set<Long> dropped = new HashSet<>();
     private Optional<FollowingWallet> wallet = Optional.empty();
     private long pacedNanos = System.nanoTime();
 
@@ -111,7 +115,8 @@ public final class EnduranceBench implements AutoCloseable {
             Files.createDirectories(backups());
             settings += "backups: {to: ../backups}\n";
         }
-        if (scenario.has(Feature.GATEWAY)) {
+        // A party renews by itself only if it knows another one, which need not run for that.
+        if (scenario.has(Feature.GATEWAY) || scenario.has(Feature.TWO_GENERATIONS)) {
             settings += "otherParty: {coordinators: [\"" + cluster.party(1 - party.number()).coordinator() + "\"]}\n";
         }
         Files.writeString(party.coordinatorSettings(), settings, StandardOpenOption.APPEND);
@@ -150,6 +155,7 @@ public final class EnduranceBench implements AutoCloseable {
                 return;
             }
             extendChain(statuses);
+            dropEarlierGeneration(status);
             Waiting.requireTimeLeft("the block after " + head, advancedNanos);
             Thread.sleep(Waiting.POLL);
         }
@@ -168,9 +174,22 @@ public final class EnduranceBench implements AutoCloseable {
         }
     }
 
+    /** The party would keep it for an hour of the clock, which here is days of the chain. */
+    private void dropEarlierGeneration(PartyStatus status) {
+        long renewedAt = status.getView().getServing().getBaseEpoch().getBlockNumber();
+        if (head(status) - renewedAt > DEFAULT_GRACE.dividedBy(SLOT_TIME)) {
+            for (ServedGeneration earlier : status.getView().getEarlierList()) {
+                if (dropped.add(earlier.getGeneration())) {
+                    admins.getFirst().abandon(earlier.getGeneration());
+                    findings.event("generation " + earlier.getGeneration() + " is dropped", "");
+                }
+            }
+        }
+    }
+
     /** Plain reads do not see the overflow, whose use is a fault of its own. */
     private void checkRead(String kind, ServedGeneration serving, EpochBinding epoch) {
-        if (epoch.getOverflow().isEmpty()) {
+        if (!Findings.hasOverflow(epoch)) {
             findings.checkRead(kind, () -> reads.isRight(serving.getGeneration(), epoch));
         }
     }

@@ -1,5 +1,8 @@
 package org.morphogen.bench.endurance;
 
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.epoch.Overflow;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.nio.file.Files;
@@ -67,13 +70,17 @@ final class Findings {
         if (status.hasRenewal()) {
             event("the renewal at block " + status.getRenewal().getBlock() + " is " + status.getRenewal().getPhase(), "");
         }
-        if (!serving.getHead().getOverflow().isEmpty()) {
+        if (hasOverflow(serving.getHead())) {
             fault("a table has overflowed", "");
         }
         firstTerm = firstTerm == 0 ? status.getTerm() : firstTerm;
         if (status.getTerm() != firstTerm) {
             fault("the leader has lost its term", "");
         }
+    }
+
+    static boolean hasOverflow(EpochBinding epoch) {
+        return !DeltaCodec.read(epoch).overflow().equals(Overflow.EMPTY.digest());
     }
 
     /** Looks for errors, and for interruptions of a ZooKeeper session that were too short for the status to show. */

@@ -1,5 +1,6 @@
 package org.morphogen.deploy.cluster;
 
+import org.morphogen.protocol.v1.AbandonRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -89,6 +90,11 @@ public final class PartyAdminClient implements AutoCloseable {
     public void renew(long block) {
         stub(Limits.UNARY_DEADLINE)
                 .renew(RenewRequest.newBuilder().setBlockNumber(block).build());
+    }
+
+    /** Drops an earlier generation, even if clients may still need it. */
+    public void abandon(long generation) {
+        stub(Limits.UNARY_DEADLINE).abandon(AbandonRequest.newBuilder().setGeneration(generation).setForce(true).build());
     }
 
     private void awaitThat(
