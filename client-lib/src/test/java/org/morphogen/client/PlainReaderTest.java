@@ -112,9 +112,10 @@ final class PlainReaderTest {
 
     @Test
     void aPartyWithoutAReadyNodeIsNotAskedFirst() {
-        parties.party(0).changeServing(serving -> serving.getShardsBuilder(0)
-                .getReplicasBuilderList()
-                .forEach(replica -> replica.setReady(false)));
+        parties.party(0)
+                .changeServing(serving -> serving.getShardsBuilder(0)
+                        .getReplicasBuilderList()
+                        .forEach(replica -> replica.setReady(false)));
 
         try (MorphogenClient later = MorphogenClient.connect(parties.settings())) {
             assertReadsAll(later.atBlock(BlockChoice.LATEST).inTheClear());

@@ -240,8 +240,12 @@ public final class Coordinator implements AutoCloseable {
                 clients::blockAge);
     }
 
-    private static PartyReport report(PartyStateReader state, Maintenance maintenance, Path snapshots, SnapshotLibrary library) {
-        ConditionWatch condition = new ConditionWatch(() -> state.observe(maintenance.state()), view -> DiskSpace.of(snapshots, library, view), InstantSource.system());
+    private static PartyReport report(
+            PartyStateReader state, Maintenance maintenance, Path snapshots, SnapshotLibrary library) {
+        ConditionWatch condition = new ConditionWatch(
+                () -> state.observe(maintenance.state()),
+                view -> DiskSpace.of(snapshots, library, view),
+                InstantSource.system());
         return new PartyReport(state, condition, maintenance::state);
     }
 

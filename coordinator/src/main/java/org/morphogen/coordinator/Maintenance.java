@@ -148,7 +148,8 @@ final class Maintenance implements AutoCloseable {
         return settings.chain().isFollowed()
                 && cluster.view()
                         .known()
-                        .filter(view -> BackupStart.isAllowed(view.getServing(), state.newestBlock().get(), Instant.now()))
+                        .filter(view -> BackupStart.isAllowed(
+                                view.getServing(), state.newestBlock().get(), Instant.now()))
                         .isEmpty();
     }
 

@@ -31,8 +31,8 @@ import org.morphogen.failure.MorphogenException;
 /** Reads certificates and keys in PEM form. All methods fail with SETTINGS_INVALID, and name the setting and the file. */
 public final class PemFiles {
     private static final String BASE64 = "([A-Za-z0-9+/=\\s\\h]+)";
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN (ENCRYPTED |RSA |EC |)PRIVATE KEY-----" + BASE64 + "-----END \\1PRIVATE KEY-----");
+    private static final Pattern KEY = Pattern.compile(
+            "-----BEGIN (ENCRYPTED |RSA |EC |)PRIVATE KEY-----" + BASE64 + "-----END \\1PRIVATE KEY-----");
     /** Also matches the first line of a broken certificate, which must not be skipped. */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----(?:" + BASE64 + "-----END CERTIFICATE-----)?");

@@ -18,8 +18,7 @@ import org.morphogen.settings.Setting;
 public record TlsSettings(
         @Setting("Certificate chain of this process, PEM.") Optional<Path> certificate,
 
-        @Setting("Private key of the certificate, PEM.")
-        Optional<Path> privateKey,
+        @Setting("Private key of the certificate, PEM.") Optional<Path> privateKey,
 
         @Setting("File with the pass phrase of the private key, if that is encrypted.")
         Optional<Path> passphraseFile,

@@ -85,8 +85,7 @@ public record NodeSettings(
         Optional<WebSocketSettings> web,
 
         @Setting(
-                value =
-                        "Maximum queries at once, waiting ones included; beyond it, heavy callers get BUSY.",
+                value = "Maximum queries at once, waiting ones included; beyond it, heavy callers get BUSY.",
                 byDefault = "1024")
         int maxQueriesInFlight,
 

@@ -20,7 +20,12 @@ import org.morphogen.bench.measure.Spread;
  * @param portfolioBusy the same beside callers that fill the queue with small queries, each time by another wallet
  */
 public record BesideGreedy(
-        Spread idle, Spread busy, double burstIdle, double burstBusy, Spread portfolioIdle, Spread portfolioBusy,
+        Spread idle,
+        Spread busy,
+        double burstIdle,
+        double burstBusy,
+        Spread portfolioIdle,
+        Spread portfolioBusy,
         Trial.Troubles troubles) {
     private static final int WAVES = 15;
     private static final int PORTFOLIOS = 3;

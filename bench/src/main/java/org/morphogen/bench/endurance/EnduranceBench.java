@@ -1,34 +1,34 @@
 package org.morphogen.bench.endurance;
 
-import java.util.HashSet;
-import java.util.Set;
-import org.morphogen.bench.measure.FileSizes;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
-import org.morphogen.settings.ByteSize;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.morphogen.bench.endurance.Scenario.Feature;
+import org.morphogen.bench.follow.FollowChainBench;
+import org.morphogen.bench.follow.PreparedChain;
+import org.morphogen.bench.measure.FileSizes;
 import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.ClusterPlan;
-import java.util.function.Consumer;
-import java.time.Duration;
-import org.morphogen.protocol.v1.EpochBinding;
-import java.nio.file.Files;
-import org.morphogen.bench.follow.FollowChainBench;
-import java.io.IOException;
-import java.util.List;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.deploy.cluster.LocalParty;
-import org.morphogen.snapshot.Manifest;
-import org.morphogen.failure.MorphogenException;
-import java.util.Optional;
 import org.morphogen.deploy.cluster.PartyAdminClient;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.PartyStatus;
-import java.nio.file.Path;
-import org.morphogen.bench.follow.PreparedChain;
 import org.morphogen.protocol.v1.RenewalStatus;
 import org.morphogen.protocol.v1.ServedGeneration;
-import java.nio.file.StandardOpenOption;
-import io.grpc.StatusRuntimeException;
-import java.util.concurrent.TimeUnit;
-import org.morphogen.bench.endurance.Scenario.Feature;
+import org.morphogen.settings.ByteSize;
+import org.morphogen.snapshot.Manifest;
 
 /** Has a party of real processes follow a scenario's blocks as fast as it can, checks reads meanwhile, and restarts its node. */
 public final class EnduranceBench implements AutoCloseable {
@@ -67,7 +67,8 @@ public final class EnduranceBench implements AutoCloseable {
         findings = new Findings(progress);
         launcher = new InstrumentedLauncher(release, folder.resolve("meters"), scenario.has(Feature.SLOW_DISK));
         // The next generation is larger than the first, and chunks are rounded up to huge pages.
-        ByteSize memory = new ByteSize((scenario.has(Feature.TWO_GENERATIONS) ? 3 : 1) * inputs.rowBytes() + (512L << 20));
+        ByteSize memory =
+                new ByteSize((scenario.has(Feature.TWO_GENERATIONS) ? 3 : 1) * inputs.rowBytes() + (512L << 20));
         cluster = new LocalCluster(new ClusterPlan(launcher.script(), folder, 1, 1, memory, DEFAULT_SESSION_TIMEOUT));
         chain = new PreparedChain(inputs.blocks(), inputs.snapshot());
         reads = new PlainReadCheck(cluster.party(0).node(0), inputs.snapshot().manifest(), chain);
@@ -87,7 +88,8 @@ public final class EnduranceBench implements AutoCloseable {
         } catch (MorphogenException | StatusRuntimeException e) {
             findings.fault("the run ended early", e.toString());
         }
-        for (Path log : FileSizes.of(cluster.party(0).snapshots().resolveSibling("logs")).keySet()) {
+        for (Path log : FileSizes.of(cluster.party(0).snapshots().resolveSibling("logs"))
+                .keySet()) {
             findings.readLog(log);
         }
         return findings.outcome(sampler.samples(), restarts);
@@ -99,7 +101,8 @@ public final class EnduranceBench implements AutoCloseable {
         Sampler sampler = new Sampler(launcher, cluster.party(0));
         if (scenario.has(Feature.GATEWAY)) {
             publish(cluster.party(1));
-            wallet = Optional.of(new FollowingWallet(launcher.script(), cluster, folder.resolve("gateway"), chain, findings));
+            wallet = Optional.of(
+                    new FollowingWallet(launcher.script(), cluster, folder.resolve("gateway"), chain, findings));
             sampler.add("gateway", wallet.get().process(), folder.resolve("gateway"));
         }
         if (scenario.has(Feature.SLOW_DISK)) {
@@ -117,7 +120,8 @@ public final class EnduranceBench implements AutoCloseable {
         }
         // A party renews by itself only if it knows another one, which need not run for that.
         if (scenario.has(Feature.GATEWAY) || scenario.has(Feature.TWO_GENERATIONS)) {
-            settings += "otherParty: {coordinators: [\"" + cluster.party(1 - party.number()).coordinator() + "\"]}\n";
+            settings += "otherParty: {coordinators: [\""
+                    + cluster.party(1 - party.number()).coordinator() + "\"]}\n";
         }
         Files.writeString(party.coordinatorSettings(), settings, StandardOpenOption.APPEND);
         party.start();
@@ -137,7 +141,8 @@ public final class EnduranceBench implements AutoCloseable {
         long advancedNanos = System.nanoTime();
         for (long polls = 0; ; polls++) {
             cluster.processes().forEach(ChildProcess::requireAlive);
-            List<PartyStatus> statuses = admins.stream().map(PartyAdminClient::status).toList();
+            List<PartyStatus> statuses =
+                    admins.stream().map(PartyAdminClient::status).toList();
             PartyStatus status = statuses.getFirst();
             findings.observe(status);
             advancedNanos = head(status) > head ? System.nanoTime() : advancedNanos;
@@ -146,9 +151,14 @@ public final class EnduranceBench implements AutoCloseable {
             if (blocks >= nextSample) {
                 sampler.sample(blocks);
                 progress.accept(blocks + " of " + scenario.blocks() + " blocks");
-                nextSample = blocks >= scenario.blocks() ? Long.MAX_VALUE : Math.min(scenario.blocks(), (blocks / step + 1) * step);
+                nextSample = blocks >= scenario.blocks()
+                        ? Long.MAX_VALUE
+                        : Math.min(scenario.blocks(), (blocks / step + 1) * step);
             } else if (polls % POLLS_PER_CHECK == 0) {
-                checkRead("a read of the head", status.getView().getServing(), status.getView().getServing().getHead());
+                checkRead(
+                        "a read of the head",
+                        status.getView().getServing(),
+                        status.getView().getServing().getHead());
                 sampler.watchDisks();
             }
             if (head >= scenario.lastBlock() && head == chain.head() && !isRenewing(status) && !lacksBackup()) {
@@ -204,8 +214,11 @@ public final class EnduranceBench implements AutoCloseable {
     }
 
     private boolean lacksBackup() {
-        Optional<Path> backup = FileSizes.of(backups()).keySet().stream().filter(file -> file.endsWith(Manifest.FILE)).findAny();
-        backup.ifPresent(manifest -> findings.event("backed up", backups().relativize(manifest).getName(0).toString()));
+        Optional<Path> backup = FileSizes.of(backups()).keySet().stream()
+                .filter(file -> file.endsWith(Manifest.FILE))
+                .findAny();
+        backup.ifPresent(manifest -> findings.event(
+                "backed up", backups().relativize(manifest).getName(0).toString()));
         return scenario.has(Feature.BACKUP) && backup.isEmpty();
     }
 

@@ -1,20 +1,20 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.epoch.DeltaCodec;
-import org.morphogen.protocol.v1.EpochBinding;
-import org.morphogen.epoch.Overflow;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.morphogen.protocol.v1.PartyStatus;
-import java.nio.file.Path;
-import org.morphogen.bench.follow.PreparedChain;
-import org.morphogen.protocol.v1.ServedGeneration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.morphogen.bench.follow.PreparedChain;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.epoch.Overflow;
+import org.morphogen.protocol.v1.EpochBinding;
+import org.morphogen.protocol.v1.PartyStatus;
+import org.morphogen.protocol.v1.ServedGeneration;
 
 /** Notes each kind of event and fault of a run once, and prints it. Thread-safe. */
 final class Findings {
@@ -65,10 +65,17 @@ final class Findings {
         ServedGeneration serving = status.getView().getServing();
         block = serving.getHead().getBlockNumber();
         event("generation " + serving.getGeneration() + " is served", "");
-        status.getCondition().getProblemsList().forEach(one -> event(one.getKind().name(), one.getDescription()));
-        status.getCondition().getWarningsList().forEach(one -> event(one.getKind().name(), one.getDescription()));
+        status.getCondition()
+                .getProblemsList()
+                .forEach(one -> event(one.getKind().name(), one.getDescription()));
+        status.getCondition()
+                .getWarningsList()
+                .forEach(one -> event(one.getKind().name(), one.getDescription()));
         if (status.hasRenewal()) {
-            event("the renewal at block " + status.getRenewal().getBlock() + " is " + status.getRenewal().getPhase(), "");
+            event(
+                    "the renewal at block " + status.getRenewal().getBlock() + " is "
+                            + status.getRenewal().getPhase(),
+                    "");
         }
         if (hasOverflow(serving.getHead())) {
             fault("a table has overflowed", "");

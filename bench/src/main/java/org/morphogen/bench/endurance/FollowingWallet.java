@@ -1,19 +1,19 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.deploy.cluster.ChildProcess;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
-import org.morphogen.transport.Endpoint;
-import org.morphogen.bench.follow.ExpectedValues;
 import java.util.List;
+import java.util.Optional;
+import org.morphogen.bench.follow.ExpectedValues;
+import org.morphogen.bench.follow.PreparedChain;
+import org.morphogen.bench.wallet.Ask;
+import org.morphogen.bench.wallet.WalletConnection;
+import org.morphogen.deploy.cluster.ChildProcess;
 import org.morphogen.deploy.cluster.LocalCluster;
 import org.morphogen.server.lifecycle.MonotonicClock;
-import java.util.Optional;
-import java.nio.file.Path;
 import org.morphogen.server.lifecycle.PeriodicTask;
-import org.morphogen.bench.follow.PreparedChain;
-import java.net.URI;
-import org.morphogen.bench.wallet.WalletConnection;
-import org.morphogen.bench.wallet.Ask;
+import org.morphogen.transport.Endpoint;
 
 /** A gateway on its defaults, and an open wallet that polls it and now and then reads a balance that has just changed. */
 final class FollowingWallet implements AutoCloseable {

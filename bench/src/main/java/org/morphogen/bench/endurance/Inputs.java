@@ -1,14 +1,14 @@
 package org.morphogen.bench.endurance;
 
-import java.util.ArrayList;
-import org.morphogen.hash.Bytes32;
-import java.util.function.Consumer;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.morphogen.bench.follow.PreparedChain;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.SnapshotDirectory;
 
 /** The snapshot and the blocks of a scenario. */
@@ -21,7 +21,8 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
             throws IOException, InterruptedException {
         Files.createDirectories(folder);
         String state = scenario.name() + "-" + scenario.accounts() + "-" + scenario.slots();
-        Path built = folder.resolve(state + "-by-" + Integer.toHexString(launcher.toString().hashCode()));
+        Path built = folder.resolve(
+                state + "-by-" + Integer.toHexString(launcher.toString().hashCode()));
         if (!Files.exists(built)) {
             progress.accept("making the state and building its snapshot");
             build(scenario, launcher, built);
@@ -32,7 +33,12 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
             progress.accept("making " + scenario.blocks() + " blocks");
             Path unfinished = Path.of(blocks + ".tmp");
             PreparedChain.write(
-                    scenario.accounts(), scenario.slots(), snapshot, scenario.writes(), scenario.blocks() + SPARE_BLOCKS, unfinished);
+                    scenario.accounts(),
+                    scenario.slots(),
+                    snapshot,
+                    scenario.writes(),
+                    scenario.blocks() + SPARE_BLOCKS,
+                    unfinished);
             Files.move(unfinished, blocks);
         }
         // The party needs the memory that the generators took.
@@ -53,7 +59,8 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
             command.add("--chunk-rows=" + scenario.chunkRows());
         }
         Path log = Path.of(into + ".log");
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().put("MORPHOGEN_NO_BUILD", "1");
         Process process = builder.start();
         try {
@@ -62,7 +69,9 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
                 throw new IOException("exit code " + process.exitValue());
             }
         } catch (IOException e) {
-            throw FailureReason.STORAGE_FAILED.because("The snapshot was not built: " + Files.readString(log)).causedBy(e);
+            throw FailureReason.STORAGE_FAILED
+                    .because("The snapshot was not built: " + Files.readString(log))
+                    .causedBy(e);
         } finally {
             process.destroy();
         }
@@ -75,6 +84,8 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
     }
 
     public int chunks() {
-        return snapshot.manifest().tables().stream().mapToInt(table -> table.chunks().size()).sum();
+        return snapshot.manifest().tables().stream()
+                .mapToInt(table -> table.chunks().size())
+                .sum();
     }
 }

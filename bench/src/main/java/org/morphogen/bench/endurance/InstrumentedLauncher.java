@@ -1,11 +1,11 @@
 package org.morphogen.bench.endurance;
 
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Objects;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
 /** A script around a release's launcher. Its processes log their garbage collections, and their disk can be slowed. */
 final class InstrumentedLauncher {

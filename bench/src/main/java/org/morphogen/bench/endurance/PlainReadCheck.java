@@ -1,34 +1,34 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.trie.AccountLeaf;
-import java.util.Arrays;
-import java.math.BigInteger;
-import com.google.protobuf.ByteString;
-import org.morphogen.hash.Bytes32;
-import org.morphogen.epoch.DeltaCodec;
-import org.morphogen.transport.Endpoint;
-import org.morphogen.epoch.Epoch;
-import org.morphogen.protocol.v1.EpochBinding;
-import org.morphogen.bench.follow.ExpectedValues;
-import org.morphogen.transport.GrpcChannels;
-import org.morphogen.transport.Limits;
-import java.util.List;
-import io.grpc.ManagedChannel;
-import org.morphogen.snapshot.Manifest;
 import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import org.morphogen.trie.PieceKey;
+import org.morphogen.bench.follow.ExpectedValues;
+import org.morphogen.bench.follow.PreparedChain;
+import org.morphogen.coordinator.tries.StateTries;
+import org.morphogen.coordinator.tries.TrieTables;
+import org.morphogen.epoch.DeltaCodec;
+import org.morphogen.epoch.Epoch;
+import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.EpochBinding;
 import org.morphogen.protocol.v1.PlainEntry;
 import org.morphogen.protocol.v1.PlainRequest;
-import org.morphogen.bench.follow.PreparedChain;
 import org.morphogen.protocol.v1.QueryServiceGrpc;
 import org.morphogen.rlp.Rlp;
-import org.morphogen.coordinator.tries.StateTries;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.transport.Endpoint;
+import org.morphogen.transport.GrpcChannels;
+import org.morphogen.transport.Limits;
 import org.morphogen.transport.TlsSettings;
+import org.morphogen.trie.AccountLeaf;
+import org.morphogen.trie.PieceKey;
 import org.morphogen.trie.TrieEditor;
 import org.morphogen.trie.TrieId;
 import org.morphogen.trie.TrieKind;
-import org.morphogen.coordinator.tries.TrieTables;
 
 /**
  * Reads what a block has written from a node that holds all chunks, without PIR, so that no second party is needed. The
@@ -58,13 +58,15 @@ final class PlainReadCheck implements AutoCloseable {
                 keys -> Maps.toMap(keys, key -> read(generation, epoch, key)));
         Bytes32 root = epoch.block().stateRoot();
         Bytes32 contract = expected.contractAddress().hash();
-        Optional<BigInteger> balance = leaf(trie, TrieId.WORLD, root, expected.address().hash())
+        Optional<BigInteger> balance = leaf(
+                        trie, TrieId.WORLD, root, expected.address().hash())
                 .map(stored -> AccountLeaf.ofStored(stored).balance());
         return balance.equals(Optional.of(expected.balance()))
                 && leaf(trie, TrieId.WORLD, root, contract)
                         .map(stored -> AccountLeaf.ofStored(stored).storageRoot())
                         .flatMap(storage -> leaf(trie, TrieId.storageOf(contract), storage, expected.slotKey()))
-                        .filter(word -> Arrays.equals(word, Rlp.number(Bytes32.parse(expected.word()).bytes())))
+                        .filter(word -> Arrays.equals(
+                                word, Rlp.number(Bytes32.parse(expected.word()).bytes())))
                         .isPresent();
     }
 
@@ -79,10 +81,13 @@ final class PlainReadCheck implements AutoCloseable {
                 .setEpoch(epoch.number())
                 .setEpochMark(ByteString.copyFrom(epoch.mark()))
                 .setTable((key.shape() == PieceKey.Shape.BRANCH ? tables.branches() : tables.groups()).name())
-                .addKeys(PlainEntry.newBuilder().setSuffix(ByteString.copyFrom(key.bytes())).setWays(ALL_WAYS))
+                .addKeys(PlainEntry.newBuilder()
+                        .setSuffix(ByteString.copyFrom(key.bytes()))
+                        .setWays(ALL_WAYS))
                 .build();
         return QueryServiceGrpc.newBlockingStub(node)
-                .withWaitForReady().withDeadlineAfter(Limits.UNARY_DEADLINE)
+                .withWaitForReady()
+                .withDeadlineAfter(Limits.UNARY_DEADLINE)
                 .readPlain(request)
                 .getKeys(0)
                 .getItemsList()

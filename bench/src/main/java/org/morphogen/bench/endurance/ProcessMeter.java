@@ -1,13 +1,13 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.bench.measure.FileSizes;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
-import org.morphogen.bench.measure.ProcessMemory;
 import java.util.stream.Stream;
+import org.morphogen.bench.measure.FileSizes;
+import org.morphogen.bench.measure.ProcessMemory;
 
 /** Measures a Java process from outside, so that any release can be measured alike. Needs Linux. Not thread-safe. */
 final class ProcessMeter {
@@ -37,20 +37,29 @@ final class ProcessMeter {
         long diskBytes = maxDiskBytes;
         maxDiskBytes = 0;
         String histogram = Programs.output(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), "GC.class_histogram");
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(pid),
+                "GC.class_histogram");
         Files.writeString(histogramFile, histogram);
         List<String> lines = Files.readAllLines(collectorLog);
         double pauseMillis = longestPauseMillis(lines.subList(readLines, lines.size()));
         readLines = lines.size();
         try (Stream<Path> files = Files.list(Path.of("/proc/" + pid + "/fd"))) {
             return new Sample.Footprint(
-                    ioCounter(pid, "write_bytes"), diskBytes, liveBytes(histogram), pauseMillis, files.count(), ProcessMemory.peak(pid));
+                    ioCounter(pid, "write_bytes"),
+                    diskBytes,
+                    liveBytes(histogram),
+                    pauseMillis,
+                    files.count(),
+                    ProcessMemory.peak(pid));
         }
     }
 
     /** Leaves out the fillers, with which a collector covers garbage that is not worth compacting. */
     static long liveBytes(String histogram) {
-        return CLASS_BYTES.matcher(histogram).results()
+        return CLASS_BYTES
+                .matcher(histogram)
+                .results()
                 .filter(line -> !line.group(2).contains("jdk.internal.vm.Filler"))
                 .mapToLong(line -> Long.parseLong(line.group(1)))
                 .sum();

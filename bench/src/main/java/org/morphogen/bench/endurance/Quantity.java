@@ -27,13 +27,19 @@ public enum Quantity {
         Sample first = samples.getFirst();
         Sample last = samples.getLast();
         ToDoubleFunction<Sample.Footprint> value = switch (this) {
-            case WRITTEN -> one -> (one.writtenBytes() - first.of(process).writtenBytes()) / 1e3 / (last.blocks() - first.blocks());
+            case WRITTEN ->
+                one -> (one.writtenBytes() - first.of(process).writtenBytes()) / 1e3 / (last.blocks() - first.blocks());
             case DISK -> one -> one.diskBytes() / 1e6;
             case LIVE_HEAP -> one -> one.liveHeapBytes() / 1e6;
             case PAUSE -> Sample.Footprint::pauseMillis;
             case OPEN_FILES -> one -> (double) one.openFiles();
             case RESIDENT -> one -> one.residentBytes() / 1e6;
         };
-        return samples.stream().skip(1).map(sample -> sample.of(process)).mapToDouble(value).max().orElseThrow();
+        return samples.stream()
+                .skip(1)
+                .map(sample -> sample.of(process))
+                .mapToDouble(value)
+                .max()
+                .orElseThrow();
     }
 }

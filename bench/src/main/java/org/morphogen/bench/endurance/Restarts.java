@@ -1,27 +1,28 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.bench.measure.FileSizes;
-import org.morphogen.coordinator.cli.admin.AdminClient;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import org.morphogen.deploy.cluster.ChildProcess;
-import org.morphogen.protocol.v1.ChunkRef;
-import org.morphogen.protocol.v1.ChunkReplicas;
-import java.util.stream.Collectors;
-import org.morphogen.protocol.v1.DigestsPart;
-import org.morphogen.protocol.v1.DigestsRequest;
 import java.io.IOException;
 import java.util.List;
-import org.morphogen.deploy.cluster.LocalParty;
 import java.util.Map;
-import org.morphogen.protocol.v1.NodeInfo;
-import org.morphogen.deploy.cluster.PartyAdminClient;
+import java.util.stream.Collectors;
 import org.morphogen.bench.follow.PreparedChain;
+import org.morphogen.bench.measure.FileSizes;
+import org.morphogen.coordinator.cli.admin.AdminClient;
+import org.morphogen.deploy.cluster.ChildProcess;
+import org.morphogen.deploy.cluster.LocalParty;
+import org.morphogen.deploy.cluster.PartyAdminClient;
+import org.morphogen.protocol.v1.ChunkRef;
+import org.morphogen.protocol.v1.ChunkReplicas;
+import org.morphogen.protocol.v1.DigestsPart;
+import org.morphogen.protocol.v1.DigestsRequest;
+import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.ServedGeneration;
 import org.morphogen.transport.TlsSettings;
-import com.google.common.collect.Streams;
 
 /** Restarts a party's only node, counts what it reads, and compares its chunks with those from before. */
-record Restarts(LocalParty party, PartyAdminClient admin, PreparedChain chain, PlainReadCheck reads, Findings findings) {
+record Restarts(
+        LocalParty party, PartyAdminClient admin, PreparedChain chain, PlainReadCheck reads, Findings findings) {
     /** Blocks that may come until the node writes a checkpoint. The block of the digests must stay in the window. */
     static final int MAX_BLOCKS = 48;
 
@@ -34,7 +35,8 @@ record Restarts(LocalParty party, PartyAdminClient admin, PreparedChain chain, P
 
         awaitCheckpoint(block + MAX_BLOCKS);
         node().kill();
-        Outcome.Restart killed = start(isInCheckpoint() ? "kill -9 within a checkpoint" : "kill -9 between checkpoints");
+        Outcome.Restart killed =
+                start(isInCheckpoint() ? "kill -9 within a checkpoint" : "kill -9 between checkpoints");
         compare(before, block);
         return List.of(stopped, killed);
     }
@@ -52,7 +54,8 @@ record Restarts(LocalParty party, PartyAdminClient admin, PreparedChain chain, P
     }
 
     private boolean isInCheckpoint() {
-        return FileSizes.of(party.nodeData(0)).keySet().stream().anyMatch(file -> file.toString().endsWith(".checkpoint.tmp"));
+        return FileSizes.of(party.nodeData(0)).keySet().stream()
+                .anyMatch(file -> file.toString().endsWith(".checkpoint.tmp"));
     }
 
     private Outcome.Restart start(String how) throws IOException, InterruptedException {
@@ -78,7 +81,9 @@ record Restarts(LocalParty party, PartyAdminClient admin, PreparedChain chain, P
     }
 
     private void compare(Map<ChunkRef, ByteString> before, long block) {
-        if (before.isEmpty() || before.containsValue(ByteString.EMPTY) || !digests(block).equals(before)) {
+        if (before.isEmpty()
+                || before.containsValue(ByteString.EMPTY)
+                || !digests(block).equals(before)) {
             findings.fault("digests differ after a restart, or are missing", "");
         }
     }
@@ -86,10 +91,14 @@ record Restarts(LocalParty party, PartyAdminClient admin, PreparedChain chain, P
     private Map<ChunkRef, ByteString> digests(long block) {
         return new AdminClient(List.of(party.coordinator()), TlsSettings.NONE, Waiting.TIMEOUT)
                 .ask(stub -> Streams.stream(stub.withDeadlineAfter(Waiting.TIMEOUT)
-                                .digests(DigestsRequest.newBuilder().setBlockNumber(block).build()))
+                                .digests(DigestsRequest.newBuilder()
+                                        .setBlockNumber(block)
+                                        .build()))
                         .filter(DigestsPart::hasChunk)
                         .map(DigestsPart::getChunk)
-                        .collect(Collectors.toMap(ChunkReplicas::getChunk, chunk -> chunk.getReplicas(0).getSha256())));
+                        .collect(Collectors.toMap(
+                                ChunkReplicas::getChunk,
+                                chunk -> chunk.getReplicas(0).getSha256())));
     }
 
     private ServedGeneration serving() {

@@ -20,7 +20,12 @@ public record Sample(long blocks, double seconds, long deltaBytes, Map<String, F
      * @param residentBytes the most memory that it has occupied
      */
     public record Footprint(
-            long writtenBytes, long diskBytes, long liveHeapBytes, double pauseMillis, long openFiles, long residentBytes) {}
+            long writtenBytes,
+            long diskBytes,
+            long liveHeapBytes,
+            double pauseMillis,
+            long openFiles,
+            long residentBytes) {}
 
     public Footprint of(String process) {
         return Objects.requireNonNull(processes.get(process));

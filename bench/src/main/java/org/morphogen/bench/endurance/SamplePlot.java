@@ -1,10 +1,10 @@
 package org.morphogen.bench.endurance;
 
 import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Plots a run over its blocks, with a row for each quantity and a column for each process. Each scale starts at zero. */
 public final class SamplePlot {
@@ -24,7 +24,8 @@ public final class SamplePlot {
             cells.append("<text x=\"" + x + "\" y=\"14\" font-weight=\"bold\">" + process + "</text>\n");
             int y = TOP;
             for (Quantity quantity : Quantity.values()) {
-                cells.append("<g transform=\"translate(" + x + " " + y + ")\">" + cell(samples, process, quantity) + "</g>\n");
+                cells.append("<g transform=\"translate(" + x + " " + y + ")\">" + cell(samples, process, quantity)
+                        + "</g>\n");
                 y += CELL_HEIGHT;
             }
             x += CELL_WIDTH;
@@ -50,6 +51,13 @@ public final class SamplePlot {
                         + "<path d=\"M0 0v%dh%d\" fill=\"none\" stroke=\"#999\"/>"
                         + "<polyline points=\"%s\" fill=\"none\" stroke=\"#3b82c4\" stroke-width=\"2\"/>"
                         + "<text x=\"%d\" y=\"%d\" text-anchor=\"end\" font-size=\"10\">%,d blocks</text></g>",
-                quantity.label(), max, HEIGHT, WIDTH, points, WIDTH, HEIGHT + 12, blocks);
+                quantity.label(),
+                max,
+                HEIGHT,
+                WIDTH,
+                points,
+                WIDTH,
+                HEIGHT + 12,
+                blocks);
     }
 }

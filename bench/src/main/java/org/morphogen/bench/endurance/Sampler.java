@@ -1,15 +1,14 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.bench.measure.LoggedDeltas;
-import java.util.ArrayList;
-import org.morphogen.deploy.cluster.ChildProcess;
-import java.util.HashMap;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.morphogen.deploy.cluster.LocalParty;
 import java.util.Map;
-import java.nio.file.Path;
+import org.morphogen.bench.measure.LoggedDeltas;
+import org.morphogen.deploy.cluster.ChildProcess;
+import org.morphogen.deploy.cluster.LocalParty;
 
 /** Collects the samples of a run. Not thread-safe. */
 final class Sampler {

@@ -1,9 +1,9 @@
 package org.morphogen.bench.endurance;
 
-import org.morphogen.bench.follow.BlockWrites;
 import java.util.List;
-import org.morphogen.bench.follow.PreparedChain;
 import java.util.Set;
+import org.morphogen.bench.follow.BlockWrites;
+import org.morphogen.bench.follow.PreparedChain;
 
 /**
  * The state and the blocks of an endurance run.
@@ -17,8 +17,22 @@ public record Scenario(
     /** A sixteenth of a state has an account trie of the same shape, one level up. */
     public static final List<Scenario> ALL = List.of(
             new Scenario("nine-days", 50_000, 50_000, 0, 65_000, new BlockWrites(1, 0, 1, 0), Set.of(Feature.GATEWAY)),
-            new Scenario("growth", 2_775_000, 17_000_000, 4096, 2000, new BlockWrites(0, 350, 0, 2125), Set.of(Feature.TWO_GENERATIONS)),
-            new Scenario("catch-up", 25_000_000, 100_000_000, 16_384, 1000, MAINNET_BLOCK, Set.of(Feature.BEHIND, Feature.SLOW_DISK, Feature.BACKUP)),
+            new Scenario(
+                    "growth",
+                    2_775_000,
+                    17_000_000,
+                    4096,
+                    2000,
+                    new BlockWrites(0, 350, 0, 2125),
+                    Set.of(Feature.TWO_GENERATIONS)),
+            new Scenario(
+                    "catch-up",
+                    25_000_000,
+                    100_000_000,
+                    16_384,
+                    1000,
+                    MAINNET_BLOCK,
+                    Set.of(Feature.BEHIND, Feature.SLOW_DISK, Feature.BACKUP)),
             new Scenario("hoodi", 44_400_000, 273_000_000, 0, 100, new BlockWrites(150, 350, 1000, 0), Set.of()));
 
     /** What a run has beside one party that follows blocks. */

@@ -1,7 +1,7 @@
 package org.morphogen.bench.endurance;
 
-import java.util.function.BooleanSupplier;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.morphogen.failure.FailureReason;
 
 /** Polls other processes. */

@@ -1,7 +1,7 @@
 package org.morphogen.bench.follow;
 
-import org.morphogen.coordinator.feed.account.AccountAddress;
 import java.math.BigInteger;
+import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.hash.Bytes32;
 
 /** A balance and a storage word after a made block. Accounts and slots are named by their numbers in the made state. */

@@ -1,13 +1,11 @@
 package org.morphogen.bench.follow;
 
-import java.util.function.BooleanSupplier;
-import com.google.common.collect.Maps;
-import java.util.function.Supplier;
 import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -22,6 +20,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.morphogen.coordinator.feed.account.AccountAddress;
 import org.morphogen.coordinator.feed.account.AccountChange;
@@ -253,7 +253,10 @@ final class GeneratedChain implements AutoCloseable {
                 .put("stateRoot", block.stateRoot().toString())
                 .put("timestamp", hex(System.currentTimeMillis() / 1000))
                 .put("miner", FEE_RECIPIENT)
-                .put("receiptsRoot", GeneratedBody.receiptsRoot(block.number(), transactions.size()).toString())
+                .put(
+                        "receiptsRoot",
+                        GeneratedBody.receiptsRoot(block.number(), transactions.size())
+                                .toString())
                 .put("logsBloom", "0x" + "00".repeat(BLOOM_BYTES))
                 .put("extraData", "0x")
                 .put("gasLimit", hex(GAS_LIMIT))

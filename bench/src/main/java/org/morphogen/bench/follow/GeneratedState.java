@@ -1,11 +1,8 @@
 package org.morphogen.bench.follow;
 
-import java.util.stream.IntStream;
-import java.io.OutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -17,6 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.morphogen.bench.building.ExportWriter;
 import org.morphogen.bench.building.MainnetValues;
@@ -151,9 +149,11 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                 .toList();
         try (out) {
             ExportWriter export = new ExportWriter(out);
-            SlotKeys keys = new SlotKeys(IntStream.range(0, contracts()).map(this::slots).max().orElse(0));
+            SlotKeys keys = new SlotKeys(
+                    IntStream.range(0, contracts()).map(this::slots).max().orElse(0));
             Map<Integer, Storage> storages = new HashMap<>();
-            HashOrder all = new HashOrder(accounts, account -> address(account).hash().bytes());
+            HashOrder all =
+                    new HashOrder(accounts, account -> address(account).hash().bytes());
             Interleaved leaves = new Interleaved(
                     sorted,
                     one -> export.write('a', one.key(), NOTHING, one.leaf().stored()));
@@ -177,12 +177,13 @@ record GeneratedState(int accounts, SlotCounts counts, int prepared) {
                     export.write('o', owner, slot.getKey(), slot.getValue());
                 }
             });
-            HashOrder owners =
-                    new HashOrder(contracts(), account -> address(account).hash().bytes());
+            HashOrder owners = new HashOrder(
+                    contracts(), account -> address(account).hash().bytes());
             for (int i = 0; i < contracts(); i++) {
                 byte[] contract = words.before(owners.hash(owners.at(i)));
                 int slots = slots(owners.at(i));
-                HashOrder order = storages.computeIfAbsent(slots, count -> Storage.of(count, keys)).order();
+                HashOrder order = storages.computeIfAbsent(slots, count -> Storage.of(count, keys))
+                        .order();
                 for (int j = 0; j < slots; j++) {
                     export.write('o', contract, order.hash(order.at(j)), value(order.at(j)));
                 }

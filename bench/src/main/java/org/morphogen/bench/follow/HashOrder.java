@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.morphogen.hash.Keccak256;
 
 /** Numbers from 0 in the order of the hashes of what they stand for. Needs 8 bytes for each. */
 final class HashOrder {

@@ -1,9 +1,9 @@
 package org.morphogen.bench.follow;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Chooses slots that do not exist yet, so that all contracts grow by the same share on average. Not thread-safe. */
 final class NewSlots {
@@ -16,7 +16,9 @@ final class NewSlots {
     NewSlots(GeneratedState state) {
         sums = IntStream.range(0, state.contracts()).mapToLong(state::slots).toArray();
         // Other writes choose among a contract's first slots, and a few after them.
-        nextSlots = Arrays.stream(sums).mapToInt(slots -> Math.toIntExact(2 * slots + 1)).toArray();
+        nextSlots = Arrays.stream(sums)
+                .mapToInt(slots -> Math.toIntExact(2 * slots + 1))
+                .toArray();
         Arrays.parallelPrefix(sums, Long::sum);
     }
 

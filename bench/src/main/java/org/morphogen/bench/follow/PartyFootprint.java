@@ -1,14 +1,11 @@
 package org.morphogen.bench.follow;
 
-import org.morphogen.bench.measure.LoggedDeltas;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
-import java.util.stream.Stream;
+import org.morphogen.bench.measure.LoggedDeltas;
 import org.morphogen.bench.measure.ProcessMemory;
 import org.morphogen.bench.measure.Spread;
 import org.morphogen.deploy.cluster.ChildProcess;

@@ -1,23 +1,23 @@
 package org.morphogen.bench.follow;
 
-import java.util.Base64;
-import org.morphogen.snapshot.BlockInfo;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SequenceWriter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.OutputStream;
-import java.nio.file.Path;
-import org.morphogen.snapshot.SnapshotDirectory;
-import java.nio.charset.StandardCharsets;
-import java.net.URI;
 import java.io.UncheckedIOException;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.SequenceWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
+import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
  * A simulated execution client whose blocks were made beforehand, so that computing their state roots takes no processor
@@ -38,11 +38,13 @@ public final class PreparedChain implements AutoCloseable {
 
     /** Starts the execution client at the snapshot's block. */
     public PreparedChain(Path blocks, SnapshotDirectory snapshot) throws IOException {
-        try (MappingIterator<StoredBlock> lines = JSON.readerFor(StoredBlock.class).readValues(blocks.toFile())) {
+        try (MappingIterator<StoredBlock> lines =
+                JSON.readerFor(StoredBlock.class).readValues(blocks.toFile())) {
             stored = lines.readAll();
         }
         head = snapshot.manifest().block();
-        node = new SimulatedEthereumNode(new GeneratedChain.Block(head, headerOfNow(stored.getFirst()), () -> "[]", ""));
+        node = new SimulatedEthereumNode(
+                new GeneratedChain.Block(head, headerOfNow(stored.getFirst()), () -> "[]", ""));
     }
 
     /** Writes a made state as geth exports it, and closes the stream. */
@@ -57,10 +59,12 @@ public final class PreparedChain implements AutoCloseable {
         GeneratedState state = GeneratedState.of(accounts, slots, 0);
         NewSlots newSlots = new NewSlots(state);
         try (GeneratedChain chain = new GeneratedChain(state, snapshot);
-                SequenceWriter lines = JSON.writer().withRootValueSeparator("\n").writeValues(file.toFile())) {
+                SequenceWriter lines =
+                        JSON.writer().withRootValueSeparator("\n").writeValues(file.toFile())) {
             for (int i = 0; i <= blocks; i++) {
                 GeneratedChain.Block block = i == 0 ? chain.first() : chain.next(writes, newSlots);
-                lines.write(new StoredBlock(block.header(), deflate(block.trace().get()), chain.lastWritten()));
+                lines.write(
+                        new StoredBlock(block.header(), deflate(block.trace().get()), chain.lastWritten()));
             }
         }
     }
@@ -93,13 +97,15 @@ public final class PreparedChain implements AutoCloseable {
     }
 
     private static String deflate(String trace) throws IOException {
-        try (InputStream in = new DeflaterInputStream(new ByteArrayInputStream(trace.getBytes(StandardCharsets.UTF_8)))) {
+        try (InputStream in =
+                new DeflaterInputStream(new ByteArrayInputStream(trace.getBytes(StandardCharsets.UTF_8)))) {
             return Base64.getEncoder().encodeToString(in.readAllBytes());
         }
     }
 
     private static String inflate(String trace) {
-        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(trace)))) {
+        try (InputStream in = new InflaterInputStream(
+                new ByteArrayInputStream(Base64.getDecoder().decode(trace)))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

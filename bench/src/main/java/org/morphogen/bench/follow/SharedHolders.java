@@ -11,8 +11,7 @@ public final class SharedHolders {
     private final List<Map.Entry<byte[], byte[]>> leaves;
 
     public SharedHolders(int count) {
-        HashOrder order =
-                new HashOrder(count, GeneratedState::slotKey);
+        HashOrder order = new HashOrder(count, GeneratedState::slotKey);
         leaves = IntStream.range(0, count)
                 .map(order::at)
                 .mapToObj(holder -> Map.entry(order.hash(holder), GeneratedState.value(holder)))

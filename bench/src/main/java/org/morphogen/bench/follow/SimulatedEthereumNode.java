@@ -1,6 +1,5 @@
 package org.morphogen.bench.follow;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -12,12 +11,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import org.morphogen.bench.follow.GeneratedChain.Block;
 import org.morphogen.hash.Bytes32;
@@ -119,7 +118,8 @@ final class SimulatedEthereumNode implements AutoCloseable {
                 reply.set(
                         "result",
                         hashed(block)
-                                .<JsonNode>map(found -> reply.rawValueNode(new RawValue(found.trace().get())))
+                                .<JsonNode>map(found -> reply.rawValueNode(
+                                        new RawValue(found.trace().get())))
                                 .orElse(JSON.nullNode()));
             // The chain has none of the contracts that system calls write to.
             case "eth_getStorageAt" -> reply.put("result", Bytes32.ZERO.toString());

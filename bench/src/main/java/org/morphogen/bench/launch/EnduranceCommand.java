@@ -1,27 +1,27 @@
 package org.morphogen.bench.launch;
 
-import java.util.concurrent.Callable;
-import org.morphogen.deploy.cluster.ClusterPlan;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import org.morphogen.bench.endurance.EnduranceBench;
-import org.morphogen.failure.FailureReason;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import java.util.Optional;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import java.io.PrintWriter;
-import org.morphogen.bench.endurance.SamplePlot;
-import picocli.CommandLine.Spec;
-import org.morphogen.server.disk.WorkFolder;
+import java.util.concurrent.Callable;
+import org.morphogen.bench.endurance.EnduranceBench;
 import org.morphogen.bench.endurance.Inputs;
 import org.morphogen.bench.endurance.Outcome;
+import org.morphogen.bench.endurance.SamplePlot;
 import org.morphogen.bench.endurance.Scenario;
+import org.morphogen.deploy.cluster.ClusterPlan;
+import org.morphogen.failure.FailureReason;
+import org.morphogen.server.disk.WorkFolder;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "endurance",
@@ -49,16 +49,24 @@ final class EnduranceCommand implements Callable<Integer> {
     @Option(names = "--blocks", paramLabel = "N", description = "Follow this number of blocks instead.")
     private Optional<Integer> blocks = Optional.empty();
 
-    @Option(names = "--divide", paramLabel = "N", defaultValue = "1", description = "Divide the state and each block's writes by N.")
+    @Option(
+            names = "--divide",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Divide the state and each block's writes by N.")
     private int divisor;
 
-    @Option(names = "--launcher", paramLabel = "FILE", description = "Measure the built release that this script starts.")
+    @Option(
+            names = "--launcher",
+            paramLabel = "FILE",
+            description = "Measure the built release that this script starts.")
     private Optional<Path> launcher = Optional.empty();
 
     @Option(
             names = "--keep",
             paramLabel = "DIR",
-            description = "Keep snapshot and blocks there for later runs, and the last run's data, logs and heap histograms.")
+            description =
+                    "Keep snapshot and blocks there for later runs, and the last run's data, logs and heap histograms.")
     private Optional<Path> keep = Optional.empty();
 
     @Option(names = "--prepare", description = "Only make what --keep keeps for later runs.")
@@ -77,15 +85,20 @@ final class EnduranceCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Scenario scenario = scenario();
         Path release = launcher.orElseGet(ClusterPlan::ownLauncher).toAbsolutePath();
-        require(Files.isRegularFile(release) && Files.isExecutable(release), "--launcher: " + release + " is no program.");
+        require(
+                Files.isRegularFile(release) && Files.isExecutable(release),
+                "--launcher: " + release + " is no program.");
         require(keep.isPresent() || !prepareOnly, "--prepare needs --keep DIR.");
         require(report.rounds() == 1, "--iterations: a scenario runs once. Use --blocks for a longer run.");
         Path folder = keep.isPresent() ? keep.get().toAbsolutePath() : Files.createTempDirectory("morphogen-bench-");
         // The path becomes part of JVM options and of LD_PRELOAD, which have no quoting.
-        require(!folder.toString().matches(".*[\\s:\"].*"), "Name a folder without spaces, colons or quotes with --keep.");
+        require(
+                !folder.toString().matches(".*[\\s:\"].*"),
+                "Name a folder without spaces, colons or quotes with --keep.");
         try {
             Inputs inputs = Inputs.prepare(scenario, release, folder, report::progress);
-            report.progress(String.format(Locale.ROOT, "%,.0f MB of rows in %d chunks", inputs.rowBytes() / 1e6, inputs.chunks()));
+            report.progress(String.format(
+                    Locale.ROOT, "%,.0f MB of rows in %d chunks", inputs.rowBytes() / 1e6, inputs.chunks()));
             if (prepareOnly) {
                 return 0;
             }
@@ -103,12 +116,16 @@ final class EnduranceCommand implements Callable<Integer> {
 
     private Scenario scenario() {
         List<String> names = Scenario.ALL.stream().map(Scenario::name).toList();
-        require(names.contains(name), "There is no scenario " + name + ". Choose one of " + String.join(", ", names) + ".");
+        require(
+                names.contains(name),
+                "There is no scenario " + name + ". Choose one of " + String.join(", ", names) + ".");
         Scenario whole = Scenario.ALL.get(names.indexOf(name));
         int maxDivisor = whole.accounts() / MIN_ACCOUNTS;
         require(divisor >= 1 && divisor <= maxDivisor, "--divide must be from 1 to " + maxDivisor + ".");
         int count = blocks.orElse(whole.blocks());
-        require(count >= MIN_BLOCKS && count <= MAX_BLOCKS, "--blocks must be from " + MIN_BLOCKS + " to " + MAX_BLOCKS + ".");
+        require(
+                count >= MIN_BLOCKS && count <= MAX_BLOCKS,
+                "--blocks must be from " + MIN_BLOCKS + " to " + MAX_BLOCKS + ".");
         return whole.dividedBy(divisor).withBlocks(count);
     }
 

@@ -1,19 +1,19 @@
 package org.morphogen.bench.launch;
 
 import java.util.ArrayList;
-import java.util.stream.Collectors;
-import org.morphogen.bench.measure.Goal;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.morphogen.bench.measure.Spread;
 import java.util.function.ToDoubleFunction;
-import org.morphogen.bench.measure.Unit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.morphogen.bench.endurance.Outcome;
 import org.morphogen.bench.endurance.Quantity;
 import org.morphogen.bench.endurance.Sample;
+import org.morphogen.bench.measure.Goal;
 import org.morphogen.bench.measure.Result;
+import org.morphogen.bench.measure.Spread;
+import org.morphogen.bench.measure.Unit;
 
 /** Turns the samples of an endurance run, two at least, into a table and into figures with goals. */
 record EnduranceResults(Outcome outcome) {
@@ -26,7 +26,9 @@ record EnduranceResults(Outcome outcome) {
     String table() {
         List<List<Sample>> quarters = parts(4);
         StringBuilder table = new StringBuilder();
-        table.append(row("up to block", quarters, part -> (double) part.getLast().blocks()).replace(".0", "  "));
+        table.append(
+                row("up to block", quarters, part -> (double) part.getLast().blocks())
+                        .replace(".0", "  "));
         table.append(row("ms a block", quarters, EnduranceResults::blockMillis));
         for (String process : outcome.samples().getFirst().processes().keySet()) {
             for (Quantity quantity : Quantity.values()) {
@@ -49,17 +51,28 @@ record EnduranceResults(Outcome outcome) {
         double written = Quantity.WRITTEN.over(half, Outcome.NODE);
         double deltas = (half.getLast().deltaBytes() - half.getFirst().deltaBytes()) / 1e3 / blocks(half);
         List<Result> results = new ArrayList<>();
-        results.add(ratio("the last blocks' time, to the first ones'", last / first, GOAL_SLOWDOWN,
+        results.add(ratio(
+                "the last blocks' time, to the first ones'",
+                last / first,
+                GOAL_SLOWDOWN,
                 String.format(Locale.ROOT, "%.0f ms and %.0f ms", last, first)));
-        results.add(ratio("the node's writes in the second half, to its deltas", written / deltas, GOAL_WRITE_AMPLIFICATION,
+        results.add(ratio(
+                "the node's writes in the second half, to its deltas",
+                written / deltas,
+                GOAL_WRITE_AMPLIFICATION,
                 String.format(Locale.ROOT, "%,.0f KB and %,.0f KB a block", written, deltas)));
         for (Outcome.Restart restart : outcome.restarts()) {
             results.add(ratio(
                     "read after " + restart.how() + ", to rows and log",
                     (double) restart.readBytes() / (restart.rowBytes() + restart.logBytes()),
                     GOAL_READ_AMPLIFICATION,
-                    String.format(Locale.ROOT, "%,.0f MB for %,.0f MB of rows and %,.0f MB of log, in %.0f s",
-                            restart.readBytes() / 1e6, restart.rowBytes() / 1e6, restart.logBytes() / 1e6, restart.seconds())));
+                    String.format(
+                            Locale.ROOT,
+                            "%,.0f MB for %,.0f MB of rows and %,.0f MB of log, in %.0f s",
+                            restart.readBytes() / 1e6,
+                            restart.rowBytes() / 1e6,
+                            restart.logBytes() / 1e6,
+                            restart.seconds())));
         }
         results.add(new Result(
                 "ZooKeeper's folder",

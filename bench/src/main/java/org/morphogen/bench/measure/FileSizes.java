@@ -1,11 +1,11 @@
 package org.morphogen.bench.measure;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import com.google.common.collect.Maps;
-import java.nio.file.Path;
 import com.google.common.collect.Streams;
 import java.io.File;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Lists the files of a folder in which a running process creates and deletes them. */
 public final class FileSizes {

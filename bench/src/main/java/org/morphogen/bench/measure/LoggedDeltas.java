@@ -1,8 +1,8 @@
 package org.morphogen.bench.measure;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.nio.file.Path;
 
 /** Counts the bytes that nodes of any release add to their delta logs, whose old files they delete. Not thread-safe. */
 public final class LoggedDeltas {

@@ -59,7 +59,8 @@ class MainnetTablesTest {
         for (long contract = 0; contract < counts.contracts(); contract++) {
             long slots = counts.slots(contract);
             long step = Math.max(1, Long.highestOneBit(slots) / 8);
-            classes.computeIfAbsent(slots / step * step, _ -> new LongSummaryStatistics()).accept(slots);
+            classes.computeIfAbsent(slots / step * step, _ -> new LongSummaryStatistics())
+                    .accept(slots);
         }
         return List.copyOf(classes.values());
     }
@@ -108,7 +109,11 @@ class MainnetTablesTest {
             long weight = 0;
             for (long key : random.longs(leaves).sorted().toArray()) {
                 byte[] value = values.get();
-                trie.add(ByteBuffer.allocate(Bytes32.LENGTH).putLong((key - Long.MIN_VALUE) >>> bits).array(), value);
+                trie.add(
+                        ByteBuffer.allocate(Bytes32.LENGTH)
+                                .putLong((key - Long.MIN_VALUE) >>> bits)
+                                .array(),
+                        value);
                 weight += Bytes32.LENGTH + value.length;
             }
             // Prefixes have a branch above each 16 of them, and so on up to the root.
@@ -125,7 +130,8 @@ class MainnetTablesTest {
         private void addGroup(Nibbles prefix, byte[] group, long trieWeight, long count) {
             groupBytes += count * (RowItem.OVERHEAD_BYTES + group.length);
             forecast.addGroups(group.length, count);
-            forecast.grow(Leaves.ofGroup(prefix, group).orElseThrow(), prefix.length(), trieWeight, count, random.nextLong());
+            forecast.grow(
+                    Leaves.ofGroup(prefix, group).orElseThrow(), prefix.length(), trieWeight, count, random.nextLong());
         }
 
         double fixedBytes(double groupLoad) {

@@ -1,7 +1,5 @@
 package org.morphogen.bench.launch;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.morphogen.bench.endurance.Quantity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.morphogen.bench.endurance.Quantity;
 import org.morphogen.deploy.ethereum.Geth;
 import picocli.CommandLine;
 

@@ -208,10 +208,10 @@ public final class Backups implements AutoCloseable {
         LOG.info("Backing up what the party serves, to {}", store);
         try {
             source.saver()
-                .save(
-                        serving,
-                        new StoreTarget(store, name),
-                        () -> closed || !source.leads().getAsBoolean() || isReplaced(serving.getHead()));
+                    .save(
+                            serving,
+                            new StoreTarget(store, name),
+                            () -> closed || !source.leads().getAsBoolean() || isReplaced(serving.getHead()));
         } catch (RuntimeException e) {
             abandon(name);
             throw e;
@@ -256,7 +256,9 @@ public final class Backups implements AutoCloseable {
     }
 
     private void keepNewest(Stream<Stored> backups, String kind) throws IOException {
-        for (Stored old : backups.sorted(Comparator.comparing(Stored::changed).reversed()).skip(settings.keep()).toList()) {
+        for (Stored old : backups.sorted(Comparator.comparing(Stored::changed).reversed())
+                .skip(settings.keep())
+                .toList()) {
             delete(old, "there are " + settings.keep() + " newer " + kind);
         }
     }

@@ -94,18 +94,16 @@ public final class SnapshotCommand {
                             arity = "0..1",
                             paramLabel = "N",
                             fallbackValue = "" + Manifest.DEFAULT_LOAD_CHECK_BLOCKS,
-                            description =
-                                    "Blocks between two checks of whether a table needs a renewal. Default: "
-                                            + LoadLimit.DEFAULT_CHECK_BLOCKS
-                                            + ", or off with --sizing fixed; without N, ${FALLBACK-VALUE}.")
+                            description = "Blocks between two checks of whether a table needs a renewal. Default: "
+                                    + LoadLimit.DEFAULT_CHECK_BLOCKS
+                                    + ", or off with --sizing fixed; without N, ${FALLBACK-VALUE}.")
                     Optional<Long> loadCheckBlocks,
             @Option(
                             names = "--sizing",
                             defaultValue = "forecast",
                             paramLabel = "RULE",
-                            description =
-                                    "How a state's tables are sized: forecast, for the grown tries, or fixed, as"
-                                            + " releases up to 0.5.0 do. Default: ${DEFAULT-VALUE}.")
+                            description = "How a state's tables are sized: forecast, for the grown tries, or fixed, as"
+                                    + " releases up to 0.5.0 do. Default: ${DEFAULT-VALUE}.")
                     TableSizing sizing,
             @Option(
                             names = "--output",

@@ -33,9 +33,11 @@ final class CatchUpWatch {
         runs.keySet().removeIf(generation -> generation != served && !staged.containsKey(generation));
         List<CatchUp> all = new ArrayList<>();
         if (party.blocksBehind().isPresent() && party.stalled().isEmpty()) {
-            progress(served, party.headBlock(), party.newestBlock().orElseThrow(), now).ifPresent(all::add);
+            progress(served, party.headBlock(), party.newestBlock().orElseThrow(), now)
+                    .ifPresent(all::add);
         }
-        staged.forEach((generation, block) -> progress(generation, block, party.headBlock(), now).ifPresent(all::add));
+        staged.forEach((generation, block) ->
+                progress(generation, block, party.headBlock(), now).ifPresent(all::add));
         return all;
     }
 
@@ -44,8 +46,10 @@ final class CatchUpWatch {
         Map<Long, Long> heads = party.records().map(PartyRecords::heads).orElse(Map.of());
         return party.statuses().stream()
                 .flatMap(status -> status.getGenerationsList().stream())
-                .filter(held -> held.getGeneration() > served && held.hasHead() && heads.containsKey(held.getGeneration()))
-                .collect(Collectors.toMap(GenerationStatus::getGeneration, held -> held.getHead().getBlockNumber(), Math::min));
+                .filter(held ->
+                        held.getGeneration() > served && held.hasHead() && heads.containsKey(held.getGeneration()))
+                .collect(Collectors.toMap(
+                        GenerationStatus::getGeneration, held -> held.getHead().getBlockNumber(), Math::min));
     }
 
     /** Notes the head of one generation; empty unless it is behind. */

@@ -60,7 +60,8 @@ public final class ConditionWatch {
                         .map(problem -> HealingAdvice.addedTo(problem, now, time))
                         .toList())
                 .addAllWarnings(now.maintenance().warnings())
-                .addAllWarnings(windows.update(now.statuses(), now.view().getServing().getGeneration()))
+                .addAllWarnings(
+                        windows.update(now.statuses(), now.view().getServing().getGeneration()))
                 .addAllWarnings(disks.update(now, space.apply(now.view()), time))
                 .addAllCatchUps(catchUps.update(now, time))
                 .addAllSilent(ShardCheck.silent(now).toList())

@@ -32,7 +32,9 @@ public record DiskSpace(OptionalLong freeBytes, long snapshotBytes, long chunkBy
     private static List<SizedChunk> chunks(SnapshotLibrary library, ClusterView view) {
         try {
             return view.hasServing()
-                    ? SizedChunk.of(library.manifest(DeltaCodec.snapshotDigest(view.getServing().getSnapshotDigest())).manifest())
+                    ? SizedChunk.of(library.manifest(
+                                    DeltaCodec.snapshotDigest(view.getServing().getSnapshotDigest()))
+                            .manifest())
                     : List.of();
         } catch (MorphogenException e) {
             // The status must not fail while the snapshot is still on its way from another coordinator.

@@ -21,7 +21,8 @@ final class DiskWatch {
     /** A renewal has the copied rows, the builder's work files and the new snapshot on disk at once. */
     private static final int RENEWAL_SNAPSHOTS = 3;
 
-    private static final String NODE_ADVICE = "Free space or enlarge the disk. A node with a full disk takes no blocks.";
+    private static final String NODE_ADVICE =
+            "Free space or enlarge the disk. A node with a full disk takes no blocks.";
     private static final String COORDINATOR_ADVICE =
             "Delete unused snapshots with 'morphogen admin prune', lower 'keepBlocks', or enlarge the disk.";
 
@@ -38,9 +39,12 @@ final class DiskWatch {
             trend.note(disk.freeBytes(), now);
             if (trend.daysLeft() < WARNING_DAYS) {
                 long days = Math.max(1, (long) Math.ceil(trend.daysLeft()));
-                warnings.add(warning(disk, "at its present rate is full within " + (days == 1 ? "a day" : days + " days")));
+                warnings.add(
+                        warning(disk, "at its present rate is full within " + (days == 1 ? "a day" : days + " days")));
             } else if (disk.freeBytes() < disk.neededBytes()) {
-                warnings.add(warning(disk, "the next " + disk.neededFor() + " needs about " + new ByteSize(disk.neededBytes()).display()));
+                warnings.add(warning(
+                        disk,
+                        "the next " + disk.neededFor() + " needs about " + new ByteSize(disk.neededBytes()).display()));
             }
         }
         return warnings;
@@ -52,7 +56,8 @@ final class DiskWatch {
     }
 
     private static List<Disk> disks(ObservedParty party, DiskSpace space) {
-        List<NodeStatus> nodes = party.statuses().stream().filter(NodeStatus::hasDiskFreeBytes).toList();
+        List<NodeStatus> nodes =
+                party.statuses().stream().filter(NodeStatus::hasDiskFreeBytes).toList();
         boolean renews = awaitsRenewal(party);
         // With more replicas, a renewal makes its own room. The new chunks may go to any node.
         boolean nodesLackRoom = renews
@@ -61,7 +66,9 @@ final class DiskWatch {
         long checkpointBytes = party.maintenance().fallbacks().followsChain() ? space.chunkBytes() : 0;
         List<Disk> disks = new ArrayList<>();
         for (NodeStatus node : nodes) {
-            long held = node.getGenerationsList().stream().mapToLong(GenerationStatus::getBytesWanted).sum();
+            long held = node.getGenerationsList().stream()
+                    .mapToLong(GenerationStatus::getBytesWanted)
+                    .sum();
             disks.add(new Disk(
                     "node " + node.getNodeId(),
                     node.getDiskFreeBytes(),
@@ -71,7 +78,8 @@ final class DiskWatch {
         }
         long needed = renews ? RENEWAL_SNAPSHOTS * space.snapshotBytes() : 0;
         space.freeBytes()
-                .ifPresent(free -> disks.add(new Disk("coordinator " + party.coordinatorId(), free, needed, "renewal", COORDINATOR_ADVICE)));
+                .ifPresent(free -> disks.add(
+                        new Disk("coordinator " + party.coordinatorId(), free, needed, "renewal", COORDINATOR_ADVICE)));
         return disks;
     }
 

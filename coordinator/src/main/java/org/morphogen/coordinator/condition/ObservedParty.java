@@ -90,7 +90,10 @@ public record ObservedParty(
 
     /** Returns the status of each node that answers, ordered by id. */
     List<NodeStatus> statuses() {
-        return nodes.values().stream().sorted(NodeObservation.BY_ID).flatMap(node -> node.status().stream()).toList();
+        return nodes.values().stream()
+                .sorted(NodeObservation.BY_ID)
+                .flatMap(node -> node.status().stream())
+                .toList();
     }
 
     /** Returns the number of the block that lookups are answered for. */

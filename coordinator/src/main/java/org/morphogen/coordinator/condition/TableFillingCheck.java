@@ -28,7 +28,8 @@ record TableFillingCheck(TableLoad load, long headBlock, long renewalBlock) {
         if (load.needsRenewal()) {
             return Optional.of(filling(
                     load.table(),
-                    "was %d.%d%% full at block %d".formatted(load.perMille() / 10, load.perMille() % 10, load.block())));
+                    "was %d.%d%% full at block %d"
+                            .formatted(load.perMille() / 10, load.perMille() % 10, load.block())));
         }
         return load.trend()
                 .flatMap(LoadTrend::firstFull)

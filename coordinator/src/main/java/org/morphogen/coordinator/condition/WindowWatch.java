@@ -48,7 +48,8 @@ final class WindowWatch {
                 || before.held().getAssignmentVersion() != held.getAssignmentVersion()) {
             return 0;
         }
-        return before.cuts() + (held.getOldest().getEpoch() > before.held().getOldest().getEpoch() ? 1 : 0);
+        return before.cuts()
+                + (held.getOldest().getEpoch() > before.held().getOldest().getEpoch() ? 1 : 0);
     }
 
     private static long epochs(GenerationStatus held) {
@@ -61,8 +62,9 @@ final class WindowWatch {
                 .setSubject(node.getNodeId())
                 .setDescription("Node %s keeps %d of %d epochs, because their deltas exceed its 'windowMemory'."
                         .formatted(node.getNodeId(), epochs(held), node.getWindowEpochs()))
-                .setAdvice("Raise that setting and the node's heap. Reads of 'finalized' need up to 96 epochs, and a reorg"
-                        + " deeper than the window stalls the head.")
+                .setAdvice(
+                        "Raise that setting and the node's heap. Reads of 'finalized' need up to 96 epochs, and a reorg"
+                                + " deeper than the window stalls the head.")
                 .build();
     }
 }

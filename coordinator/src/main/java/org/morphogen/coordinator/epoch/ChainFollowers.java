@@ -83,8 +83,8 @@ public final class ChainFollowers implements AutoCloseable {
     }
 
     private ChainFollower begin(long generation) {
-        ChainFollower follower =
-                new ChainFollower(generation, feeds, store, calls, library, windowEpochs, copying, ChainFollowerTimings.DEFAULT);
+        ChainFollower follower = new ChainFollower(
+                generation, feeds, store, calls, library, windowEpochs, copying, ChainFollowerTimings.DEFAULT);
         follower.start();
         return follower;
     }

@@ -70,6 +70,7 @@ record LoadCheck(Manifest manifest) {
         return LoadTrend.of(
                 block,
                 tables().collect(Collectors.toMap(
-                        TableManifest::name, table -> RowSample.read(table, rows.apply(table), 0).demandPerMille())));
+                        TableManifest::name,
+                        table -> RowSample.read(table, rows.apply(table), 0).demandPerMille())));
     }
 }

@@ -36,7 +36,8 @@ public record LoadTrend(List<Reading> readings) {
     /** Returns this trend with the earlier readings, but for those that a reorg has replaced. */
     LoadTrend after(LoadTrend before) {
         long first = readings.getFirst().block();
-        List<Reading> all = Stream.concat(before.readings.stream().filter(old -> old.block() < first), readings.stream())
+        List<Reading> all = Stream.concat(
+                        before.readings.stream().filter(old -> old.block() < first), readings.stream())
                 .toList();
         return new LoadTrend(List.copyOf(all.subList(Math.max(0, all.size() - MAX_READINGS), all.size())));
     }

@@ -129,10 +129,10 @@ record NodeCatchUp(NodeCalls calls, ProblemLog problems, RowRecovery recoveries,
                 .build();
         Duration deadline = calls.deadline().plusSeconds(delta.entryBytes() / LEAST_BYTES_PER_SECOND);
         return link.apply(start, delta.only(chunks), deadline)
-                .exceptionallyCompose(failed -> isRefusal(failed)
-                        ? link.apply(start, delta, deadline)
-                        : CompletableFuture.failedFuture(failed))
-                .thenCompose(head -> oldest.refresh(link, node, followed.generation()).thenApply(_ -> head));
+                .exceptionallyCompose(failed ->
+                        isRefusal(failed) ? link.apply(start, delta, deadline) : CompletableFuture.failedFuture(failed))
+                .thenCompose(head ->
+                        oldest.refresh(link, node, followed.generation()).thenApply(_ -> head));
     }
 
     private static boolean isRefusal(Throwable failed) {

@@ -73,7 +73,9 @@ final class OldestEpochs {
     }
 
     private long oldestAt(String node, long generation) {
-        long polled = calls.held(node, generation).map(held -> held.getOldest().getEpoch()).orElse(0L);
+        long polled = calls.held(node, generation)
+                .map(held -> held.getOldest().getEpoch())
+                .orElse(0L);
         return Math.max(polled, afterDelta.getOrDefault(node, 0L));
     }
 }

@@ -20,6 +20,7 @@ public record TableLoad(
         int perMille,
         long filledAt,
         boolean gapless,
+
         @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Optional<LoadTrend> trend) {
     /** Creates a load without a trend. */
@@ -29,7 +30,8 @@ public record TableLoad(
 
     /** Returns this load with what earlier checks have found. A check that is repeated after a reorg replaces the first. */
     public TableLoad after(TableLoad before) {
-        Optional<LoadTrend> joined = trend.map(now -> before.trend.map(now::after).orElse(now)).or(before::trend);
+        Optional<LoadTrend> joined =
+                trend.map(now -> before.trend.map(now::after).orElse(now)).or(before::trend);
         return before.needsRenewal() && before.filledAt < block
                 ? new TableLoad(block, table, perMille, before.filledAt, before.gapless, joined)
                 : new TableLoad(block, table, perMille, filledAt, before.block < block || before.gapless, joined);

@@ -75,10 +75,11 @@ record NextSnapshot(Manifest now) {
         return new SnapshotPlan(
                 new SnapshotBlock.Given(before.block()),
                 Optional.of(new StatePlan(
-                        new SnapshotOrigin(saved),
-                        Optional.empty(),
-                        Optional.empty(),
-                        before.table(StateTables.ACCOUNTS).isPresent()).with(TableSizing.of(before))),
+                                new SnapshotOrigin(saved),
+                                Optional.empty(),
+                                Optional.empty(),
+                                before.table(StateTables.ACCOUNTS).isPresent())
+                        .with(TableSizing.of(before))),
                 List.of(),
                 Optional.empty(),
                 LoadFactor.DEFAULT,

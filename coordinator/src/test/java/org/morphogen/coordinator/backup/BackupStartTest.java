@@ -14,7 +14,9 @@ class BackupStartTest {
     void waitsForTheHeadUnlessThePartyIsStuck() {
         assertThat(isAllowed(OptionalLong.of(102), 0, "")).isTrue();
         assertThat(isAllowed(OptionalLong.of(1100), 0, "")).isFalse();
-        assertThat(isAllowed(OptionalLong.of(1100), 3600, "")).as("just restarted").isFalse();
+        assertThat(isAllowed(OptionalLong.of(1100), 3600, ""))
+                .as("just restarted")
+                .isFalse();
         assertThat(isAllowed(OptionalLong.of(1100), 30, "No blocks come.")).isFalse();
         assertThat(isAllowed(OptionalLong.of(1100), 3600, "No blocks come.")).isTrue();
     }

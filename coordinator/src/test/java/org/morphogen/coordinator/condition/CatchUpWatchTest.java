@@ -25,6 +25,8 @@ class CatchUpWatchTest {
     }
 
     private String atMinute(int minute, long block, long target) {
-        return watch.progress(1, block, target, Instant.EPOCH.plus(Duration.ofMinutes(minute))).map(CatchUpText::of).orElse("");
+        return watch.progress(1, block, target, Instant.EPOCH.plus(Duration.ofMinutes(minute)))
+                .map(CatchUpText::of)
+                .orElse("");
     }
 }

@@ -131,7 +131,9 @@ class ConditionWatchTest {
     }
 
     private List<String> warnings() {
-        return watch.check().getWarningsList().stream().map(PartyWarning::getDescription).toList();
+        return watch.check().getWarningsList().stream()
+                .map(PartyWarning::getDescription)
+                .toList();
     }
 
     @Test

@@ -11,8 +11,12 @@ class DiskTrendTest {
 
     @Test
     void loadsAndTemporaryFilesAreNoTrend() {
-        assertThat(fewestDays(hour -> 1000 - 160L * Math.clamp(hour - 100L, 0, 6))).as("a load of 6 hours").isInfinite();
-        assertThat(fewestDays(hour -> 1000 - 90L * (hour % 10))).as("a log that is cut").isInfinite();
+        assertThat(fewestDays(hour -> 1000 - 160L * Math.clamp(hour - 100L, 0, 6)))
+                .as("a load of 6 hours")
+                .isInfinite();
+        assertThat(fewestDays(hour -> 1000 - 90L * (hour % 10)))
+                .as("a log that is cut")
+                .isInfinite();
         assertThat(fewestDays(_ -> 1)).as("nearly full and at rest").isInfinite();
     }
 
@@ -20,7 +24,9 @@ class DiskTrendTest {
     void growthIsFoundWhetherSteadyOrDaily() {
         assertThat(fewestDays(hour -> 360L - hour)).isEqualTo(5);
         assertThat(fewestDays(hour -> 1200 - 100L * (hour / 24))).isEqualTo(2);
-        assertThat(fewestDays(hour -> (hour < 230 ? 9000L : 360L) - hour)).as("beside a load").isEqualTo(5);
+        assertThat(fewestDays(hour -> (hour < 230 ? 9000L : 360L) - hour))
+                .as("beside a load")
+                .isEqualTo(5);
     }
 
     private static double fewestDays(IntToLongFunction freeAtHour) {

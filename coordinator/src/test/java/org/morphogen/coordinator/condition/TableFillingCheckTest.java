@@ -45,7 +45,8 @@ class TableFillingCheckTest {
     void onlyARenewalThatComesInTimeSilencesIt() {
         assertThat(warning(rising(860, 2), 60_000)).isEmpty();
         assertThat(warning(rising(860, 2), 69_000)).isPresent();
-        assertThat(warning(new TableLoad(HEAD, "code", 930, 9_900, true), 10_000).orElseThrow())
+        assertThat(warning(new TableLoad(HEAD, "code", 930, 9_900, true), 10_000)
+                        .orElseThrow())
                 .contains("the renewal is overdue");
     }
 

@@ -107,7 +107,10 @@ class ChainFollowerTest {
 
     @Test
     void aFreshReplicaShortensTheViewOnlyWhileTheOtherIsAway() {
-        int other = IntStream.range(1, 4).filter(node -> party.sameShard(0, node)).findFirst().orElseThrow();
+        int other = IntStream.range(1, 4)
+                .filter(node -> party.sameShard(0, node))
+                .findFirst()
+                .orElseThrow();
         party.chain().grow(5);
         party.startLeader();
         party.awaitHead(0, 1, 2, 3);
@@ -127,8 +130,11 @@ class ChainFollowerTest {
     }
 
     private List<Long> listedEpochs() {
-        List<EpochBinding> recorded = party.store().window().stream().map(DeltaCodec::write).toList();
-        return party.store().status().answered(recorded).stream().map(EpochBinding::getEpoch).toList();
+        List<EpochBinding> recorded =
+                party.store().window().stream().map(DeltaCodec::write).toList();
+        return party.store().status().answered(recorded).stream()
+                .map(EpochBinding::getEpoch)
+                .toList();
     }
 
     @Test

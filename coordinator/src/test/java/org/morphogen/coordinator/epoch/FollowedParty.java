@@ -176,7 +176,8 @@ final class FollowedParty implements AutoCloseable {
     void startLeader(Supplier<BlockFeed> feeds) {
         term++;
         NodeCalls calls = new NodeCalls(new Polled(), PARTY, term, deadline, ChainStepListener.NONE);
-        ChainFollower next = new ChainFollower(GENERATION, feeds, store, calls, library, windowEpochs, () -> false, QUICK);
+        ChainFollower next =
+                new ChainFollower(GENERATION, feeds, store, calls, library, windowEpochs, () -> false, QUICK);
         leader = next;
         next.start();
     }

@@ -67,7 +67,8 @@ final class FollowedTables {
     private static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out, TableSizing sizing) {
         SnapshotPlan plan = new SnapshotPlan(
                 new SnapshotBlock.Given(block),
-                Optional.of(new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), true).with(sizing)),
+                Optional.of(
+                        new StatePlan(TableInput.file(state), Optional.empty(), Optional.empty(), true).with(sizing)),
                 List.of(),
                 Optional.of(new MasterSeed("5a".repeat(32))),
                 LoadFactor.DEFAULT,

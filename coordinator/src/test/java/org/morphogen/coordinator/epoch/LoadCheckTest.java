@@ -76,7 +76,8 @@ class LoadCheckTest {
                             .mapToObj(i -> ScriptedChain.balance(ScriptedChain.address(i), 2))
                             .toList(),
                     IntStream.range(0, 3_000)
-                            .mapToObj(i -> new SlotChange(CONTRACT, ScriptedChain.number(i), Optional.of(CONTRACT.hash())))
+                            .mapToObj(i ->
+                                    new SlotChange(CONTRACT, ScriptedChain.number(i), Optional.of(CONTRACT.hash())))
                             .toList()));
             accounts = next;
             TableLoad load = tables.load(1).orElseThrow();
@@ -101,7 +102,8 @@ class LoadCheckTest {
         TableLoad load = tables.load(1_000).orElseThrow();
 
         assertThat(load.perMille()).isLessThan(450);
-        assertThat(load.trend().orElseThrow().readings().getLast().perMille().get("slot-groups")).isGreaterThan(650);
+        assertThat(load.trend().orElseThrow().readings().getLast().perMille().get("slot-groups"))
+                .isGreaterThan(650);
     }
 
     @Test

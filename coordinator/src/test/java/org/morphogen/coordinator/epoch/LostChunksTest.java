@@ -76,7 +76,9 @@ class LostChunksTest {
             party.chain().grow(10);
             party.awaitHead(0, 1, 2, 3);
             party.stopLeader();
-            IntStream.range(0, 4).forEach(node -> party.node(node).epochs(FollowedParty.GENERATION).forgetBefore(6));
+            IntStream.range(0, 4)
+                    .forEach(node ->
+                            party.node(node).epochs(FollowedParty.GENERATION).forgetBefore(6));
             FakeNode late = party.node(0);
             party.load(late);
 

@@ -84,7 +84,9 @@ class TableGrowthTest {
     }
 
     private FollowedTables build(int leaves, int contracts) throws IOException {
-        List<Bytes32> owners = IntStream.range(0, contracts).mapToObj(i -> ScriptedChain.address(i).hash()).toList();
+        List<Bytes32> owners = IntStream.range(0, contracts)
+                .mapToObj(i -> ScriptedChain.address(i).hash())
+                .toList();
         owners.forEach(owner -> chain.putAccount(owner, 1));
         for (int i = 0; i < leaves; i++) {
             if (contracts == 0) {

@@ -64,12 +64,14 @@ class NextSnapshotTest {
                 OptionalInt.of(256),
                 RENEW_BLOCKS,
                 checkBlocks);
-        return SnapshotBuilder.build(plan, folder.resolve(name), BuildListener.SILENT).snapshot();
+        return SnapshotBuilder.build(plan, folder.resolve(name), BuildListener.SILENT)
+                .snapshot();
     }
 
     private static SnapshotDirectory renew(SnapshotDirectory saved) {
         Path out = folder.resolve("renewed-" + saved.folder().getFileName());
-        return SnapshotBuilder.build(NextSnapshot.plan(saved), out, BuildListener.SILENT).snapshot();
+        return SnapshotBuilder.build(NextSnapshot.plan(saved), out, BuildListener.SILENT)
+                .snapshot();
     }
 
     @Test
@@ -126,14 +128,17 @@ class NextSnapshotTest {
                 "83f792274698e848b40c309ec274580a0bfb7e1d61e3d208818d36e761cacdef");
 
         assertThat(before.stream().map(snapshot -> snapshot.digest().hex())).isEqualTo(digests);
-        assertThat(before.stream().map(snapshot -> renew(snapshot).digest().hex())).isEqualTo(digests);
+        assertThat(before.stream().map(snapshot -> renew(snapshot).digest().hex()))
+                .isEqualTo(digests);
     }
 
     @Test
     void aRebuildMovesASnapshotToTheForecast() throws IOException {
         StateOrigin earlier = new SnapshotOrigin(fixed("earlier", 1000, Optional.empty()));
 
-        assertThat(snapshot("moved", earlier, TableSizing.FORECAST, Optional.empty()).digest()).isEqualTo(state.digest());
+        assertThat(snapshot("moved", earlier, TableSizing.FORECAST, Optional.empty())
+                        .digest())
+                .isEqualTo(state.digest());
     }
 
     /** Renewed from the very same block, a snapshot gives itself: the plan takes over everything that matters. */

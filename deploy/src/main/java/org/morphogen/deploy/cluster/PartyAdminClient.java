@@ -1,6 +1,5 @@
 package org.morphogen.deploy.cluster;
 
-import org.morphogen.protocol.v1.AbandonRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.morphogen.coordinator.cli.admin.AdminClient;
 import org.morphogen.failure.FailureReason;
+import org.morphogen.protocol.v1.AbandonRequest;
 import org.morphogen.protocol.v1.AdminServiceGrpc;
 import org.morphogen.protocol.v1.NodeInfo;
 import org.morphogen.protocol.v1.NodesRequest;
@@ -94,7 +94,11 @@ public final class PartyAdminClient implements AutoCloseable {
 
     /** Drops an earlier generation, even if clients may still need it. */
     public void abandon(long generation) {
-        stub(Limits.UNARY_DEADLINE).abandon(AbandonRequest.newBuilder().setGeneration(generation).setForce(true).build());
+        stub(Limits.UNARY_DEADLINE)
+                .abandon(AbandonRequest.newBuilder()
+                        .setGeneration(generation)
+                        .setForce(true)
+                        .build());
     }
 
     private void awaitThat(

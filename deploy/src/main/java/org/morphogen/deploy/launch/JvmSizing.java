@@ -1,22 +1,22 @@
 package org.morphogen.deploy.launch;
 
-import org.morphogen.coordinator.CoordinatorSettings;
-import org.morphogen.node.EngineChoice;
-import java.nio.file.Files;
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.lang.management.ManagementFactory;
-import org.morphogen.snapshot.Manifest;
-import org.morphogen.failure.MorphogenException;
-import org.morphogen.node.NodeSettings;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.morphogen.settings.SettingsFile;
-import org.morphogen.snapshot.SnapshotDirectory;
 import java.util.stream.Stream;
-import com.sun.management.OperatingSystemMXBean;
+import org.morphogen.coordinator.CoordinatorSettings;
+import org.morphogen.failure.MorphogenException;
+import org.morphogen.node.EngineChoice;
+import org.morphogen.node.NodeSettings;
+import org.morphogen.settings.SettingsFile;
+import org.morphogen.snapshot.Manifest;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
  * Prints the JVM options that suit a server's settings and its machine. A JVM cannot change its own heap or collector, so
@@ -37,14 +37,16 @@ public final class JvmSizing {
     /** A renewal takes a sixteenth of a snapshot's size, and the state grows while the process runs. */
     private static final int ROW_BYTES_PER_HEAP_BYTE = 10;
 
-    private static final Pattern COLLECTOR = Pattern.compile("-XX:(\\+Use(Serial|Parallel|G1|Z|Shenandoah)|-UseSerial)GC");
+    private static final Pattern COLLECTOR =
+            Pattern.compile("-XX:(\\+Use(Serial|Parallel|G1|Z|Shenandoah)|-UseSerial)GC");
     private static final Pattern HEAP = Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d{1,18})([kKmMgGtT]?)");
 
     private JvmSizing() {}
 
     /** Takes the operator's own JVM options as one argument, and then the command line of a node or a coordinator. */
     public static void main(String[] arguments) {
-        long machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        long machine =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         System.out.println(options(List.of(arguments).subList(1, arguments.length), arguments[0], machine));
     }
 
@@ -63,17 +65,25 @@ public final class JvmSizing {
     }
 
     private static Optional<Long> explicitHeap(String options) {
-        return HEAP.matcher(options).results().reduce((_, last) -> last).map(found -> Long.parseLong(found.group(1))
-                << (10 * " kmgt".indexOf(found.group(2).toLowerCase(Locale.ROOT))));
+        return HEAP.matcher(options)
+                .results()
+                .reduce((_, last) -> last)
+                .map(found -> Long.parseLong(found.group(1))
+                        << (10 * " kmgt".indexOf(found.group(2).toLowerCase(Locale.ROOT))));
     }
 
     private static long derivedHeap(List<String> command, boolean isNode, long machineBytes) {
         try {
             Path file = settingsFile(command);
             return isNode
-                    ? nodeHeap(SettingsFile.explain(file, NodeSettings.class, System.getenv()).settings(), machineBytes)
+                    ? nodeHeap(
+                            SettingsFile.explain(file, NodeSettings.class, System.getenv())
+                                    .settings(),
+                            machineBytes)
                     : heap(
-                            largestSnapshot(SettingsFile.explain(file, CoordinatorSettings.class, System.getenv()).settings().snapshots()),
+                            largestSnapshot(SettingsFile.explain(file, CoordinatorSettings.class, System.getenv())
+                                    .settings()
+                                    .snapshots()),
                             machineBytes - RESERVED);
         } catch (RuntimeException e) {
             // The server itself says what is wrong with its command line or its settings.

@@ -28,7 +28,10 @@ public final class Main {
     /** Says what is wrong with a command line, and where its help is: the whole help would hide the error. */
     private static int explainUsage(CommandLine.ParameterException mistake, String[] arguments) {
         CommandLine command = mistake.getCommandLine();
-        command.getErr().println(command.getColorScheme().errorText("error: " + String.valueOf(mistake.getMessage()).replaceFirst("^Error: ", "")));
+        command.getErr()
+                .println(command.getColorScheme()
+                        .errorText(
+                                "error: " + String.valueOf(mistake.getMessage()).replaceFirst("^Error: ", "")));
         CommandLine.UnmatchedArgumentException.printSuggestions(mistake, command.getErr());
         command.getErr().println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
         command.getErr().flush();

@@ -1,11 +1,11 @@
 package org.morphogen.deploy.zookeeper;
 
+import java.io.File;
 import java.io.IOException;
+import org.apache.zookeeper.server.PurgeTxnLog;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
-import java.io.File;
-import org.apache.zookeeper.server.PurgeTxnLog;
 
 /**
  * A ZooKeeper server that deletes old logs after each of its snapshots. ZooKeeper's own purging runs hourly at best, and a

@@ -1,24 +1,24 @@
 package org.morphogen.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import java.time.Duration;
-import org.morphogen.transport.Endpoint;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.awaitility.Awaitility.await;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryUntilElapsed;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.morphogen.transport.Endpoint;
 
 /** ZooKeeper reads its limits once for each JVM, so these servers are processes. */
 @Tag("slow")
@@ -84,7 +84,8 @@ class ZooKeeperPurgeIT {
 
     /** Each write names the record's version, so it fails if an earlier one was lost. Then kills the server. */
     private void write(Process server, int count) throws Exception {
-        try (CuratorFramework client = CuratorFrameworkFactory.newClient(address.toString(), new RetryUntilElapsed(60_000, 100))) {
+        try (CuratorFramework client =
+                CuratorFrameworkFactory.newClient(address.toString(), new RetryUntilElapsed(60_000, 100))) {
             client.start();
             if (version == 0) {
                 client.create().forPath("/record");
@@ -103,8 +104,14 @@ class ZooKeeperPurgeIT {
 
     private Process plainServer(List<String> settings) throws IOException {
         List<String> lines = new ArrayList<>(settings);
-        lines.addAll(List.of("dataDir=" + folder, "clientPortAddress=127.0.0.1", "clientPort=" + address.port(), "admin.enableServer=false"));
-        return java("org.apache.zookeeper.server.quorum.QuorumPeerMain", Files.write(folder.resolve("zoo.cfg"), lines).toString());
+        lines.addAll(List.of(
+                "dataDir=" + folder,
+                "clientPortAddress=127.0.0.1",
+                "clientPort=" + address.port(),
+                "admin.enableServer=false"));
+        return java(
+                "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+                Files.write(folder.resolve("zoo.cfg"), lines).toString());
     }
 
     private Process java(String... arguments) throws IOException {
@@ -115,6 +122,9 @@ class ZooKeeperPurgeIT {
                 "-cp",
                 System.getProperty("java.class.path")));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(folder.resolve("output").toFile()).start();
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("output").toFile())
+                .start();
     }
 }

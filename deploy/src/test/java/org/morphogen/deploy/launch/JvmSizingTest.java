@@ -1,15 +1,16 @@
 package org.morphogen.deploy.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.morphogen.hash.Bytes32;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
+
 import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.morphogen.hash.Bytes32;
 
 class JvmSizingTest {
     private static final String COMMON = "party: 0\nlisten: 127.0.0.1:0\nzookeeper: {servers: ['127.0.0.1:2181']}\n";
@@ -27,7 +28,8 @@ class JvmSizingTest {
         "160GiB, auto, 173, -Xmx11264m -XX:+UseG1GC",
         "900GiB, auto, 1024, -Xmx11264m -XX:+UseG1GC"
     })
-    void aNodesHeapFollowsItsRowsAndFitsBesideThem(String memory, String engine, long machine, String expected) throws IOException {
+    void aNodesHeapFollowsItsRowsAndFitsBesideThem(String memory, String engine, long machine, String expected)
+            throws IOException {
         assertThat(JvmSizing.options(node(memory, engine), "", machine << 30)).startsWith(expected);
     }
 
@@ -51,8 +53,13 @@ class JvmSizingTest {
         assertThat(JvmSizing.options(command, "", 13L << 30)).startsWith("-Xmx11264m -XX:+UseG1GC");
         assertThat(JvmSizing.options(command, "", 6L << 30)).startsWith("-Xmx4096m");
 
-        Launched built = Launched.inJvm("snapshot", "build", "--state=src/release/examples/genesis.json",
-                "--out=" + folder.resolve("snapshots/small"), "--block-number=1", "--block-hash=" + Bytes32.ZERO);
+        Launched built = Launched.inJvm(
+                "snapshot",
+                "build",
+                "--state=src/release/examples/genesis.json",
+                "--out=" + folder.resolve("snapshots/small"),
+                "--block-number=1",
+                "--block-hash=" + Bytes32.ZERO);
 
         assertThat(built.code()).as(built.err()).isZero();
         assertThat(JvmSizing.options(command, "", 13L << 30)).matches("-Xmx102\\dm .*");
@@ -67,6 +74,9 @@ class JvmSizingTest {
 
     private List<String> node(String memory, String engine) throws IOException {
         String settings = COMMON + "nodeId: a\ndataDirectory: data\nmemory: " + memory + "\nengine: " + engine + "\n";
-        return List.of("node", "--config", Files.writeString(folder.resolve("node.yaml"), settings).toString());
+        return List.of(
+                "node",
+                "--config",
+                Files.writeString(folder.resolve("node.yaml"), settings).toString());
     }
 }

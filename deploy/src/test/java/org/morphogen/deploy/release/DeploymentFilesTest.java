@@ -1,6 +1,5 @@
 package org.morphogen.deploy.release;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,10 +140,12 @@ class DeploymentFilesTest {
     @Test
     void zooKeeperInKubernetesPurgesAsInTheManual() throws IOException {
         Map<String, String> environment = environment("zookeeper");
-        List<String> settings = new ArrayList<>(List.of(environment.getOrDefault("ZOO_CFG_EXTRA", "").split(" ", -1)));
+        List<String> settings = new ArrayList<>(
+                List.of(environment.getOrDefault("ZOO_CFG_EXTRA", "").split(" ", -1)));
         settings.add("autopurge.purgeInterval=" + environment.get("ZOO_AUTOPURGE_PURGEINTERVAL"));
 
-        assertThat(Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream().map(String::strip))
+        assertThat(Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream()
+                        .map(String::strip))
                 .filteredOn(line -> line.matches("(autopurge|snapSize)\\S+"))
                 .hasSize(2)
                 .isSubsetOf(settings);

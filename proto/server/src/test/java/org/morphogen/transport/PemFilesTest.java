@@ -52,12 +52,18 @@ final class PemFilesTest {
         String certificate = certificate(keys);
         String key = pem(keys.getPrivate());
         Map.of(
-                        pem(keys("EC", 256).getPrivate()), "not the key of",
-                        pem(keys("RSA", 1024).getPrivate()), "not the key of",
-                        key.substring(0, 60), "no whole private key",
-                        key.replaceFirst("\n", "\n="), "Copy it again",
-                        key.replaceFirst("\n", "\nDEK-Info: AES-128-CBC,00\n"), "OpenSSL's old way",
-                        key + certificate.substring(0, 60), "cut short")
+                        pem(keys("EC", 256).getPrivate()),
+                        "not the key of",
+                        pem(keys("RSA", 1024).getPrivate()),
+                        "not the key of",
+                        key.substring(0, 60),
+                        "no whole private key",
+                        key.replaceFirst("\n", "\n="),
+                        "Copy it again",
+                        key.replaceFirst("\n", "\nDEK-Info: AES-128-CBC,00\n"),
+                        "OpenSSL's old way",
+                        key + certificate.substring(0, 60),
+                        "cut short")
                 .forEach((rest, why) -> assertThatThrownBy(
                                 () -> read((certificate + rest).getBytes(StandardCharsets.UTF_8)))
                         .isInstanceOf(MorphogenException.class)
@@ -67,7 +73,11 @@ final class PemFilesTest {
     private PrivateKey read(byte[] both) throws IOException {
         Path file = Files.write(folder.resolve("both.pem"), both);
         return PemFiles.privateKey(
-                "key", file, Optional.empty(), file, PemFiles.certificates("certificate", file).getFirst());
+                "key",
+                file,
+                Optional.empty(),
+                file,
+                PemFiles.certificates("certificate", file).getFirst());
     }
 
     private static KeyPair keys(String algorithm, int bits) throws GeneralSecurityException {
@@ -81,7 +91,8 @@ final class PemFilesTest {
         X500Name name = new X500Name("CN=test");
         Date date = Date.from(Instant.EPOCH);
         return pem(new JcaX509v3CertificateBuilder(name, BigInteger.ONE, date, date, name, keys.getPublic())
-                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys("EC", 256).getPrivate())));
+                .build(new JcaContentSignerBuilder("SHA256withECDSA")
+                        .build(keys("EC", 256).getPrivate())));
     }
 
     private static String pem(Object value) throws IOException {

@@ -146,7 +146,8 @@ final class CheckpointScheduler implements AutoCloseable {
 
     /** Whether no checkpoint is due, and no file of the log can be deleted. */
     boolean isDone() {
-        return next().isEmpty() && !deltas.hasFileBefore(needed(timeline.oldest().number()));
+        return next().isEmpty()
+                && !deltas.hasFileBefore(needed(timeline.oldest().number()));
     }
 
     /** Deletes the deltas that nothing needs, and writes the next chunk if it is due. Returns false if that failed. */
@@ -191,7 +192,8 @@ final class CheckpointScheduler implements AutoCloseable {
         List<LogLimits.ChunkAge> ages = oldestFirst.stream()
                 .map(stored -> new LogLimits.ChunkAge(stored.chunk().bytes(), deltas.between(stored.epoch(), window)))
                 .toList();
-        long cycleBytes = limits.cycleBytes(ages.stream().mapToLong(LogLimits.ChunkAge::bytes).sum());
+        long cycleBytes = limits.cycleBytes(
+                ages.stream().mapToLong(LogLimits.ChunkAge::bytes).sum());
         long first = oldestFirst.getFirst().epoch();
         // The log's files are deleted whole, so a chunk keeps more of the log than it needs.
         return first < window && (limits.isDue(ages) || deltas.bytesKept(first, window) > cycleBytes);

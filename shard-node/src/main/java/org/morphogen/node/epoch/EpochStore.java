@@ -196,7 +196,8 @@ public final class EpochStore implements AutoCloseable {
 
     private long bytesOf(Set<ChunkId> ids) {
         return ids.stream()
-                .mapToLong(id -> manifest.table(id.table()).orElseThrow().geometry().bytes(id.index()))
+                .mapToLong(id ->
+                        manifest.table(id.table()).orElseThrow().geometry().bytes(id.index()))
                 .sum();
     }
 

@@ -54,7 +54,8 @@ final class LogIndex {
             added = new Summary(List.of(step), Map.of());
         }
         summary.steps().addAll(added.steps());
-        added.lastWithoutPiece().forEach((chunk, epoch) -> summary.lastWithoutPiece().merge(chunk, epoch, Math::max));
+        added.lastWithoutPiece()
+                .forEach((chunk, epoch) -> summary.lastWithoutPiece().merge(chunk, epoch, Math::max));
         end = next;
         return added;
     }

@@ -96,7 +96,8 @@ final class LogIndexFile {
             writeStep(step, out);
         }
         out.writeInt(index.summary().lastWithoutPiece().size());
-        for (Map.Entry<ChunkId, Long> lacking : index.summary().lastWithoutPiece().entrySet()) {
+        for (Map.Entry<ChunkId, Long> lacking :
+                index.summary().lastWithoutPiece().entrySet()) {
             writeChunk(lacking.getKey(), out);
             out.writeLong(lacking.getValue());
         }

@@ -177,7 +177,8 @@ final class LogReplay {
             NavigableMap<Long, FileRange> pieces = new TreeMap<>();
             file.pieces(id).forEach(piece -> pieces.put(piece.at(), piece));
             for (DeltaLogEntry delta : deltas) {
-                for (FileRange piece : pieces.subMap(delta.step().at(), delta.step().end()).values()) {
+                for (FileRange piece :
+                        pieces.subMap(delta.step().at(), delta.step().end()).values()) {
                     byte[] entries = piece.read(channel).orElseThrow(() -> DeltaLog.damaged(file.path(), piece.at()));
                     xor(new DeltaPiece(id, rows.rowBytes(), entries), rows);
                 }

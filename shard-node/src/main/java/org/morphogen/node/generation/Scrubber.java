@@ -69,7 +69,8 @@ public final class Scrubber implements AutoCloseable {
                 readNanos
                         .keySet()
                         .removeIf(read -> generations.find(read.generation()).isEmpty());
-                suspects.removeIf(suspect -> generations.find(suspect.generation()).isEmpty());
+                suspects.removeIf(
+                        suspect -> generations.find(suspect.generation()).isEmpty());
                 TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
             }
         } catch (InterruptedException e) {

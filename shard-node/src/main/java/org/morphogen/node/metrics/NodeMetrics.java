@@ -59,7 +59,8 @@ public final class NodeMetrics {
         FunctionCounter.builder("morphogen.chunks.damaged", generations, HeldGenerations::damagedChunks)
                 .description("Chunks that were found damaged, in memory or on disk.")
                 .register(registry);
-        FunctionCounter.builder("morphogen.delta.written.bytes", generations.written().deltas(), LongAdder::doubleValue)
+        FunctionCounter.builder(
+                        "morphogen.delta.written.bytes", generations.written().deltas(), LongAdder::doubleValue)
                 .description("Bytes of deltas that were appended to the delta log.")
                 .register(registry);
         FunctionCounter.builder(

@@ -60,7 +60,8 @@ class LogReplayTest {
             for (Path index : indexes) {
                 sound.add(Files.readAllBytes(index));
             }
-            Path stray = Files.move(indexes.get(0), LogIndexFile.beside(node.log().file(999)));
+            Path stray =
+                    Files.move(indexes.get(0), LogIndexFile.beside(node.log().file(999)));
             flip(indexes.get(1), 7);
             flip(indexes.get(2), sound.get(2).length - 40);
             Files.write(indexes.get(3), sound.get(4));
@@ -115,6 +116,7 @@ class LogReplayTest {
     }
 
     private static long bytesRead() throws IOException {
-        return Long.parseLong(Files.readAllLines(Path.of("/proc/self/io")).getFirst().replace("rchar: ", ""));
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/self/io")).getFirst().replace("rchar: ", ""));
     }
 }

@@ -30,7 +30,10 @@ class ReleasedDataTest {
         GenerationFolder generation = new GenerationFolder(folder.resolve("generations/0000000001"));
         Path unfinished = GenerationFolder.unfinished(generation.checkpointFile(new ChunkId("t", 0, 2)));
         assertThat(unfinished).exists();
-        assertThat(generation.checkpointFiles().stream().map(CheckpointFile::epochOf).distinct()).hasSize(2);
+        assertThat(generation.checkpointFiles().stream()
+                        .map(CheckpointFile::epochOf)
+                        .distinct())
+                .hasSize(2);
 
         // The first start builds the indexes, the second uses them and ends the checkpoints, the third reads those.
         for (long logBytes : new long[] {64 << 20, 1, 64 << 20}) {
@@ -51,7 +54,8 @@ class ReleasedDataTest {
         for (KnownEpoch known : store.epochs().window()) {
             assertThat(known.overflow().digest()).isEqualTo(known.epoch().overflow());
             for (ChunkId id : held.assignment().chunks()) {
-                lines.add(known.epoch().digest() + " " + id + " " + store.digest(id, known).orElseThrow());
+                lines.add(known.epoch().digest() + " " + id + " "
+                        + store.digest(id, known).orElseThrow());
             }
         }
         return lines;

@@ -25,7 +25,8 @@ final class QueryAdmissionTest {
     private static final List<List<Integer>> WAVE = List.of(List.of(96, 768, 768, 768), List.of(48, 792));
 
     private long nanos;
-    private final QueryAdmission admission = new QueryAdmission(new QueryLimits(1024, 16_384, 64), () -> nanos, () -> 1);
+    private final QueryAdmission admission =
+            new QueryAdmission(new QueryLimits(1024, 16_384, 64), () -> nanos, () -> 1);
     private final Deque<QueryAdmission.Place> greedy = new ArrayDeque<>();
     private final Peer wallet = Peer.of(InetAddress.ofLiteral("192.0.2.1"));
 

@@ -36,7 +36,10 @@ public final class Leftovers {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(
                 folder, entry -> String.valueOf(entry.getFileName()).matches(namePattern))) {
             for (Path entry : entries) {
-                written.put(entry, Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS).toInstant());
+                written.put(
+                        entry,
+                        Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS)
+                                .toInstant());
             }
             Instant limit = Instant.now().minus(MIN_AGE);
             List<Path> old = written.entrySet().stream()
@@ -49,7 +52,10 @@ public final class Leftovers {
                 WorkFolder.remove(entry);
             }
         } catch (IOException e) {
-            LOG.warn("Old files in {} cannot be deleted: {}", folder, e.getClass().getSimpleName());
+            LOG.warn(
+                    "Old files in {} cannot be deleted: {}",
+                    folder,
+                    e.getClass().getSimpleName());
         }
     }
 }

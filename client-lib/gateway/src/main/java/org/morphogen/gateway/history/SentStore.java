@@ -138,7 +138,8 @@ public final class SentStore {
     /** Forgets the oldest transactions beyond the limits, but never the newest. */
     private void trim() {
         while (all.size() > MAX_TRANSACTIONS
-                || (all.size() > 1 && sizes.values().stream().mapToLong(Long::longValue).sum() > maxBytes)) {
+                || (all.size() > 1
+                        && sizes.values().stream().mapToLong(Long::longValue).sum() > maxBytes)) {
             remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence))
                     .transaction()
                     .hash());
@@ -191,7 +192,8 @@ public final class SentStore {
 
     private void put(SentTransaction sent, boolean shouldPersist) {
         all.put(sent.transaction().hash(), sent);
-        sizes.computeIfAbsent(sent.transaction().hash(), _ -> 2L * sent.transaction().raw().length);
+        sizes.computeIfAbsent(
+                sent.transaction().hash(), _ -> 2L * sent.transaction().raw().length);
         try {
             if (shouldPersist && sent.sentAt().isPresent()) {
                 byte[] json = JSON.writeValueAsBytes(sent.json());

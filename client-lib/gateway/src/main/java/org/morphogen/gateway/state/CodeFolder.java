@@ -43,7 +43,10 @@ final class CodeFolder {
                 trim();
             }
         } catch (IOException e) {
-            LOG.warn("{} cannot be closed to other users, or trimmed: {}", folder, e.getClass().getSimpleName());
+            LOG.warn(
+                    "{} cannot be closed to other users, or trimmed: {}",
+                    folder,
+                    e.getClass().getSimpleName());
         }
     }
 

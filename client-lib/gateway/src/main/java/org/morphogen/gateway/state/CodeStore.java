@@ -1,6 +1,5 @@
 package org.morphogen.gateway.state;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import org.morphogen.trie.AccountLeaf;
 final class CodeStore {
     /** Holds the longest list of public contracts, each with an implementation of 24 KiB. */
     private static final long MAX_BYTES_ON_DISK = 256 << 20;
-
 
     private static final int MAX_BYTES_IN_MEMORY = 16 << 20;
     /** Memory limit if there is no disk cache. It must fit the bytecode of up to 5,000 preloaded contracts. */

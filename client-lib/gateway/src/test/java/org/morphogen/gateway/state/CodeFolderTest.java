@@ -34,7 +34,9 @@ final class CodeFolderTest {
     }
 
     private static int[] kept(CodeFolder codes) {
-        return IntStream.range(0, 17).filter(i -> codes.read(hash(i)).isPresent()).toArray();
+        return IntStream.range(0, 17)
+                .filter(i -> codes.read(hash(i)).isPresent())
+                .toArray();
     }
 
     private static Bytes32 hash(int code) {

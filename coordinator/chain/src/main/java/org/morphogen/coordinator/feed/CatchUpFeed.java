@@ -62,7 +62,9 @@ public final class CatchUpFeed implements BlockFeed {
         FeedStep step = kept.isPresent()
                 ? new FeedStep.Append(scope.select(kept.get()))
                 : fromNodes(applied, scope, behind ? Duration.ZERO : wait);
-        unconfirmed.keySet().removeIf(number -> number > parent.number() || number < parent.number() - ReadAheadFeed.MAX_BLOCKS);
+        unconfirmed
+                .keySet()
+                .removeIf(number -> number > parent.number() || number < parent.number() - ReadAheadFeed.MAX_BLOCKS);
         if (scope == ChangeScope.CHECKED_STATE && step instanceof FeedStep.Append(BlockChanges changes)) {
             unconfirmed.put(changes.block().number(), new Unconfirmed(changes, giver));
         }
@@ -148,12 +150,15 @@ public final class CatchUpFeed implements BlockFeed {
             rejected = Optional.of(block);
             wrong.clear();
         }
-        settle(block).map(Unconfirmed::giver).orElse(giver).ifPresentOrElse(
-                offer -> {
-                    wrong.removeIf(earlier -> earlier.place().equals(offer.place()));
-                    wrong.add(offer);
-                },
-                () -> nodes.reject(block));
+        settle(block)
+                .map(Unconfirmed::giver)
+                .orElse(giver)
+                .ifPresentOrElse(
+                        offer -> {
+                            wrong.removeIf(earlier -> earlier.place().equals(offer.place()));
+                            wrong.add(offer);
+                        },
+                        () -> nodes.reject(block));
     }
 
     @Override

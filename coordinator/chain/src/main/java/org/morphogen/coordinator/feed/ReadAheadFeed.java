@@ -60,7 +60,8 @@ public final class ReadAheadFeed implements BlockFeed {
     @Override
     public synchronized FeedStep next(List<BlockInfo> applied, ChangeScope scope, Duration wait)
             throws InterruptedException {
-        boolean continues = !returned.isEmpty() && returned.getLast().equals(applied.getLast()) && scope == returnedScope;
+        boolean continues =
+                !returned.isEmpty() && returned.getLast().equals(applied.getLast()) && scope == returnedScope;
         if (!continues) {
             discard();
         }
@@ -69,9 +70,12 @@ public final class ReadAheadFeed implements BlockFeed {
         }
         returned = List.of();
         exhausted &= !ahead.isEmpty();
-        FeedStep step = ahead.isEmpty() ? feed.next(applied, scope, wait) : new FeedStep.Append(ahead.remove().changes());
+        FeedStep step = ahead.isEmpty()
+                ? feed.next(applied, scope, wait)
+                : new FeedStep.Append(ahead.remove().changes());
         if (step instanceof FeedStep.Append(BlockChanges changes)) {
-            returned = Stream.concat(applied.stream(), Stream.of(changes.block())).toList();
+            returned =
+                    Stream.concat(applied.stream(), Stream.of(changes.block())).toList();
             returnedScope = scope;
             if (continues && reader == null && wantsMore()) {
                 reader = Thread.ofPlatform().daemon().name("read-ahead").start(LogContext.kept(this::read));
@@ -125,7 +129,10 @@ public final class ReadAheadFeed implements BlockFeed {
     }
 
     private static long heapBytes(BlockChanges block) {
-        int changes = block.accounts().size() + block.slots().size() + block.credits().size() + block.updates().size();
+        int changes = block.accounts().size()
+                + block.slots().size()
+                + block.credits().size()
+                + block.updates().size();
         return BYTES_PER_CHANGE * changes
                 + block.codes().stream().mapToLong(code -> code.bytes().length).sum()
                 + block.raw().accessList().map(ByteString::size).orElse(0);

@@ -115,7 +115,8 @@ final class SnapshotBuild {
         List<TableLayout> layouts = Stream.concat(
                         plan.state().stream().flatMap(state -> state.tables(plan.chunkRows()).stream()),
                         plan.ownLayouts().stream())
-                .map(layout -> layout.withMinRows(rooms.of(layout.name()).map(TableRoom::minRows).orElse(0L)))
+                .map(layout -> layout.withMinRows(
+                        rooms.of(layout.name()).map(TableRoom::minRows).orElse(0L)))
                 .sorted(Comparator.comparingLong(this::recordBytes).thenComparing(TableLayout::name))
                 .toList();
         TableBuilder builder = new TableBuilder(folder.snapshot(), folder.journal(), seed, listener);

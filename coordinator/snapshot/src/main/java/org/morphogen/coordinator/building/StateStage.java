@@ -68,15 +68,15 @@ record StateStage(
         StateForecast.Rooms none = new StateForecast.Rooms(Map.of());
         if (StateTables.ALL.stream().anyMatch(table -> TableBuilder.isSorted(journal, table))) {
             // Journals of releases up to 0.5.0 lack this step.
-            StateForecast.Rooms before = journal.find("rooms", StateForecast.Rooms.class).orElse(none);
+            StateForecast.Rooms before =
+                    journal.find("rooms", StateForecast.Rooms.class).orElse(none);
             requireSizing(before.equals(none) ? TableSizing.FIXED : TableSizing.FORECAST);
             return before;
         }
-        StateForecast.Rooms rooms =
-                switch (plan.sizing()) {
-                    case FIXED -> none;
-                    case FORECAST -> new StateForecast(files, StatePlan.LIMIT, workers).rooms(summary, plan.accounts());
-                };
+        StateForecast.Rooms rooms = switch (plan.sizing()) {
+            case FIXED -> none;
+            case FORECAST -> new StateForecast(files, StatePlan.LIMIT, workers).rooms(summary, plan.accounts());
+        };
         journal.done("rooms", rooms);
         return rooms;
     }

@@ -175,10 +175,12 @@ class StateBuildTest {
     @Test
     @Tag("slow")
     void forecastIsTheSameOnEveryMachineAndWithAnyThreads() {
-        SnapshotPlan plan = StateSnapshots.plan(SyntheticState.random(1, 2_000, 140_000).export());
+        SnapshotPlan plan =
+                StateSnapshots.plan(SyntheticState.random(1, 2_000, 140_000).export());
 
         for (int threads : List.of(1, 3)) {
-            BuildReport report = SnapshotBuilder.build(plan, folder.resolve("by-" + threads), threads, BuildListener.SILENT);
+            BuildReport report =
+                    SnapshotBuilder.build(plan, folder.resolve("by-" + threads), threads, BuildListener.SILENT);
             assertThat(report.snapshot().digest().hex())
                     .isEqualTo("29be36899fc7c6e9b34ae154a48ea4aa56693376ad7e71ef5298f3bc5c16d79e");
         }

@@ -136,7 +136,8 @@ class StoppedBuildTest {
     void aBuildOfAnEarlierReleaseIsFinishedWithItsOwnSizing() throws IOException {
         Bytes state = new Bytes("state", SyntheticState.random(3, 200, 400).export());
         SnapshotPlan forecast = StateSnapshots.plan(state);
-        SnapshotPlan fixed = SnapshotPlan.ofState(StateSnapshots.BLOCK, forecast.state().orElseThrow().with(TableSizing.FIXED));
+        SnapshotPlan fixed = SnapshotPlan.ofState(
+                StateSnapshots.BLOCK, forecast.state().orElseThrow().with(TableSizing.FIXED));
         Path out = folder.resolve("snapshot");
         assertThatThrownBy(() -> SnapshotBuilder.build(fixed, out, 2, new Stopping("WRITING account-groups")))
                 .hasMessage("stopped");

@@ -164,7 +164,8 @@ class StoppedReadingTest {
 
     /** Builds, saves after every batch, and stops once {@code batches} of them are read. */
     private BuildReport build(TableInput input, int batches) {
-        StatePlan plan = new StatePlan(StateOrigin.of(input), Optional.empty(), Optional.empty(), true, 1, TableSizing.FORECAST);
+        StatePlan plan =
+                new StatePlan(StateOrigin.of(input), Optional.empty(), Optional.empty(), true, 1, TableSizing.FORECAST);
         return SnapshotBuilder.build(
                 SnapshotPlan.ofState(StateSnapshots.BLOCK, plan), folder.resolve("snapshot"), 2, new Stopping(batches));
     }

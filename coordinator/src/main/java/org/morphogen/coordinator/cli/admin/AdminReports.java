@@ -110,7 +110,9 @@ final class AdminReports {
                     status.getCoordinatorsList().stream()
                             .map(CoordinatorLine::of)
                             .toList(),
-                    status.getCondition().getCatchUpsList().stream().map(CatchUpLine::of).toList());
+                    status.getCondition().getCatchUpsList().stream()
+                            .map(CatchUpLine::of)
+                            .toList());
         }
 
         /**
@@ -215,7 +217,8 @@ final class AdminReports {
     }
 
     /** A generation that is catching up, in {@link Status}; {@code minutesLeft} is 0 while that is not known. */
-    record CatchUpLine(long generation, long blockNumber, long targetBlock, int percent, int minutesLeft, String description) {
+    record CatchUpLine(
+            long generation, long blockNumber, long targetBlock, int percent, int minutesLeft, String description) {
 
         static CatchUpLine of(CatchUp progress) {
             return new CatchUpLine(

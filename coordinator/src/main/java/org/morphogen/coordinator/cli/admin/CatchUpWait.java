@@ -69,7 +69,8 @@ record CatchUpWait(AdminClient client, long generation) {
             }
             if (hasSeenIt && isBehind && now - reportedNanos >= BETWEEN_REPORTS.toNanos()) {
                 reportedNanos = now;
-                progress.println("catching up with the chain: " + progress(status).orElse("at block " + block));
+                progress.println(
+                        "catching up with the chain: " + progress(status).orElse("at block " + block));
                 progress.flush();
             }
             client.pause();

@@ -189,7 +189,9 @@ final class ViewPublisher {
         Map<String, NodeAddress> addresses = addresses(now);
         Optional<ChainFollowerStatus> status = statuses.flatMap(all -> all.of(record.generation()));
         boolean statusKnown = isStatusKnown(record, statuses);
-        List<EpochBinding> window = store.window(record.generation()).stream().map(EpochRecord::binding).toList();
+        List<EpochBinding> window = store.window(record.generation()).stream()
+                .map(EpochRecord::binding)
+                .toList();
         ServedGeneration.Builder built = new ViewBuilder(
                         addresses,
                         (nodeId, shard) -> statusKnown

@@ -33,8 +33,7 @@ public record ClientListenerSettings(
         @Setting("Certificate chain that clients see, PEM; usually of a public CA.")
         Optional<Path> certificate,
 
-        @Setting("Private key of that certificate, PEM.")
-        Optional<Path> privateKey,
+        @Setting("Private key of that certificate, PEM.") Optional<Path> privateKey,
 
         @Setting("File with the pass phrase of that key, if it is encrypted.")
         Optional<Path> passphraseFile,

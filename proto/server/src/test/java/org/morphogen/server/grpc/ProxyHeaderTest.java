@@ -17,7 +17,8 @@ final class ProxyHeaderTest {
         for (int cut = 1; cut < line.length(); cut++) {
             ProxyHeader header = new ProxyHeader();
             assertThat(header.add(bytes(line.substring(0, cut)))).isEmpty();
-            ProxyHeader.Read read = header.add(bytes(line.substring(cut) + "0 0")).orElseThrow();
+            ProxyHeader.Read read =
+                    header.add(bytes(line.substring(cut) + "0 0")).orElseThrow();
 
             assertThat(read.client()).contains(InetAddress.ofLiteral(CIRCUIT));
             assertThat(read.rest()).isEqualTo(bytes("0 0"));

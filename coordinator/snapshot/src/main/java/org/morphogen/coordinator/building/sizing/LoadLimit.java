@@ -23,7 +23,9 @@ public record LoadLimit(String table, long checkBlocks, int perMille) {
 
     /** Returns the limits that a manifest states; none if its tables have fixed load factors. */
     public static List<LoadLimit> of(Manifest manifest) {
-        return manifest.sources().stream().flatMap(source -> read(source).stream()).toList();
+        return manifest.sources().stream()
+                .flatMap(source -> read(source).stream())
+                .toList();
     }
 
     /** Returns the number of blocks between two checks, if the snapshot is renewed by load under either sizing. */

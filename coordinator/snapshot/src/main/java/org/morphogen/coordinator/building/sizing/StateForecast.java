@@ -51,7 +51,9 @@ public record StateForecast(BuildFiles files, int limit, BuildWorkers workers) {
         Map<String, TableRoom> rooms = new TreeMap<>();
         rooms.putAll(ofTries(StateTables.ACCOUNT_BRANCHES, StateTables.ACCOUNT_GROUPS, percent));
         rooms.putAll(ofTries(
-                StateTables.SLOT_BRANCHES, StateTables.SLOT_GROUPS, TrieForecast.growthPercent(state.slots().leaves())));
+                StateTables.SLOT_BRANCHES,
+                StateTables.SLOT_GROUPS,
+                TrieForecast.growthPercent(state.slots().leaves())));
         try (RecordFile pages = new RecordFile(files.records(StateTables.CODE))) {
             rooms.put(StateTables.CODE, TableRoom.ofKeys(pages.records(), percent));
         }

@@ -113,7 +113,10 @@ public final class TrieForecast {
 
     /** Returns the room of the table of branches. */
     public TableRoom branches() {
-        return TableRoom.of(step -> RowDemand.rowsForKeys(Arrays.stream(branches, 0, step + 1).sum()), percent);
+        return TableRoom.of(
+                step -> RowDemand.rowsForKeys(
+                        Arrays.stream(branches, 0, step + 1).sum()),
+                percent);
     }
 
     /** Returns the room of the table of groups. */
