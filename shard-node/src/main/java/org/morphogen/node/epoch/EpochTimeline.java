@@ -255,6 +255,7 @@ public final class EpochTimeline {
     synchronized void forgetBefore(long number) {
         oldest = Math.max(oldest, Math.min(number, head().number()));
         forget();
+        endKeeping();
     }
 
     private void forget() {

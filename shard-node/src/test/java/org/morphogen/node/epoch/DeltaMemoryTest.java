@@ -42,4 +42,20 @@ class DeltaMemoryTest {
         assertThat(memory.windowBytes()).isEqualTo(320L << 10);
         assertThat(timeline.window()).hasSize(321);
     }
+
+    @Test
+    void aKeptEpochHoldsNoBlocksBackWhenALateChunkShortensTheWindow() {
+        Epochs epochs = new Epochs(2);
+        EpochTimeline timeline =
+                new EpochTimeline(epochs.root(), new EpochSettings(1000, 10 << 10, 1, CrashPointListener.NONE));
+        KnownEpoch kept = timeline.head();
+        try (EpochTimeline.Pin _ = timeline.keep(kept.number(), kept.epoch().mark())) {
+            for (int block = 0; block < 30; block++) {
+                timeline.append(epochs.next(timeline.head(), List.of()));
+            }
+            assertThat(timeline.known(kept.epoch().digest())).isPresent();
+            timeline.forgetBefore(timeline.head().number());
+            assertThat(timeline.isFull()).isFalse();
+        }
+    }
 }
