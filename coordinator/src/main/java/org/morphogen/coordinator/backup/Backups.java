@@ -160,7 +160,7 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /** Makes a backup if one is due, then deletes what is too much and checks what is kept. */
+    /** Makes a backup if one is due, then checks what is kept and deletes the rest. */
     void step() throws IOException {
         Optional<ServedGeneration> serving =
                 source.view().get().filter(ClusterView::hasServing).map(ClusterView::getServing);
@@ -178,12 +178,27 @@ public final class Backups implements AutoCloseable {
             // Leftovers may be what has filled the store.
             deleteUnfinished(begun -> begun.changed().isBefore(clock.instant().minus(GIVEN_UP)));
             backUp(serving.get());
-            keepNewest(whole().stream(), "ones");
-            for (Stored backup : whole()) {
-                check.damage(backup.name()).ifPresent(what -> report(backup.name(), what));
+            try {
+                checkNewest();
+            } finally {
+                // A store that cannot be read must not fill up.
+                keepNewest(whole().stream(), "ones");
             }
             keepNewest(own().stream().filter(backup -> damaged.containsKey(backup.name())), "damaged ones");
             look();
+        }
+    }
+
+    /** Checks backups until enough good ones are found, so that a damaged one does not displace a good one. */
+    private void checkNewest() throws IOException {
+        int good = 0;
+        for (Stored backup : whole()) {
+            Optional<String> damage = check.damage(backup.name());
+            if (damage.isPresent()) {
+                report(backup.name(), damage.get());
+            } else if (++good == settings.keep()) {
+                return;
+            }
         }
     }
 

@@ -43,6 +43,7 @@ class BackupsTest {
     private boolean leads = true;
     private boolean quiet = true;
     private boolean breaksOff;
+    private boolean losesFiles;
     private String chain = "one";
 
     @BeforeEach
@@ -74,7 +75,9 @@ class BackupsTest {
                 TestSnapshots.write(folder, "made", serving.getHead().getBlockNumber());
         try {
             for (String file : made.manifest().files()) {
-                target.take(made.folder(), file);
+                if (!losesFiles) {
+                    target.take(made.folder(), file);
+                }
             }
             if (breaksOff) {
                 throw new IOException("No space left on device");
@@ -210,6 +213,18 @@ class BackupsTest {
         }
 
         assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void aDamagedNewOneDisplacesNoGoodOne() throws IOException {
+        after(Duration.ZERO);
+        after(Duration.ofDays(1));
+        losesFiles = true;
+
+        after(Duration.ofDays(1));
+
+        assertThat(backups.damage()).contains("party-1-block-103");
+        assertThat(names()).contains("party-1-block-101", "party-1-block-102");
     }
 
     @Test
