@@ -104,7 +104,7 @@ final class Maintenance implements AutoCloseable {
         return new RenewalContext(
                 settings.coordinatorId(),
                 () -> cluster.view().known().filter(_ -> cluster.mirror().filled()),
-                state::isRetired,
+                state::isOver,
                 state::renewAt,
                 state::load,
                 followsChain,

@@ -3,6 +3,7 @@ package org.morphogen.coordinator.admin;
 import com.google.common.collect.Sets;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +35,9 @@ import org.morphogen.coordinator.probe.BlockAge;
 import org.morphogen.coordinator.probe.ProbeResults;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.server.zookeeper.RecordCodec;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
  * Reads the state of the party as this coordinator sees it, whether it leads or not.
@@ -98,14 +99,28 @@ public record PartyStateReader(
                 .toList();
     }
 
-    /** Returns whether the party has served a snapshot, and no longer does, nor is about to. */
-    public boolean isRetired(Bytes32 snapshot) {
-        Set<GenerationState> states =
-                cluster.mirror().children(cluster.paths().generations(), GENERATION).values().stream()
-                        .filter(generation -> generation.digest().equals(snapshot))
-                        .map(GenerationRecord::state)
-                        .collect(Collectors.toSet());
-        return states.contains(GenerationState.RETIRED)
+    /** Returns whether the party has retired a snapshot or passed it over, and is not about to serve it. */
+    public boolean isOver(SnapshotDirectory snapshot) {
+        return isOver(
+                snapshot,
+                cluster.mirror()
+                        .children(cluster.paths().generations(), GENERATION)
+                        .values());
+    }
+
+    static boolean isOver(SnapshotDirectory snapshot, Collection<GenerationRecord> generations) {
+        Set<GenerationState> states = generations.stream()
+                .filter(generation -> generation.digest().equals(snapshot.digest()))
+                .map(GenerationRecord::state)
+                .collect(Collectors.toSet());
+        long block = snapshot.manifest().block().number();
+        // Earlier generations are SERVING too, and after a rollback they have the later block.
+        boolean passedOver = generations.stream()
+                .filter(generation -> generation.state() == GenerationState.SERVING)
+                .max(Comparator.comparingLong(GenerationRecord::generation))
+                .filter(served -> served.first().block().number() > block)
+                .isPresent();
+        return (passedOver || states.contains(GenerationState.RETIRED))
                 && !states.contains(GenerationState.SERVING)
                 && !states.contains(GenerationState.STAGING);
     }

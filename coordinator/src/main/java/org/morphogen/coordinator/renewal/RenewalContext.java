@@ -10,16 +10,16 @@ import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.failure.MorphogenException;
-import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.snapshot.SnapshotDirectory;
 
 /**
  * What a coordinator needs to renew generations.
  *
  * @param coordinatorId id of this coordinator, for messages
  * @param view returns the party's view; empty while it is not known
- * @param isOver whether the party has served a snapshot, and will not again
+ * @param isOver whether the party has retired a snapshot or passed it over
  * @param requested returns the block at which an administrator wants the next renewal; 0 for none
  * @param load returns how full the tables of a generation were found last
  * @param followsChain whether new blocks come
@@ -33,7 +33,7 @@ import org.morphogen.protocol.v1.ServedGeneration;
 public record RenewalContext(
         String coordinatorId,
         Supplier<Optional<ClusterView>> view,
-        Predicate<Bytes32> isOver,
+        Predicate<SnapshotDirectory> isOver,
         LongSupplier requested,
         LongFunction<Optional<TableLoad>> load,
         boolean followsChain,

@@ -8,7 +8,6 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.morphogen.hash.Bytes32;
 import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
@@ -55,9 +54,9 @@ record RenewalFolders(Path directory) {
      * Deletes what other renewals than the one that is due have begun, and snapshots that are over.
      *
      * @param due the block of the renewal that is due; 0 if none is
-     * @param isOver whether the party has served a snapshot, and will not again
+     * @param isOver whether the party has retired a snapshot or passed it over
      */
-    void tidy(long due, Predicate<Bytes32> isOver) throws IOException {
+    void tidy(long due, Predicate<SnapshotDirectory> isOver) throws IOException {
         List<Path> folders;
         try (Stream<Path> all = Files.list(directory)) {
             folders = all.toList();
@@ -74,8 +73,7 @@ record RenewalFolders(Path directory) {
         }
     }
 
-    private static boolean isOver(Path snapshot, Predicate<Bytes32> isOver) {
-        return Files.exists(snapshot.resolve(Manifest.FILE))
-                && isOver.test(SnapshotDirectory.open(snapshot).digest());
+    private static boolean isOver(Path snapshot, Predicate<SnapshotDirectory> isOver) {
+        return Files.exists(snapshot.resolve(Manifest.FILE)) && isOver.test(SnapshotDirectory.open(snapshot));
     }
 }

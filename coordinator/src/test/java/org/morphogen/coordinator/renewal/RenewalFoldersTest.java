@@ -29,7 +29,8 @@ class RenewalFoldersTest {
             Files.createDirectories(snapshots.resolve(begun).resolve("inside"));
         }
 
-        new RenewalFolders(snapshots).tidy(30, List.of(retired, administrators)::contains);
+        new RenewalFolders(snapshots)
+                .tidy(30, snapshot -> List.of(retired, administrators).contains(snapshot.digest()));
 
         try (Stream<Path> left = Files.list(snapshots)) {
             assertThat(left.map(folder -> folder.getFileName().toString()))
