@@ -21,8 +21,8 @@ export function stepGateway(child, printed) {
 /** Call it before the provider has got its first header. */
 export function stepProvider(ethereum) {
   const { stream } = ethereum.node.state;
-  if (!stream.clock || !('followed' in stream) || stream.followed) {
-    throw new Error('CoverStream has begun already, or lacks the fields clock and followed');
+  if (!stream.clock || stream.followed) {
+    throw new Error('CoverStream has begun already, or lacks the field clock');
   }
   const timers = new Set();
   let now = START_MILLIS;
