@@ -36,6 +36,8 @@ public final class PemFiles {
     /** Also matches the first line of a broken certificate, which must not be skipped. */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----(?:" + BASE64 + "-----END CERTIFICATE-----)?");
+    /** An operator may withdraw trust from a certificate by commenting it out. */
+    private static final Pattern COMMENT = Pattern.compile("(?m)^\\h*[#;].*");
 
     private static final byte[] PROBE = "morphogen".getBytes(StandardCharsets.UTF_8);
 
@@ -44,7 +46,7 @@ public final class PemFiles {
     /** Returns the certificates of a file, at least one. */
     public static List<X509Certificate> certificates(String setting, Path file) {
         byte[] bytes = read(setting, file);
-        String text = text(bytes);
+        String text = COMMENT.matcher(text(bytes)).replaceAll("");
         if (text.contains("PRIVATE KEY") && !text.contains("BEGIN CERTIFICATE")) {
             throw unusable(setting, file, "has a private key where a certificate belongs");
         }

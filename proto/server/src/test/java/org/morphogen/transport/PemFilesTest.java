@@ -70,6 +70,18 @@ final class PemFilesTest {
                         .hasMessageContaining(why));
     }
 
+    @ParameterizedTest
+    @CsvSource({"(?m)^", "(?=-----BEGIN)"})
+    void aCertificateThatIsCommentedOutIsSkipped(String where) throws Exception {
+        KeyPair kept = keys("EC", 256);
+        String retired = certificate(keys("EC", 256)).replaceAll(where, "# ");
+        Path file = Files.writeString(folder.resolve("trusted.pem"), retired + certificate(kept));
+
+        assertThat(PemFiles.certificates("trusted", file))
+                .singleElement()
+                .satisfies(one -> assertThat(one.getPublicKey()).isEqualTo(kept.getPublic()));
+    }
+
     private PrivateKey read(byte[] both) throws IOException {
         Path file = Files.write(folder.resolve("both.pem"), both);
         return PemFiles.privateKey(
