@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 
-/** Returns the report of a file with one passing case and this code. SIGUSR2 to the runner stands for its timeout. */
-function reportOf(t: TestContext, code: string): string {
+/** Returns the report of a file with a first case and this code. SIGUSR2 to the runner stands for its timeout. */
+function reportOf(t: TestContext, code: string, first = `test('fine', () => {});`): string {
   const folder = mkdtempSync(join(tmpdir(), 'morphogen-runner-'));
   t.after(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'a.test.js'), `const { test } = require('node:test'); test('fine', () => {}); ${code}`);
+  writeFileSync(join(folder, 'a.test.js'), `const { test } = require('node:test'); ${first} ${code}`);
   writeFileSync(
     join(folder, 'main.mjs'),
     `import { writeReport } from ${JSON.stringify(resolve('test/runner/junit.mjs'))};
@@ -36,6 +36,11 @@ for (const [what, code, failure] of [
   ['does not parse', '(', /<failure .*code 1/],
   ['is killed', `test('dies', () => process.kill(process.pid, 'SIGKILL'));`, /<failure .*SIGKILL/],
   ['exits before its cases', 'process.exit(0);', /<failure .*no case/],
+  [
+    'exits within a case',
+    `test('exits', () => new Promise(() => setTimeout(() => process.exit(0), 100)));`,
+    /<failure /,
+  ],
   ['throws after its cases', `test('late', () => void setTimeout(() => { throw new Error(); }));`, /<failure /],
   [
     'leaks a timer',
@@ -45,3 +50,7 @@ for (const [what, code, failure] of [
 ] as const) {
   test(`a file that ${what} fails`, (t) => assert.match(reportOf(t, code), failure));
 }
+
+test('a file with only an empty suite fails', (t) => {
+  assert.match(reportOf(t, `test.describe('empty', () => {});`, ''), /<failure .*no case/);
+});

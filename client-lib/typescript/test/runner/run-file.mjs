@@ -11,6 +11,7 @@ import { caseOf } from './junit.mjs';
 export async function runFile(file, signal) {
   const classname = basename(file).replace(/\.js$/, '.ts');
   const cases = [];
+  const unfinished = new Set();
   let output = '';
   let failure;
   for await (const { type, data } of run({ files: [file], signal })) {
@@ -18,7 +19,10 @@ export async function runFile(file, signal) {
       output += data.message;
     } else if (type === 'test:diagnostic' && data.file) {
       output += `${data.message}\n`;
+    } else if (type === 'test:enqueue' && data.nesting === 0 && resolve(data.name) !== resolve(file)) {
+      unfinished.add(data.name);
     } else if (type === 'test:pass' || type === 'test:fail') {
+      unfinished.delete(data.name);
       const { error } = data.details;
       const found = caseOf(classname, data);
       if (resolve(data.name) === resolve(file)) {
@@ -31,6 +35,8 @@ export async function runFile(file, signal) {
       }
     }
   }
+  if (cases.length === 0) failure ??= 'it reports no case';
+  if (unfinished.size > 0) failure ??= `its process has exited before the end of "${[...unfinished][0]}"`;
   if (signal.aborted) failure = 'timed out: a case hangs, or has left a server, socket or timer open';
   if (failure) {
     cases.push({ classname, name: 'the whole file', failure });
