@@ -35,3 +35,19 @@ test('the oldest transactions go when all take too many characters', () => {
     hashes.slice(1),
   );
 });
+
+test('a huge receipt evicts settled transactions, but neither itself nor a pending one', () => {
+  let text = '';
+  const store = new SentStore({ getItem: () => text, setItem: (_, value) => (text = value) }, 'sent');
+  const hashes = [1n, 2n, 3n, 4n].map(word);
+  hashes.forEach((hash) => store.add({ hash, isAccepted: true }));
+  const outcome = (chars: number) => ({ transaction: {}, receipt: { logs: '0'.repeat(chars) } });
+
+  store.update({ ...store.find(hashes[1])!, outcome: outcome(1_100_000), isSettled: true });
+  store.update({ ...store.find(hashes[2])!, outcome: outcome(2_200_000) });
+
+  assert.deepEqual(
+    hashes.map((hash) => store.find(hash) !== undefined),
+    [true, false, true, true],
+  );
+});

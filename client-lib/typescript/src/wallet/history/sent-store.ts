@@ -108,13 +108,7 @@ export class SentStore {
   }
 
   private save(all: readonly SentTransaction[]): void {
-    const sizes = all.map((one) => JSON.stringify(one).length);
-    let chars = sizes.reduce((sum, size) => sum + size, 0);
-    let first = 0;
-    while (chars > MAX_CHARS && first < all.length - 1) {
-      chars -= sizes[first++];
-    }
-    this.parsed = all.slice(first);
+    this.parsed = withinMaxChars(all);
     try {
       const text = JSON.stringify(this.parsed);
       this.notes.setItem(this.key, text);
@@ -123,6 +117,20 @@ export class SentStore {
       // The storage is full, so the transactions stay only in memory, and are lost when the page closes.
     }
   }
+}
+
+/**
+ * Evicts the oldest transactions, settled ones first. A needed one counts for at most half of the limit. Otherwise a
+ * contract could evict it with its logs, and the parties would see the search for its hash.
+ */
+function withinMaxChars(all: readonly SentTransaction[]): SentTransaction[] {
+  const isNeeded = (one: SentTransaction): boolean => !one.isSettled || one === all.at(-1);
+  let chars = 0;
+  const kept = [...all.filter((one) => !isNeeded(one)), ...all.filter(isNeeded)].reverse().filter((one) => {
+    chars += Math.min(JSON.stringify(one).length, isNeeded(one) ? MAX_CHARS / 2 : Infinity);
+    return chars <= MAX_CHARS;
+  });
+  return all.filter((one) => kept.includes(one));
 }
 
 function withoutOldBlocks(all: readonly SentTransaction[]): SentTransaction[] {

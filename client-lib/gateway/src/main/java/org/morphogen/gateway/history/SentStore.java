@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.morphogen.gateway.blocks.Transaction;
 import org.morphogen.gateway.disk.Leftovers;
 import org.morphogen.gateway.disk.PrivateFolder;
@@ -135,15 +136,31 @@ public final class SentStore {
         return true;
     }
 
-    /** Forgets the oldest transactions beyond the limits, but never the newest. */
+    /** Forgets the oldest transactions beyond the limits, but never the newest. For bytes, settled ones go first. */
     private void trim() {
-        while (all.size() > MAX_TRANSACTIONS
-                || (all.size() > 1
-                        && sizes.values().stream().mapToLong(Long::longValue).sum() > maxBytes)) {
-            remove(Collections.min(all.values(), Comparator.comparingLong(SentTransaction::sequence))
-                    .transaction()
-                    .hash());
+        Comparator<SentTransaction> oldestFirst = Comparator.comparingLong(SentTransaction::sequence);
+        while (all.size() > MAX_TRANSACTIONS) {
+            remove(Collections.min(all.values(), oldestFirst).transaction().hash());
         }
+        long newest = nextSequence() - 1;
+        Predicate<SentTransaction> isNeeded = one -> !one.isSettled() || one.sequence() == newest;
+        Comparator<SentTransaction> order = Comparator.comparing(isNeeded::test).thenComparing(oldestFirst);
+        while (countedBytes(isNeeded) > maxBytes) {
+            remove(Collections.min(all.values(), order).transaction().hash());
+        }
+    }
+
+    /**
+     * A needed transaction counts for at most half of the limit. Otherwise a contract could evict it with its logs, and
+     * the parties would see the search for its hash.
+     */
+    private long countedBytes(Predicate<SentTransaction> isNeeded) {
+        long bytes = 0;
+        for (Map.Entry<Bytes32, SentTransaction> one : all.entrySet()) {
+            long size = sizes.getOrDefault(one.getKey(), 0L);
+            bytes += isNeeded.test(one.getValue()) ? Math.min(size, maxBytes / 2) : size;
+        }
+        return bytes;
     }
 
     /** Records that a node accepted the transaction, which now replaces earlier ones with the same nonce. */

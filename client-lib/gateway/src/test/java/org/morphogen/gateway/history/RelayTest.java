@@ -170,4 +170,27 @@ class RelayTest {
                 .extracting(sent -> (int) sent.transaction().raw()[2])
                 .containsExactlyInAnyOrder(4, 5);
     }
+
+    @Test
+    void aHugeReceiptEvictsSettledTransactionsButNeitherItselfNorAPendingOne() {
+        SentStore store = new SentStore(folder, 10_000);
+        List<Bytes32> hashes = new ArrayList<>();
+        for (byte nonce = 1; nonce <= 4; nonce++) {
+            byte[] raw = RAW.clone();
+            raw[2] = nonce;
+            store.accept(Transaction.parse(raw).orElseThrow(), OptionalLong.of(100));
+            hashes.add(Keccak256.of(raw));
+        }
+
+        store.update(mined(store.find(hashes.get(1)).orElseThrow(), 5_000).settled(), true);
+        store.update(mined(store.find(hashes.get(2)).orElseThrow(), 20_000), true);
+
+        assertThat(hashes).map(hash -> store.find(hash).isPresent()).containsExactly(true, false, true, true);
+    }
+
+    private static SentTransaction mined(SentTransaction sent, int receiptBytes) {
+        ObjectNode empty = new ObjectMapper().createObjectNode();
+        JsonNode receipt = empty.textNode("0".repeat(receiptBytes));
+        return sent.searched(block(101), Optional.of(new SentTransaction.Outcome(empty, receipt, Optional.of(empty))));
+    }
 }
