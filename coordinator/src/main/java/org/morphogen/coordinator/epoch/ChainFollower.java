@@ -53,7 +53,6 @@ final class ChainFollower implements AutoCloseable {
     private final SharedBlockFeed replayFeed;
 
     private final EpochRecordStore store;
-    private final NodeCalls calls;
     private final NodesAtHead nodes;
     private final OldestEpochs oldest;
     private final CopyThrottle throttle;
@@ -100,7 +99,6 @@ final class ChainFollower implements AutoCloseable {
         this.feed = new ReadAheadFeed(new SharedBlockFeed(feeds));
         this.replayFeed = new SharedBlockFeed(feeds);
         this.store = store;
-        this.calls = calls;
         this.oldest = new OldestEpochs(calls);
         this.throttle = new CopyThrottle(copying, MonotonicClock.SYSTEM);
         this.nodes = new NodesAtHead(calls, oldest, timings.stragglerTimeout());
