@@ -45,6 +45,8 @@ if [ "$tier" != all ]; then
     touch target/unchecked
 elif [ -f target/unchecked ]; then
     rm -rf target/unchecked ./*/target/classes ./*/target/test-classes ./*/*/target/classes ./*/*/target/test-classes
+    # The plugin copies .proto files among the classes only when it takes them for changed.
+    rm -rf proto/target/protobuf-maven-plugin proto/*/target/protobuf-maven-plugin
 fi
 # Maven adds jars to these folders, but never removes those of other versions.
 if [ -n "$(find pom.xml ./*/pom.xml ./*/*/pom.xml -newer deploy/target/morphogen/lib 2>/dev/null)" ]; then
