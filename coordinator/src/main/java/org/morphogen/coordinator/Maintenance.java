@@ -103,7 +103,10 @@ final class Maintenance implements AutoCloseable {
         boolean followsChain = settings.chain().isFollowed();
         return new RenewalContext(
                 settings.coordinatorId(),
-                () -> cluster.view().known().filter(_ -> cluster.mirror().filled()),
+                () -> cluster.view()
+                        .known()
+                        .filter(_ -> cluster.mirror().filled())
+                        .map(state::withWholeWindow),
                 state::isOver,
                 state::renewAt,
                 state::load,

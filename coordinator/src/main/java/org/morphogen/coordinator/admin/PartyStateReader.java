@@ -125,6 +125,14 @@ public record PartyStateReader(
                 && !states.contains(GenerationState.STAGING);
     }
 
+    /** Returns the view with all epochs that a reorg can reach. */
+    public ClusterView withWholeWindow(ClusterView view) {
+        return cluster.mirror()
+                .read(cluster.paths().serving(), SERVING)
+                .map(record -> record.withWholeWindow(view))
+                .orElse(view);
+    }
+
     /** Returns the ids of the nodes that an administrator drains. */
     Set<String> drained() {
         return GoalRecord.in(cluster.mirror(), cluster.paths()).drained();

@@ -3,8 +3,12 @@ package org.morphogen.coordinator.renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.morphogen.coordinator.generation.records.EpochRecord;
+import org.morphogen.coordinator.generation.records.ServingRecord;
 import org.morphogen.coordinator.renewal.CopiedBlock.Fate;
+import org.morphogen.epoch.DeltaCodec;
 import org.morphogen.hash.Bytes32;
+import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.snapshot.BlockInfo;
 
 /** A reorganisation of a few blocks must not split the parties. */
@@ -37,6 +41,24 @@ class CopiedBlockTest {
     void whatHasLeftTheWindowIsJudgedByTheBlocksAfterIt() {
         assertThat(copied.in(chain.from(99, 103))).isEqualTo(Fate.OPEN);
         assertThat(copied.in(chain.from(102, 105))).isEqualTo(Fate.SETTLED);
+    }
+
+    @Test
+    void itStaysOpenWhileOnlyTheViewHasLostIt() {
+        ServingRecord record = new ServingRecord(
+                1,
+                chain.from(50, 106).getWindowList().stream()
+                        .map(epoch -> EpochRecord.of(DeltaCodec.read(epoch)))
+                        .toList(),
+                "");
+        ClusterView shortened =
+                ClusterView.newBuilder().setServing(chain.from(102, 105)).build();
+        ClusterView ofOtherBranch =
+                ClusterView.newBuilder().setServing(other.from(102, 105)).build();
+
+        assertThat(copied.in(chain.from(50, 103))).isEqualTo(Fate.OPEN);
+        assertThat(copied.in(record.withWholeWindow(shortened).getServing())).isEqualTo(Fate.OPEN);
+        assertThat(record.withWholeWindow(ofOtherBranch)).isEqualTo(ofOtherBranch);
     }
 
     @Test
