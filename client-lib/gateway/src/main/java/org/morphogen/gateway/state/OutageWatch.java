@@ -17,6 +17,10 @@ final class OutageWatch {
     private final LongSupplier clock;
     private int inFlight;
     private long overdueAt = Long.MAX_VALUE;
+
+    /** Waiting calls read this without the lock, so that their number cannot delay a wave. */
+    private volatile long failsFrom = Long.MAX_VALUE;
+
     /** Whether the last wave was answered although a party said that it lacked a node. */
     private boolean isViewRefuted;
 
@@ -41,6 +45,7 @@ final class OutageWatch {
     private synchronized void begin() {
         inFlight++;
         overdueAt = Math.min(overdueAt, clock.getAsLong() + OVERDUE_MILLIS);
+        publish();
     }
 
     private synchronized void end(boolean isAnswered) {
@@ -49,11 +54,16 @@ final class OutageWatch {
         if (isAnswered) {
             overdueAt = inFlight == 0 ? Long.MAX_VALUE : clock.getAsLong() + OVERDUE_MILLIS;
         }
+        publish();
+    }
+
+    private void publish() {
+        failsFrom = inFlight == 0 || isViewRefuted ? Long.MAX_VALUE : overdueAt;
     }
 
     /** Returns the error with which calls stop waiting now, if there is one. */
-    synchronized Optional<RuntimeException> failure() {
-        if (inFlight == 0 || isViewRefuted || clock.getAsLong() < overdueAt) {
+    Optional<RuntimeException> failure() {
+        if (clock.getAsLong() < failsFrom) {
             return Optional.empty();
         }
         return partiesWithoutNode.get().stream()
