@@ -72,6 +72,8 @@ spec:
             - {name: OTHER_DOMAIN, value: other-party.example}
             - {name: ETHEREUM_NODE, value: "http://geth-0.geth.ethereum.svc.cluster.local:8545"}
             - {name: SPARE_ETHEREUM_NODE, value: "http://geth-1.geth.ethereum.svc.cluster.local:8545"}
+            # Else a pod that starts with only a small snapshot would need a restart for mainnet's.
+            - {name: MORPHOGEN_JAVA_OPTS, value: -Xmx11g}
           ports:
             - {name: grpc, containerPort: 7100}
             - {name: clients, containerPort: 7443}
@@ -119,5 +121,5 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          # Three snapshots during a renewal, the block archive, and growth. A template cannot be changed later.
+          # Four snapshots during a renewal, and the block archive. A template cannot be changed later.
           requests: {storage: 600Gi}

@@ -37,8 +37,10 @@ public final class JvmSizing {
     /** A renewal takes a sixteenth of a snapshot's size, and the state grows while the process runs. */
     private static final int ROW_BYTES_PER_HEAP_BYTE = 10;
 
-    private static final Pattern COLLECTOR =
-            Pattern.compile("-XX:(\\+Use(Serial|Parallel|G1|Z|Shenandoah)|-UseSerial)GC");
+    /** A JVM does not start with two collectors, and a file of options may name one. */
+    private static final Pattern COLLECTOR = Pattern.compile(
+            "-XX:(\\+Use(Serial|Parallel|G1|Z|Shenandoah)|-UseSerial)GC|-XX:(VMOptionsFile|Flags)=|(^|\\s)@");
+
     private static final Pattern HEAP = Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d{1,18})([kKmMgGtT]?)");
 
     private JvmSizing() {}

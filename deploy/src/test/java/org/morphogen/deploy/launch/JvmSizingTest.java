@@ -38,6 +38,7 @@ class JvmSizingTest {
         "-Xmx512m, -Xmx512m -XX:+UseSerialGC",
         "-Xmx1g -Xmx11G, -Xmx11264m -XX:+UseG1GC -XX:MaxNewSize=600m",
         "-XX:MaxHeapSize=1073741824, -Xmx1024m -XX:+UseSerialGC",
+        "@jvm.options, -Xmx1536m",
         "-XX:+UseZGC, -Xmx1536m",
         "-XX:-UseSerialGC -XX:+UseG1GC, -Xmx1536m"
     })
