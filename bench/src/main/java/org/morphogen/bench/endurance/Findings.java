@@ -38,7 +38,8 @@ final class Findings {
     }
 
     private void note(Map<String, String> into, String kind, String detail) {
-        String line = "block " + block + ": " + kind + (detail.isEmpty() ? "" : ": " + detail);
+        String line = "block " + block + ": " + kind
+                + detail.lines().findFirst().map(": "::concat).orElse("");
         if (into.putIfAbsent(kind, line) == null) {
             progress.accept(line);
         }
