@@ -9,9 +9,6 @@ import java.util.Objects;
 
 /** A script around a release's launcher. Its processes log their garbage collections, and their disk can be slowed. */
 final class InstrumentedLauncher {
-    /** A sixteenth of 500 MB/s. */
-    private static final int NANOS_PER_BYTE = 32;
-
     private final Path folder;
 
     InstrumentedLauncher(Path launcher, Path folder, boolean canSlowDisk) throws IOException, InterruptedException {
@@ -21,7 +18,7 @@ final class InstrumentedLauncher {
                 #!/bin/sh
                 here=$(dirname -- "$0")
                 export MORPHOGEN_NO_BUILD=1 MORPHOGEN_JAVA_OPTS="$MORPHOGEN_JAVA_OPTS -Xlog:gc:file=$here/gc-%p.log::filecount=0"
-                [ ! -f "$here/slow-disk.so" ] || export LD_PRELOAD="$here/slow-disk.so"
+                [ ! -f "$here/slow-disk.so" ] || export LD_PRELOAD="$here/slow-disk.so" SLOW_DISK_SWITCH="$here/slow"
                 exec "$here/launcher" "$@"
                 """);
         Files.setPosixFilePermissions(script(), PosixFilePermissions.fromString("rwx------"));
@@ -35,14 +32,7 @@ final class InstrumentedLauncher {
         try (InputStream in = Objects.requireNonNull(InstrumentedLauncher.class.getResourceAsStream("slow-disk.c"))) {
             Files.copy(in, source);
         }
-        Programs.output(
-                "cc",
-                "-shared",
-                "-fPIC",
-                "-DNANOS_PER_BYTE=" + NANOS_PER_BYTE,
-                "-DSWITCH_FILE=\"" + folder.resolve("slow") + "\"",
-                "-o" + folder.resolve("slow-disk.so"),
-                source.toString());
+        Programs.output("cc", "-shared", "-fPIC", "-o" + folder.resolve("slow-disk.so"), source.toString());
     }
 
     Path script() {
