@@ -52,7 +52,7 @@ spec:
             - {name: ZOO_AUTOPURGE_PURGEINTERVAL, value: "1"}
             - name: ZOO_CFG_EXTRA
               value: >-
-                snapSizeLimitInKb=32768
+                snapSizeLimitInKb=32768 preAllocSize=4096
                 secureClientPort=2281
                 serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
                 ssl.keyStore.location=/certificates/zookeeper-zookeeper.pem ssl.keyStore.type=PEM

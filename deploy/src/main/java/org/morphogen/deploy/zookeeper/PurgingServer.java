@@ -20,6 +20,9 @@ final class PurgingServer extends ZooKeeperServer {
     /** Each kept snapshot keeps its log, which by default grows to 4 GiB. */
     private static final int MAX_LOG_KIBIBYTES = 32 << 10;
 
+    /** Space that is allocated ahead counts as log, so with the default of 64 MiB every write would begin a new log. */
+    private static final int ALLOCATION_KIBIBYTES = 4 << 10;
+
     private final File data;
 
     private PurgingServer(File data, int tickMillis) throws IOException {
@@ -30,6 +33,7 @@ final class PurgingServer extends ZooKeeperServer {
     /** Purges first, since logs that an earlier release never deleted may have filled the disk. */
     static ZooKeeperServer open(File data, int tickMillis) throws IOException {
         System.getProperties().putIfAbsent("zookeeper.snapSizeLimitInKb", Integer.toString(MAX_LOG_KIBIBYTES));
+        System.getProperties().putIfAbsent("zookeeper.preAllocSize", Integer.toString(ALLOCATION_KIBIBYTES));
         purge(data);
         return new PurgingServer(data, tickMillis);
     }

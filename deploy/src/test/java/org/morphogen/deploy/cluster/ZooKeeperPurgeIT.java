@@ -57,7 +57,7 @@ class ZooKeeperPurgeIT {
     void theSettingsOfTheManualKeepLogsFewAndShort() throws Exception {
         List<String> settings = Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream()
                 .map(String::strip)
-                .filter(line -> line.matches("(autopurge|snapSize)\\S+"))
+                .filter(line -> line.matches("(autopurge|snapSize|preAlloc)\\S+"))
                 .toList();
         write(plainServer(settings), WRITES);
         assertShortLogs();
@@ -71,10 +71,10 @@ class ZooKeeperPurgeIT {
         }
     }
 
-    /** ZooKeeper allocates a log in steps of 64 MiB. */
+    /** A log that is allocated beyond its limit at once would end with its first write. */
     private void assertShortLogs() throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve("version-2"))) {
-            assertThat(files.map(Path::toFile).map(File::length)).isNotEmpty().allMatch(bytes -> bytes < 65 << 20);
+            assertThat(files.map(Path::toFile).map(File::length)).isNotEmpty().allMatch(bytes -> bytes < 40 << 20);
         }
     }
 

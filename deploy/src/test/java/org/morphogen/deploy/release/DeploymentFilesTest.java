@@ -146,8 +146,8 @@ class DeploymentFilesTest {
 
         assertThat(Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream()
                         .map(String::strip))
-                .filteredOn(line -> line.matches("(autopurge|snapSize)\\S+"))
-                .hasSize(2)
+                .filteredOn(line -> line.matches("(autopurge|snapSize|preAlloc)\\S+"))
+                .hasSize(3)
                 .isSubsetOf(settings);
     }
 
