@@ -121,5 +121,5 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          # Four snapshots during a renewal, and the block archive. A template cannot be changed later.
+          # A template cannot be changed later. Enlarge the claims before a renewal of mainnet (docs/operating/sizing.md).
           requests: {storage: 600Gi}

@@ -19,7 +19,7 @@ final class DiskWatch {
 
     private static final int WARNING_DAYS = 7;
     /** A renewal has the copied rows, the builder's work files and the new snapshot on disk at once. */
-    private static final int RENEWAL_SNAPSHOTS = 3;
+    private static final int RENEWAL_SNAPSHOTS = 4;
 
     private static final String NODE_ADVICE =
             "Free space or enlarge the disk. A node with a full disk takes no blocks.";

@@ -105,11 +105,11 @@ class ConditionWatchTest {
     @Test
     void disksMustHaveRoomForWhatComesNext() {
         comingBytes = 1000;
-        space = new DiskSpace(OptionalLong.of(3000), 1000, 250);
+        space = new DiskSpace(OptionalLong.of(4000), 1000, 250);
         renewalWithFreeNodeDisk(RenewalStatus.Phase.WAITING, 1000);
         assertThat(warnings()).isEmpty();
 
-        space = new DiskSpace(OptionalLong.of(2999), 1000, 250);
+        space = new DiskSpace(OptionalLong.of(3999), 1000, 250);
         renewalWithFreeNodeDisk(RenewalStatus.Phase.WAITING, 999);
         assertThat(warnings()).hasSize(2).allMatch(text -> text.contains("the next renewal needs"));
 
