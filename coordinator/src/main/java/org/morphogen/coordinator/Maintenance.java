@@ -17,6 +17,7 @@ import org.morphogen.coordinator.comparison.ReplicaAuditor;
 import org.morphogen.coordinator.condition.ExecutionClientWatch;
 import org.morphogen.coordinator.condition.Fallbacks;
 import org.morphogen.coordinator.condition.MaintenanceState;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.ClusterState;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.renewal.Renewal;
@@ -173,13 +174,14 @@ final class Maintenance implements AutoCloseable {
 
     /** Returns how far all of it is. */
     MaintenanceState state() {
+        Optional<TableLoad> load = cluster.view()
+                .known()
+                .flatMap(view -> state.load(view.getServing().getGeneration()));
         return new MaintenanceState(
-                renewal.status(),
+                renewal.statusAfter(load),
                 backups.map(Backups::problem).orElse(""),
                 comparison.differences(),
-                cluster.view()
-                        .known()
-                        .flatMap(view -> state.load(view.getServing().getGeneration())),
+                load,
                 executionClients.unknownFork(),
                 chainFacts.warnings(),
                 fallbacks());

@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.morphogen.coordinator.building.SnapshotBuilder;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.progress.BuildListener.Stage;
 import org.morphogen.coordinator.building.workers.BuildWorkers;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.generation.leader.LeaderCommands;
 import org.morphogen.coordinator.generation.publication.PublishOptions;
 import org.morphogen.coordinator.generation.publication.PublishStrategy;
@@ -58,6 +60,7 @@ public final class Renewal implements AutoCloseable {
     private final RenewalContext context;
     private final MonotonicClock clock;
     private volatile RenewalStatus status = RenewalStatus.getDefaultInstance();
+    private volatile Function<Optional<TableLoad>, OptionalLong> dueAfter = _ -> OptionalLong.empty();
     private volatile boolean closed;
     private final RenewalFolders folders;
     private volatile Optional<Long> copyingSinceNanos = Optional.empty();
@@ -66,7 +69,7 @@ public final class Renewal implements AutoCloseable {
     private long failedNanos;
     private String lastProblem = "";
     /** The last block that was due and skipped, so that the log says so once. */
-    private long lastSkipped;
+    private volatile long lastSkipped;
 
     private long tidiedNanos;
 
@@ -90,6 +93,15 @@ public final class Renewal implements AutoCloseable {
     /** Returns how far this coordinator is with the next renewal; {@code block} is 0 if there is none. */
     public RenewalStatus status() {
         return status;
+    }
+
+    /** Returns the status as the next step will have it, if this load brings a waiting renewal forward. */
+    public RenewalStatus statusAfter(Optional<TableLoad> load) {
+        RenewalStatus last = status;
+        long due = dueAfter.apply(load).orElse(Long.MAX_VALUE);
+        return last.getPhase() == Phase.WAITING && due < last.getBlock() && due != lastSkipped
+                ? last.toBuilder().setBlock(due).build()
+                : last;
     }
 
     /** Whether the rows of one block are being copied from the nodes. None should drop any meanwhile. */
@@ -183,11 +195,10 @@ public final class Renewal implements AutoCloseable {
             status = RenewalStatus.getDefaultInstance();
             return;
         }
-        OptionalLong due = next(serving.get())
-                .block(
-                        context.requested().getAsLong(),
-                        context.automatic(),
-                        context.load().apply(serving.get().getGeneration()));
+        NextSnapshot rule = next(serving.get());
+        long requested = context.requested().getAsLong();
+        dueAfter = load -> rule.block(requested, context.automatic(), load);
+        OptionalLong due = dueAfter.apply(context.load().apply(serving.get().getGeneration()));
         OptionalLong block = due.isPresent() ? OptionalLong.of(reachable(serving.get(), due.getAsLong())) : due;
         if (clock.nanos() - tidiedNanos > PAUSE_BETWEEN_TIDYING.toNanos()) {
             tidiedNanos = clock.nanos();

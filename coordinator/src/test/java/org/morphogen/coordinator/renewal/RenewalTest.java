@@ -21,6 +21,7 @@ import org.morphogen.coordinator.building.cuckoo.LoadFactor;
 import org.morphogen.coordinator.building.input.TableInput;
 import org.morphogen.coordinator.building.progress.BuildListener;
 import org.morphogen.coordinator.building.state.SyntheticState;
+import org.morphogen.coordinator.epoch.TableLoad;
 import org.morphogen.coordinator.saving.SnapshotSaver;
 import org.morphogen.coordinator.transfer.SnapshotLibrary;
 import org.morphogen.epoch.DeltaCodec;
@@ -28,6 +29,7 @@ import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.protocol.v1.ClusterView;
 import org.morphogen.protocol.v1.ServedGeneration;
+import org.morphogen.server.disk.WorkFolder;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 
@@ -126,6 +128,21 @@ class RenewalTest {
     }
 
     @Test
+    void aFullTableIsNeverReportedWithoutTheRenewalThatItCauses() throws IOException {
+        WorkFolder.remove(snapshots().resolve(".copied-" + DUE));
+        serve(chain.from(560, 600));
+        renewal.tryStep();
+
+        assertThat(renewal.statusAfter(Optional.empty()).getBlock()).isEqualTo(DUE);
+        assertThat(renewal.statusAfter(Optional.of(new TableLoad(600, "code", 930, 600, true)))
+                        .getBlock())
+                .isEqualTo(700);
+        assertThat(renewal.statusAfter(Optional.of(new TableLoad(600, "code", 930, 600, false)))
+                        .getBlock())
+                .isEqualTo(DUE);
+    }
+
+    @Test
     void itGoesIfAnotherBlockHasTakenItsPlace() {
         serve(new Windows(new BlockInfo(DUE, Bytes32.ZERO, Bytes32.ZERO)).from(DUE - 40, DUE + SETTLED_AFTER));
         stepUntil("the copy to go", () -> Files.notExists(snapshots().resolve(".copied-" + DUE)));
@@ -139,6 +156,7 @@ class RenewalTest {
         serve(chain.from(DUE + 100, DUE + 163));
         stepUntil("a problem", () -> renewal.status().getProblem().contains("The next one is at block 2500."));
         assertThat(renewal.status().getBlock()).isEqualTo(DUE + RENEW_BLOCKS);
+        assertThat(renewal.statusAfter(Optional.empty())).isEqualTo(renewal.status());
         assertThat(snapshots().resolve(".copied-" + DUE)).doesNotExist();
         assertThat(snapshots().resolve("renewed-" + DUE)).doesNotExist();
     }
