@@ -124,6 +124,9 @@ public final class SnapshotCommand {
                 chunkRows.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 renewBlocks,
                 loadCheckBlocks);
+        state.sourceManifest()
+                .ifPresent(source -> RebuildWarnings.of(source, plan)
+                        .forEach(spec.commandLine().getErr()::println));
         BuildReport report;
         try (BuildProgress progress = BuildProgress.onConsole(spec.commandLine().getErr())) {
             report = SnapshotBuilder.build(plan, out, threads.orElseGet(BuildWorkers::allProcessors), progress);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
 import org.morphogen.coordinator.building.sizing.TableSizing;
+import org.morphogen.settings.ByteSize;
 import org.morphogen.snapshot.BlockInfo;
 import org.morphogen.snapshot.SnapshotDirectory;
 import org.morphogen.snapshot.TableManifest;
@@ -100,6 +101,7 @@ record SnapshotSummary(
                 "renew at    " + renewAt
                         + (loadCheckBlocks == 0 ? "" : ", or by load, checked every " + loadCheckBlocks + " blocks"),
                 "sizing      " + sizing,
+                "size        " + new ByteSize(matrixBytes).display(),
                 "",
                 table + trieText());
     }

@@ -14,6 +14,7 @@ import org.morphogen.coordinator.building.state.StateOrigin;
 import org.morphogen.failure.FailureReason;
 import org.morphogen.hash.Bytes32;
 import org.morphogen.snapshot.BlockInfo;
+import org.morphogen.snapshot.Manifest;
 import org.morphogen.snapshot.SnapshotDirectory;
 import picocli.CommandLine.Option;
 
@@ -63,6 +64,11 @@ final class StateOptions {
     /** Returns where the state comes from, if the snapshot is to have one. */
     Optional<StatePlan> plan() {
         return state.map(path -> new StatePlan(origin(path), code.map(TableInput::file), node, accounts));
+    }
+
+    /** Returns the manifest of the snapshot that has the state, if it comes from one. */
+    Optional<Manifest> sourceManifest() {
+        return state.filter(Files::isDirectory).map(SnapshotDirectory::open).map(SnapshotDirectory::manifest);
     }
 
     private static StateOrigin origin(Path state) {

@@ -97,11 +97,34 @@ class StateOfSnapshotTest {
     }
 
     @Test
+    void aRebuildNamesTheOptionsThatItDoesNotRepeat() {
+        Path source = folder.resolve("source");
+        SnapshotMain.run(
+                "build", "--out", source, "--state", first(), "--accounts", "--renew-blocks=900", "--renew-by-load=30");
+
+        assertThat(SnapshotMain.run("build", "--out", folder.resolve("bare"), "--state", source)
+                        .err())
+                .contains("with --accounts,", "with --renew-blocks 900,", "with --renew-by-load 30,");
+        assertThat(SnapshotMain.run(
+                                "build",
+                                "--out",
+                                folder.resolve("changed"),
+                                "--state",
+                                source,
+                                "--accounts",
+                                "--renew-blocks=800",
+                                "--renew-by-load=20")
+                        .err())
+                .contains("block 7")
+                .doesNotContain("Warning");
+    }
+
+    @Test
     void snapshotIsRenewedWithoutAnyOtherInput() {
         Path renewed = folder.resolve("renewed");
         Outcome built = SnapshotMain.run("build", "--out", renewed, "--state", first(), "--seed", "12".repeat(32));
 
-        assertThat(built.err()).contains("block 7");
+        assertThat(built.err()).contains("block 7").doesNotContain("Warning");
         SnapshotDirectory before = SnapshotDirectory.open(first());
         SnapshotDirectory after = SnapshotDirectory.open(renewed);
         assertThat(after.manifest().block()).isEqualTo(before.manifest().block());
