@@ -54,6 +54,7 @@ class ZooKeeperPurgeIT {
     }
 
     @Test
+    @Tag("long")
     void theSettingsOfTheManualKeepLogsFewAndShort() throws Exception {
         List<String> settings = Files.readAllLines(Path.of("../docs/operating/cluster.md")).stream()
                 .map(String::strip)
