@@ -78,9 +78,7 @@ public record Inputs(SnapshotDirectory snapshot, Path blocks) {
     }
 
     public long rowBytes() {
-        return snapshot.manifest().tables().stream()
-                .mapToLong(table -> table.ways() * table.rowsPerWay() * table.rowBytes())
-                .sum();
+        return snapshot.manifest().matrixBytes();
     }
 
     public int chunks() {

@@ -37,6 +37,7 @@ final class EnduranceCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "SCENARIO",
+            arity = "0..1",
             defaultValue = "nine-days",
             description = {
                 "nine-days (the default): 65,000 small blocks, with both parties and a gateway.",

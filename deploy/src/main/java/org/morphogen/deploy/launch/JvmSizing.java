@@ -107,9 +107,8 @@ public final class JvmSizing {
     private static long largestSnapshot(Path snapshots) {
         try (Stream<Path> folders = Files.list(snapshots)) {
             return folders.filter(folder -> Files.exists(folder.resolve(Manifest.FILE)))
-                    .mapToLong(folder -> SnapshotDirectory.open(folder).manifest().tables().stream()
-                            .mapToLong(table -> table.ways() * table.rowsPerWay() * table.rowBytes())
-                            .sum())
+                    .mapToLong(
+                            folder -> SnapshotDirectory.open(folder).manifest().matrixBytes())
                     .max()
                     .orElse(Long.MAX_VALUE);
         } catch (IOException | MorphogenException e) {
