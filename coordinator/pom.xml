@@ -82,4 +82,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <!-- The full forms hash millions of leaves, which pays for the second compiler. -->
+        <test.jvm.compilers>-XX:+TieredCompilation</test.jvm.compilers>
+      </properties>
+    </profile>
+  </profiles>
 </project>

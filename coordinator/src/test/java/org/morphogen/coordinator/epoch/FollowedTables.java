@@ -52,8 +52,12 @@ final class FollowedTables {
     }
 
     FollowedTables(ScriptedChain chain, Path folder, TableSizing sizing) throws IOException {
+        this(chain, folder, sizing, CHUNK_ROWS);
+    }
+
+    FollowedTables(ScriptedChain chain, Path folder, TableSizing sizing, int chunkRows) throws IOException {
         Path export = Files.write(Files.createDirectory(folder).resolve("export"), chain.export());
-        SnapshotDirectory snapshot = snapshot(chain.head(), export, folder.resolve("snapshot"), sizing);
+        SnapshotDirectory snapshot = snapshot(chain.head(), export, folder.resolve("snapshot"), sizing, chunkRows);
         manifest = snapshot.manifest();
         rows = new MemoryTables(snapshot);
         epoch = Epoch.base(0, snapshot.digest(), manifest.block());
@@ -61,10 +65,11 @@ final class FollowedTables {
 
     /** Builds a snapshot of the state in a file, always with the same seeds. */
     static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out) {
-        return snapshot(block, state, out, TableSizing.FORECAST);
+        return snapshot(block, state, out, TableSizing.FORECAST, CHUNK_ROWS);
     }
 
-    private static SnapshotDirectory snapshot(BlockInfo block, Path state, Path out, TableSizing sizing) {
+    private static SnapshotDirectory snapshot(
+            BlockInfo block, Path state, Path out, TableSizing sizing, int chunkRows) {
         SnapshotPlan plan = new SnapshotPlan(
                 new SnapshotBlock.Given(block),
                 Optional.of(
@@ -72,7 +77,7 @@ final class FollowedTables {
                 List.of(),
                 Optional.of(new MasterSeed("5a".repeat(32))),
                 LoadFactor.DEFAULT,
-                OptionalInt.of(CHUNK_ROWS),
+                OptionalInt.of(chunkRows),
                 Manifest.DEFAULT_RENEW_BLOCKS);
         return SnapshotBuilder.build(plan, out, BuildListener.SILENT).snapshot();
     }

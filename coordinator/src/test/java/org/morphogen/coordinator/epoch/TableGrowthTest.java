@@ -7,15 +7,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.morphogen.coordinator.building.sizing.LoadLimit;
+import org.morphogen.coordinator.building.sizing.TableSizing;
 import org.morphogen.coordinator.building.sizing.TrieForecast;
 import org.morphogen.coordinator.feed.account.AccountChange;
 import org.morphogen.coordinator.feed.account.SlotChange;
@@ -31,6 +34,7 @@ import org.morphogen.hash.Bytes32;
 class TableGrowthTest {
     private static final int STEP_PERCENT = Tier.size(8, 4);
     private static final int MAX_BLOCK_LEAVES = 20_000;
+    private static final int CHUNK_ROWS = 65_536;
 
     /** A table must be due before this load, beyond which placing slows down. */
     private static final int SLOW_PER_MILLE = 940;
@@ -52,6 +56,7 @@ class TableGrowthTest {
     /** Without contracts the leaves are accounts, and the state has no slots. It never has code. */
     @ParameterizedTest(name = "{0} leaves, {1} contracts")
     @MethodSource("states")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void aNewSnapshotTakesAFifthMoreLeaves(int leaves, int contracts) throws IOException {
         FollowedTables tables = build(leaves, contracts);
         int room = TrieForecast.growthPercent(leaves);
@@ -95,7 +100,7 @@ class TableGrowthTest {
                 chain.putSlot(owners.get(contract(contracts)), word(), word());
             }
         }
-        return new FollowedTables(chain, folder.resolve("tables"));
+        return new FollowedTables(chain, folder.resolve("tables"), TableSizing.FORECAST, CHUNK_ROWS);
     }
 
     private BlockChanges block(int leaves, int contracts) {
