@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -147,8 +148,10 @@ final class GethParties implements AutoCloseable {
         long block = geth.head();
         cluster.awaitHead(0, block);
         cluster.awaitHead(1, block);
-        assertThat(status(0).getView().getServing().getWindowList())
-                .isEqualTo(status(1).getView().getServing().getWindowList());
+        // After a renewal, the parties switch generations at different moments.
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(status(0).getView().getServing().getWindowList())
+                        .isEqualTo(status(1).getView().getServing().getWindowList()));
     }
 
     BlockInfo block(long number) {
