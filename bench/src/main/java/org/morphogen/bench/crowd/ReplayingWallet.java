@@ -3,8 +3,12 @@ package org.morphogen.bench.crowd;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -23,6 +27,9 @@ import org.morphogen.protocol.v1.QueryRequest;
 /** Sends a script's requests from an address of its own, at the party's newest epoch. One thread plays it. */
 final class ReplayingWallet implements AutoCloseable {
     private static final int MAX_TRIES = 3;
+
+    /** Both real wallets keep at most this many queries of a wave open at a node. */
+    private static final int MAX_OPEN_QUERIES = 4;
 
     private final BlockFollower blocks;
     private final List<NodeConnection> nodes;
@@ -83,12 +90,11 @@ final class ReplayingWallet implements AutoCloseable {
         tally.wave(wave.shape(), begin, (double) nanos);
     }
 
-    /** Sends queries at once, and those that a busy node refuses again when it says. Returns why one has no rows. */
+    /** Sends queries, and those that a busy node refuses again when it says. Returns why one has no rows. */
     private Optional<Failure> ask(List<Sent<QueryRequest>> queries) throws InterruptedException {
         List<Sent<QueryRequest>> open = queries;
         for (int tries = 1; ; tries++) {
-            List<CompletableFuture<QueryAnswer>> answers =
-                    open.stream().map(this::send).toList();
+            List<CompletableFuture<QueryAnswer>> answers = sendInTurn(open);
             List<Sent<QueryRequest>> refused = new ArrayList<>();
             long waitMillis = 0;
             for (int i = 0; i < open.size(); i++) {
@@ -110,6 +116,20 @@ final class ReplayingWallet implements AutoCloseable {
             Thread.sleep(Duration.ofMillis(waitMillis));
             open = refused;
         }
+    }
+
+    private List<CompletableFuture<QueryAnswer>> sendInTurn(List<Sent<QueryRequest>> queries) {
+        List<CompletableFuture<QueryAnswer>> answers = new ArrayList<>();
+        Map<Integer, Deque<CompletableFuture<QueryAnswer>>> byNode = new HashMap<>();
+        for (Sent<QueryRequest> query : queries) {
+            Deque<CompletableFuture<QueryAnswer>> open = byNode.computeIfAbsent(query.node(), _ -> new ArrayDeque<>());
+            if (open.size() == MAX_OPEN_QUERIES) {
+                var _ = open.removeFirst().join();
+            }
+            open.add(send(query));
+            answers.add(open.getLast());
+        }
+        return answers;
     }
 
     private static Sent<QueryRequest> at(EpochBinding epoch, Sent<QueryRequest> query) {

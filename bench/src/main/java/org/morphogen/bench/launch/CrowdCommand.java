@@ -31,6 +31,9 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 final class CrowdCommand implements Callable<Integer> {
+    /** A small state would call for more wallets than a server with 20,000 file descriptors takes connections. */
+    private static final int MAX_OVERLOAD_WALLETS = 8_000;
+
     /** Answers are checked at their epoch afterwards, so that must still be in the window. */
     private static final int MAX_SECONDS = 600;
 
@@ -128,15 +131,14 @@ final class CrowdCommand implements Callable<Integer> {
         results.newcomers(bench.newcomers());
         // Twice the capacity may not even saturate the node. This crowd asks for all the arithmetic that it has.
         Trial smallest = Collections.min(searched, Comparator.comparingInt(Trial::wallets));
-        int saturating =
-                (int) Math.min(CapacitySearch.MAX_WALLETS / 2, baseline * smallest.wallets() / smallest.totalWork());
+        int saturating = (int) Math.min(MAX_OVERLOAD_WALLETS / 2, baseline * smallest.wallets() / smallest.totalWork());
         int capacity =
                 new CapacitySearch(searched).carried().map(Trial::wallets).orElse(0);
         List<Trial> trials = new ArrayList<>(searched);
         trials.add(trial(bench, Math.max(1, saturating), seconds));
         Trial before = busiest(trials);
         Trial overload =
-                trial(bench, Math.min(CapacitySearch.MAX_WALLETS, 2 * Math.max(capacity, saturating)), overloadSeconds);
+                trial(bench, Math.min(MAX_OVERLOAD_WALLETS, 2 * Math.max(capacity, saturating)), overloadSeconds);
         trials.add(overload);
         results.peak(busiest(trials));
         results.overload(overload, before);
