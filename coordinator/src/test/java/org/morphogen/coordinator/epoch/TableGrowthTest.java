@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -83,9 +84,14 @@ class TableGrowthTest {
 
         tables.follow(block(12_000, 1));
         assertThat(tables.load(1).orElseThrow().needsRenewal()).isFalse();
-        tables.follow(block(14_000, 1));
-
-        assertThat(tables.load(1).orElseThrow().needsRenewal()).isTrue();
+        // A check reads a sample, and a party renews once any check has reached the limit.
+        tables.follow(block(13_980, 1));
+        List<TableLoad> checks = new ArrayList<>();
+        for (int leaf = 0; leaf < 20; leaf++) {
+            tables.follow(block(1, 1));
+            checks.add(tables.load(1).orElseThrow());
+        }
+        assertThat(checks).anyMatch(TableLoad::needsRenewal);
     }
 
     private FollowedTables build(int leaves, int contracts) throws IOException {
